@@ -14,7 +14,7 @@ from concurrent.futures import Executor, ProcessPoolExecutor
 import psutil
 
 from distlib.consistency import consensus
-from distlib.runtimes.replication import replicate
+from distlib.runtimes.simulator.many_seeds import replicate
 from distlib.systems.dask import cluster
 
 SEEDS = 40

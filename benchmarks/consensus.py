@@ -16,7 +16,7 @@ from functools import partial
 from typing import Any
 
 from distlib.consistency import consensus
-from distlib.runtimes.replication import replicate
+from distlib.runtimes.simulator.many_seeds import replicate
 
 SEEDS = 2_000
 FEWER = 200

@@ -21,8 +21,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[1]))
-from distlib.runtimes.exploration import explore
-from tests.runtimes.specifications import consistent, two_phase
+from distlib.runtimes.explorer.exploration import explore
+from tests.runtimes.explorer.specifications import consistent, two_phase
 
 WORKING, PREPARED, COMMITTED, ABORTED = range(4)
 UNDECIDED, COMMIT, ABORT = range(3)

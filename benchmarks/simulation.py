@@ -30,7 +30,7 @@ import simpy
 
 from distlib.mathematics.latency import Exponential
 from distlib.node import Node, Send, Step
-from distlib.runtimes.simulation import Link, Network, simulate
+from distlib.runtimes.simulator.simulation import Link, Network, simulate
 
 MEAN_SECONDS = 0.001
 

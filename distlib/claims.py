@@ -34,7 +34,7 @@ from typing import Any
 import numpy as np
 from IPython.display import display
 
-from distlib.estimates import Estimate, write_number
+from distlib.mathematics.estimates import Estimate, write_number
 
 MIME_TYPE = "application/vnd.distlib.evidence+json"
 WAYS = ("predicted", "simulated", "checked", "explained", "measured")
@@ -49,8 +49,8 @@ def claim(what: str, *, unit: str = "", within: float = 0.05, **ways: Any) -> No
     """Hold what was reached in several ways against each other, print the line, and record it.
 
     The ways are `predicted`, `simulated`, `checked`, `explained` and `measured`. Each is a number, a word, samples, an
-    :class:`~distlib.estimates.Estimate`, an exploration, or an explanation. If two disagree, or an estimate is too
-    coarse to tell, this is an AssertionError; a reader's session shows it and goes on.
+    :class:`~distlib.mathematics.estimates.Estimate`, an exploration, or an explanation. If two disagree, or an estimate
+    is too coarse to tell, this is an AssertionError; a reader's session shows it and goes on.
 
     `within` is how far an interval may reach to either side, and a measured number may be off, as a share of the value.
     """

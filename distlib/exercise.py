@@ -44,10 +44,10 @@ from dataclasses import dataclass, field
 from types import EllipsisType, ModuleType
 from typing import TYPE_CHECKING, Any
 
-from distlib.runtimes.arguments import quoted
+from distlib.runtimes.validation import quoted
 
 if TYPE_CHECKING:
-    from distlib.runtimes.exploration import Exploration
+    from distlib.runtimes.explorer.exploration import Exploration
 
 __all__ = ["Check", "Exercise", "choice", "exercises_of", "number", "unproved"]
 
@@ -173,7 +173,7 @@ def unproved(*explorations: Exploration) -> str | None:
     Each has a `max_states` that a reader can wait for: an answer that counts something has states without end. What the
     exercise itself leaves out by `within` is not held against the answer.
 
-    >>> from distlib.runtimes.exploration import explore
+    >>> from distlib.runtimes.explorer.exploration import explore
     >>> from distlib.transactions import two_phase_commit as tpc
     >>> def judge(bank):
     ...     claims = {"all or nothing": tpc.all_or_nothing}

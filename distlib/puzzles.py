@@ -1,6 +1,6 @@
 """Protocols to be broken, the book's and others, without a word on which is which.
 
-Each is what :func:`~distlib.runtimes.exploration.explore` takes. The page of puzzles says what its nodes do.
+Each is what :func:`~distlib.runtimes.explorer.exploration.explore` takes. The page of puzzles says what its nodes do.
 
 >>> from distlib import explore
 >>> print(explore(**puzzle("a shop and its warehouse")))

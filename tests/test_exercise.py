@@ -9,7 +9,7 @@ import pytest
 
 from distlib.exercise import Exercise, choice, number, unproved
 from distlib.node import Node, Send, SetTimer, Step, World
-from distlib.runtimes.exploration import explore
+from distlib.runtimes.explorer.exploration import explore
 
 
 def exercise(**changes: Any) -> Exercise:

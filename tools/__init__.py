@@ -1,1 +1,16 @@
-"""What authors of the book use; readers do not need it."""
+"""Commands for the authors of the book and for teachers. Readers do not need them."""
+
+from distlib.moved import keep_old_names
+
+MOVED = {
+    "tools.catalogue": "tools.translation.catalogue",
+    "tools.chinese_kernel": "tools.translation.kernel",
+    "tools.edition": "tools.translation.build",
+    "tools.editor": "tools.bundle_editor",
+    "tools.live": "tools.bundle_python",
+    "tools.pieces": "tools.translation.segments",
+    "tools.release": "tools.record_api",
+}
+"""The current name of each moved tool, by its old name."""
+
+keep_old_names(MOVED)

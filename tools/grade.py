@@ -21,7 +21,7 @@ from shutil import which
 from tempfile import TemporaryDirectory
 from typing import Any, TypeAlias
 
-from distlib.project.form import Result, first_failed
+from distlib.project.grader.scoring import Result, first_failed
 
 Results: TypeAlias = list[tuple[int, Result]]
 SAID_BY_CLASSROOM = {

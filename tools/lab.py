@@ -34,10 +34,10 @@ from nbformat.sign import NotebookNotary
 from tools import chapter
 from tools.bets import ANSWER, HINT, waiting
 from tools.chapter import KERNEL, LANGUAGE
-from tools.chinese_kernel import START
 from tools.outputs import WIDGET_VIEW
-from tools.pieces import in_markdown
 from tools.translate import SITE, table_of
+from tools.translation.kernel import START
+from tools.translation.segments import in_markdown
 
 IS_CHINESE = os.environ.get("BOOK") == "zh"
 REPOSITORY = chapter.CHAPTERS.parent
@@ -160,7 +160,7 @@ def told(text: str) -> str:
 def main(workbook: Path, options: list[str]) -> None:
     """Bring the reader's copy up to date, and serve it to this machine until interrupted."""
     if IS_CHINESE:
-        import_module("tools.edition").write_sources()
+        import_module("tools.translation.build").write_sources()
     chapters = parts()
     pages = {"START.md": welcome(chapters)}
     pages |= {str(file.relative_to(CHAPTERS)): as_in_lab(file) for files in chapters.values() for file in files}

@@ -10,7 +10,7 @@ async function main() {
   const { loadPyodide } = require(join(folder, "pyodide.js"));
   const python = await loadPyodide({ indexURL: folder, _makeSnapshot: true });
   python.unpackArchive(new Uint8Array(readFileSync(join(folder, "distlib.zip"))).buffer, "zip");
-  const live = python.pyimport("distlib.live");
+  const live = python.pyimport("distlib.browser.cells");
   live.prepare();
   live.rehearse();
   live.destroy();

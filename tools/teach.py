@@ -67,7 +67,7 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 os.environ["PYTHONPATH"] = sys.path[0]
 PROJECT = import_module("distlib.project.{name}").PROJECT
-Student = import_module("distlib.project.student").Student
+Student = import_module("distlib.project.grader.student_process").Student
 CHECKS = [check for checks in PROJECT.steps.values() for check in checks]
 
 

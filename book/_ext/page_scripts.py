@@ -17,7 +17,7 @@ from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
 from distlib import explore
-from distlib.game import LATER, LETTERS, Game
+from distlib.browser.game import LATER, LETTERS, Game
 from distlib.puzzles import puzzle
 
 LIVE_CLASS = "tag_live"

@@ -1,7 +1,7 @@
 /* Each page leads to the same place in the book's other language, and the choice is kept. */
 "use strict";
 {
-  const CHINESE = []; // the pages that are translated: tools/edition.py writes them here
+  const CHINESE = []; // the pages that are translated: tools/translation/build.py writes them here
   const KEPT = "language";
   const page = DOCUMENTATION_OPTIONS.pagename;
   const root = document.documentElement.dataset.content_root;

@@ -16,7 +16,7 @@ from distlib.figures.figure import Shown, inline, stylesheet
 from distlib.figures.svg import escape
 
 if TYPE_CHECKING:
-    from distlib.runtimes.omission import Omissions
+    from distlib.analysis.mutation_testing import Omissions
 
 __all__ = ["MarkedSource", "Source", "source"]
 
@@ -72,8 +72,8 @@ class Part(NamedTuple):
 def source(*objects: Any, methods: bool = True, left_out: Omissions | None = None) -> Source | MarkedSource:
     """Return the source of classes, methods or functions, one after another.
 
-    Without its `methods`, a dataclass is its fields. `left_out` takes what :func:`~distlib.runtimes.omission.leave_out`
-    returns: the lines are marked then that a claim needs.
+    Without its `methods`, a dataclass is its fields. `left_out` takes what
+    :func:`~distlib.analysis.mutation_testing.leave_out` returns: the lines are marked then that a claim needs.
 
     >>> from distlib.node import words
     >>> print(source(words).text.splitlines()[0])

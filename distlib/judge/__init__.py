@@ -10,9 +10,9 @@ A file goes through this room in one direction, and each step knows nothing of t
 1. read: :mod:`~distlib.judge.reading` has a module for each form of file, and makes operations of their events;
 2. recognise: :mod:`~distlib.judge.recognise` finds out which object they are about, and how many of them;
 3. judge: :mod:`~distlib.judge.linearizability` for one object, :mod:`~distlib.judge.serializability` for transactions;
-4. tell: :mod:`~distlib.judge.tell` has the words and the picture.
+4. tell: :mod:`~distlib.judge.report` has the words and the picture.
 
-:mod:`~distlib.judge.steps` is the way through. What a file leaves open is tried both ways. Only if that makes a
+:mod:`~distlib.judge.pipeline` is the way through. What a file leaves open is tried both ways. Only if that makes a
 difference, it asks:
 
 >>> log = ["0 :invoke :write 1", "0 :ok :write 1", "0 :invoke :read nil", "0 :ok :read nil"]
@@ -32,11 +32,12 @@ from distlib.judge.command import main
 from distlib.judge.history import UNSEEN, History, Operation, show
 from distlib.judge.linearizability import Verdict, check_linearizable
 from distlib.judge.objects import ANYTHING, Model, by_key, counter, list_append, lock, queue, register, unordered_set
+from distlib.judge.pipeline import judge
 from distlib.judge.reading import Record, read_records
 from distlib.judge.recognise import ASKED_ONLY, NAMES, OBJECTS
-from distlib.judge.steps import judge
-from distlib.judge.tell import Judged
+from distlib.judge.report import Judged
 from distlib.judge.transaction import Transaction
+from distlib.moved import _old_submodule
 from distlib.node import Outcome
 
 __all__ = [
@@ -52,4 +53,4 @@ def __getattr__(name: str) -> Any:
         from distlib.judge import serializability
 
         return getattr(serializability, name)
-    raise AttributeError(f"module 'distlib.judge' has no attribute {name!r}")
+    return _old_submodule(__name__, name)

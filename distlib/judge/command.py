@@ -13,9 +13,9 @@ from time import monotonic
 from typing import Any, Final, TextIO
 
 from distlib.judge.objects import ANYTHING
+from distlib.judge.pipeline import judge
 from distlib.judge.reading.fields import SYNONYMS
 from distlib.judge.recognise import OBJECTS
-from distlib.judge.steps import judge
 
 PLAIN: Final = str.maketrans({"→": "->", "–": "-", "…": "..."})
 """For an output that has no such letters."""

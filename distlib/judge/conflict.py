@@ -6,8 +6,8 @@ from bisect import bisect_left
 from collections.abc import Callable, Sequence
 
 from distlib.judge.history import Operation
+from distlib.judge.linear_order import OutOfBudget, Search, find_order, values_of
 from distlib.judge.objects import Call, Model
-from distlib.judge.search import OutOfBudget, Search, find_order, values_of
 
 
 def find_conflict(calls: Sequence[Call], model: Model) -> tuple[Operation, ...]:

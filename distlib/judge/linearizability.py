@@ -12,7 +12,7 @@ not linearizable: whichever of the others took effect, no order explains
 To decide this is NP-complete (Gibbons and Korach 1997). So there are three answers, and the third is that the search
 was given up.
 
-:mod:`distlib.judge.search` builds an order, :mod:`distlib.judge.stretches` does so for long histories, and
+:mod:`distlib.judge.linear_order` builds an order, :mod:`distlib.judge.chunks` does so for long histories, and
 :mod:`distlib.judge.conflict` finds out what to show if there is none.
 """
 
@@ -28,8 +28,10 @@ from logging import getLogger
 from math import inf
 from typing import Any, Final, NoReturn
 
+from distlib.judge.chunks import Refuted, find_long_order
 from distlib.judge.conflict import find_conflict
 from distlib.judge.history import UNSEEN, History, Operation, in_columns
+from distlib.judge.linear_order import OutOfBudget, find_order
 from distlib.judge.objects import (
     ANYTHING,
     Call,
@@ -42,8 +44,6 @@ from distlib.judge.objects import (
     register,
     unordered_set,
 )
-from distlib.judge.search import OutOfBudget, find_order
-from distlib.judge.stretches import Refuted, find_long_order
 from distlib.node import Outcome, World
 
 __all__ = [

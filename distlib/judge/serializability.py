@@ -25,7 +25,7 @@ from typing import Any, Final
 
 from distlib.judge.dependencies import Before, Database, IndistinctWritesError, Step, find_cycles, find_open_order
 from distlib.judge.history import History, show
-from distlib.judge.serial import find_serial_order
+from distlib.judge.serial_order import find_serial_order
 from distlib.judge.transaction import Transaction, tell
 from distlib.node import Outcome
 

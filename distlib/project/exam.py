@@ -19,10 +19,10 @@ from pathlib import Path
 from random import Random
 from typing import Any, NamedTuple
 
+from distlib.analysis.mutation_testing import leave_out
 from distlib.node import World
-from distlib.project.form import Result
-from distlib.runtimes.exploration import explore
-from distlib.runtimes.omission import leave_out
+from distlib.project.grader.scoring import Result
+from distlib.runtimes.explorer.exploration import explore
 from distlib.runtimes.trace import Trace
 
 MOST_SECONDS = 120

@@ -18,9 +18,9 @@ from typing import Any
 from distlib.exercise import unproved
 from distlib.node import Map, Message, Node, Save, Send, SetTimer, World
 from distlib.project.__main__ import main
-from distlib.project.form import Check, Failed, Project
-from distlib.project.student import Student
-from distlib.runtimes.exploration import explore
+from distlib.project.grader.scoring import Check, Failed, Project
+from distlib.project.grader.student_process import Student
+from distlib.runtimes.explorer.exploration import explore
 from distlib.runtimes.trace import Kind, Trace
 
 __all__ = ["Copy", "Create", "Done", "Ready", "Rename", "Run", "Written"]

@@ -13,10 +13,10 @@ from typing import Any
 from distlib.judge.linearizability import linearizable
 from distlib.judge.objects import Model
 from distlib.node import Complete, Map, World
-from distlib.project.histories import TIMES, Judge, Reign, both, calm, histories, make_server, require_served
+from distlib.project.grader.cluster_state import Customer, Moment, reign, talk
+from distlib.project.grader.scenarios import TIMES, Judge, Reign, both, calm, histories, make_server, require_served
+from distlib.project.grader.student_process import Student
 from distlib.project.messages import Answer
-from distlib.project.moment import Customer, Moment, reign, talk
-from distlib.project.student import Student
 from distlib.runtimes.trace import Kind
 
 LONGEST = 100

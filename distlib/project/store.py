@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
-from distlib.project.form import Check, Failed, Project
-from distlib.project.histories import (
+from distlib.project.grader.cluster_state import Moment, reign, settle, talk, wait
+from distlib.project.grader.scenarios import (
     ANYBODY,
     CUSTOMERS,
     TIMES,
@@ -20,11 +20,11 @@ from distlib.project.histories import (
     require_served,
     story,
 )
+from distlib.project.grader.scoring import Check, Failed, Project
+from distlib.project.grader.student_process import Student
+from distlib.project.hints.raft import explain_waiting
 from distlib.project.messages import AppendEntries
-from distlib.project.moment import Moment, reign, settle, talk, wait
-from distlib.project.rules import explain_waiting
 from distlib.project.shards import comes_late, crosses, keeps_serving, moves, outlives, swaps
-from distlib.project.student import Student
 
 # Steps 1 and 2: one server.
 

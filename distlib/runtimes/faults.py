@@ -2,8 +2,8 @@
 
 Theory of operation
 -------------------
-Everything here is a value that describes; :mod:`distlib.runtimes.simulation` carries it out. A fault is given at an
-instant (:class:`Crash`), at a place in the run (:class:`CrashAfterEffect`), or drawn at a rate
+Everything here is a value that describes; :mod:`distlib.runtimes.simulator.simulation` carries it out. A fault is given
+at an instant (:class:`Crash`), at a place in the run (:class:`CrashAfterEffect`), or drawn at a rate
 (:class:`CrashRandomly`). The first kind tells a story, the second enumerates every story, the third measures how often.
 
 The faults are those of the crash-recovery model with fair-loss links [1]_: nodes stop and come back with what they
@@ -32,7 +32,7 @@ from typing import TypeAlias
 
 from distlib.mathematics.domain import require
 from distlib.mathematics.latency import Constant, Law, require_finite, require_law
-from distlib.runtimes.rules import require_count
+from distlib.runtimes.explorer.options import require_count
 
 ONE_MILLISECOND = Constant(0.001)
 

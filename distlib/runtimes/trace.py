@@ -13,7 +13,7 @@ from enum import Enum
 from typing import Any, overload
 
 from distlib.node import Complete, Invoke, Node, World, words
-from distlib.runtimes.sameness import same
+from distlib.runtimes.equality import same
 
 __all__ = ["Event", "Kind", "Trace"]
 

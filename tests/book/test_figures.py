@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page
 
-from distlib.figures.diagram import spacetime
 from distlib.figures.interactive import Interactive
+from distlib.figures.spacetime import spacetime
 from distlib.figures.table import matrix
 from tests.figures.samples import phase, two_phase_commit
 from tests.figures.test_interactive import dials, draw

@@ -16,7 +16,7 @@ from tests.book.page_rules import (
     unnamed_pictures,
 )
 from tests.repository import ROOT, pages_in_order
-from tools.live import all_cells, live_cells
+from tools.bundle_python import all_cells, live_cells
 
 LARGEST_COVER_BYTES = 300_000
 LARGEST_PAGE_BYTES = 3_000_000

@@ -7,16 +7,16 @@ import numpy as np
 import pytest
 
 from distlib import explore
+from distlib.analysis.mutants import altered, leaving_out, useless
 from distlib.caching import coherence as cc
 from distlib.caching.coherence.exercises import ThroughCache
 from distlib.caching.coherence.protocol import Deleted
-from distlib.estimates import Estimate
 from distlib.exercise import exercises_of
+from distlib.mathematics.estimates import Estimate
 from distlib.node import CancelTimer, Save, Send, SetTimer
-from distlib.runtimes.simulation import simulate
+from distlib.runtimes.simulator.simulation import simulate
 from distlib.runtimes.trace import Kind
-from distlib.runtimes.useless import altered, leaving_out, useless
-from tests.omissions import unnoticed
+from tests.mutation_testing import unnoticed
 
 SAFE = {"always": {"corrected": cc.corrected}, "sometimes": {"fresh": cc.fresh}}
 WAY_OUT = {"eventually_possible": {"newest": cc.newest, "nothing owed": cc.nothing_owed}, "repair": True}

@@ -13,7 +13,7 @@ from distlib.exercise import exercises_of
 from distlib.mathematics.latency import Constant
 from distlib.node import Map, Send
 from distlib.runtimes.faults import Crash, Link, Network
-from tests.omissions import unnoticed
+from tests.mutation_testing import unnoticed
 
 WAITING = {"eventually_possible": {"nobody waits": ft.nobody_waits}, "sometimes": {"all pages": ft.all_there}}
 

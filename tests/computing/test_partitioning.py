@@ -7,12 +7,12 @@ import pytest
 from scipy.optimize import curve_fit
 
 from distlib import explore
+from distlib.analysis.mutants import useless
+from distlib.analysis.mutation_testing import leave_out
 from distlib.caching.distribution import fullest_on_ring
 from distlib.computing import partitioning as part
 from distlib.exercise import exercises_of
 from distlib.node import Send
-from distlib.runtimes.omission import leave_out
-from distlib.runtimes.useless import useless
 
 
 def every_way(nodes, **more):

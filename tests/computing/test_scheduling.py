@@ -6,12 +6,12 @@ from random import Random
 import numpy as np
 import pytest
 
+from distlib.analysis.mutants import altered, leaving_out, useless
+from distlib.analysis.mutation_testing import leave_out
 from distlib.computing import scheduling
 from distlib.exercise import exercises_of
 from distlib.mathematics.queueing import queueing_probability
 from distlib.node import CancelTimer
-from distlib.runtimes.omission import leave_out
-from distlib.runtimes.useless import altered, leaving_out, useless
 
 
 @pytest.mark.parametrize(

@@ -4,12 +4,12 @@ import numpy as np
 import pytest
 
 from distlib import explore
+from distlib.analysis.mutants import altered, leaving_out, useless
+from distlib.analysis.mutation_testing import leave_out
 from distlib.computing import task_recovery as tr
 from distlib.exercise import exercises_of
 from distlib.node import CancelTimer
-from distlib.runtimes.omission import leave_out
-from distlib.runtimes.simulation import simulate
-from distlib.runtimes.useless import altered, leaving_out, useless
+from distlib.runtimes.simulator.simulation import simulate
 
 BILLED = {"all billed": tr.all_billed}
 DONE = {"done": tr.is_done}

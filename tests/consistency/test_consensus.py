@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 
 from distlib import explore
+from distlib.analysis.mutants import useless
 from distlib.client import Answer, Client, Request
 from distlib.consistency import consensus
 from distlib.consistency.consensus.runs import Gone, going_on
@@ -13,9 +14,8 @@ from distlib.exercise import exercises_of
 from distlib.mathematics.latency import Constant, Exponential
 from distlib.node import Complete, Send
 from distlib.runtimes.faults import Crash, Link, Network, Partition
-from distlib.runtimes.simulation import simulate
-from distlib.runtimes.useless import useless
-from tests.omissions import lacking, unnoticed
+from distlib.runtimes.simulator.simulation import simulate
+from tests.mutation_testing import lacking, unnoticed
 
 SAFE = {
     "one leader a term": consensus.one_leader_a_term,

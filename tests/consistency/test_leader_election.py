@@ -4,9 +4,9 @@ import numpy as np
 import pytest
 
 from distlib import explore
+from distlib.analysis.mutation_testing import leave_out
 from distlib.consistency import leader_election as le
 from distlib.exercise import exercises_of
-from distlib.runtimes.omission import leave_out
 
 RULES = {"timers": {"lock": 1}, "always": {"nothing lost": le.nothing_lost}}
 ALONE = {"ann": le.Worker(jobs=2), "lock": le.Lock(), "disk": le.Disk()}

@@ -5,9 +5,9 @@ import pytest
 from scipy.stats import norm
 
 from distlib import explore
+from distlib.analysis.mutation_testing import leave_out
 from distlib.consistency import timestamps as ts
 from distlib.exercise import exercises_of
-from distlib.runtimes.omission import leave_out
 
 IN_ORDER = {"always": {"in order": ts.in_order}, "clock_readings": (0.0, 0.005)}
 PROGRESS = {"eventually_possible": {"both say paid": ts.both_paid}, "repair": True}

@@ -7,12 +7,12 @@ import numpy as np
 import pytest
 
 from distlib import explore
+from distlib.analysis.mutation_testing import leave_out
 from distlib.consistency import voting as vote
 from distlib.consistency.voting.mistakes import RememberingClient
-from distlib.estimates import Estimate
 from distlib.exercise import exercises_of
+from distlib.mathematics.estimates import Estimate
 from distlib.node import Send
-from distlib.runtimes.omission import leave_out
 
 EVERY_ORDER = {
     "record_history": True,

@@ -6,9 +6,9 @@ from random import Random
 import pytest
 
 from distlib import explore
+from distlib.analysis.mutation_testing import leave_out
 from distlib.exercise import exercises_of
 from distlib.fault_tolerance import checkpointing as cp
-from distlib.runtimes.omission import leave_out
 from tests.repository import ROOT
 
 ADDS_UP = {"always": {"adds up": cp.in_full(300)}}

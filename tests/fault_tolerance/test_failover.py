@@ -3,13 +3,13 @@
 import pytest
 
 from distlib import explore
+from distlib.analysis.mutants import altered, leaving_out
 from distlib.exercise import exercises_of
 from distlib.fault_tolerance import failover as fo
 from distlib.fault_tolerance.failover.protocol import Monitor
 from distlib.node import Send, SetTimer
-from distlib.runtimes.simulation import simulate
-from distlib.runtimes.useless import altered, leaving_out
-from tests.omissions import unnoticed
+from distlib.runtimes.simulator.simulation import simulate
+from tests.mutation_testing import unnoticed
 
 SAFE = {"always": {"nothing lost": fo.nothing_lost}}
 SERVED = {"eventually_possible": {"served": fo.served}}

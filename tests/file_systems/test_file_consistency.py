@@ -6,16 +6,16 @@ import numpy as np
 import pytest
 
 from distlib import explore
-from distlib.estimates import Estimate
+from distlib.analysis.mutation_testing import leave_out
 from distlib.exercise import exercises_of
 from distlib.file_systems import file_consistency as fc
 from distlib.file_systems.file_consistency.leases import Loan
 from distlib.file_systems.file_consistency.protocol import Written
+from distlib.mathematics.estimates import Estimate
 from distlib.mathematics.latency import Exponential
 from distlib.node import Send
 from distlib.runtimes.faults import Crash, Link, Network
-from distlib.runtimes.omission import leave_out
-from distlib.runtimes.simulation import simulate
+from distlib.runtimes.simulator.simulation import simulate
 
 EVERY_WAY = {"crashes": 1, "always": {"nothing lost": fc.nothing_lost}, "sometimes": {"complete": fc.complete}}
 WAY_OUT = {"eventually_possible": {"told": fc.told}, "repair": True}

@@ -6,13 +6,13 @@ from math import comb
 import pytest
 
 from distlib import explore
+from distlib.analysis.mutants import altered, leaving_out, useless
 from distlib.exercise import exercises_of
 from distlib.file_systems import replication as rep
 from distlib.file_systems.replication.mistakes import EagerPrimary
 from distlib.file_systems.replication.protocol import Copied, Write, Written
 from distlib.node import Save, Send
-from distlib.runtimes.useless import altered, leaving_out, useless
-from tests.omissions import unnoticed
+from tests.mutation_testing import unnoticed
 
 EVERY_WAY = {
     "crashes": 1,

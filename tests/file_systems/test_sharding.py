@@ -6,12 +6,12 @@ import numpy as np
 import pytest
 
 from distlib import explore
+from distlib.analysis.mutants import useless
+from distlib.analysis.mutation_testing import leave_out
 from distlib.exercise import exercises_of
 from distlib.file_systems import sharding
 from distlib.node import Save, Send
 from distlib.runtimes.faults import Crash, CrashAfterEffect
-from distlib.runtimes.omission import leave_out
-from distlib.runtimes.useless import useless
 
 BACK = ("s1", "s2", "s1")
 EVERY_WAY = {

@@ -2,10 +2,10 @@
 
 import pytest
 
-from distlib.project import student
+from distlib.project.grader import student_process
 
 
 @pytest.fixture(autouse=True)
 def _time_to_collect(monkeypatch):
     """Let Python collect garbage: after thousands of tests that takes seconds, which count as a handler's."""
-    monkeypatch.setattr(student, "HANDLER_SECONDS", 60.0)
+    monkeypatch.setattr(student_process, "HANDLER_SECONDS", 60.0)

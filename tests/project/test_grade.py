@@ -10,7 +10,7 @@ from zipfile import ZipFile
 
 import pytest
 
-from distlib.project.form import Result, first_failed
+from distlib.project.grader.scoring import Result, first_failed
 from distlib.project.store import PROJECT
 from tests.project.mistakes import GenerousServer
 from tools import grade, teach

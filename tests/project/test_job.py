@@ -9,7 +9,8 @@ from types import SimpleNamespace
 import pytest
 
 from distlib.node import Send
-from distlib.project import form, job
+from distlib.project import job
+from distlib.project.grader import scoring
 from distlib.project.job import Copy, Create, Done, Rename, Run
 from tests.project.jobs import plain
 from tests.repository import ROOT
@@ -19,7 +20,7 @@ JOBS = Path(__file__).parent / "jobs"
 
 @pytest.fixture(autouse=True)
 def _patience(monkeypatch):
-    monkeypatch.setattr(form, "LIMIT_SECONDS", 120.0)  # on a busy machine, too
+    monkeypatch.setattr(scoring, "LIMIT_SECONDS", 120.0)  # on a busy machine, too
 
 
 @pytest.mark.parametrize("style", ["plain", "careful"])

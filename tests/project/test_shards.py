@@ -6,17 +6,17 @@ from types import ModuleType
 
 import pytest
 
-from distlib.project import form
-from distlib.project.form import Check
+from distlib.project.grader import scoring
+from distlib.project.grader.scoring import Check
+from distlib.project.grader.student_process import Student
 from distlib.project.shards import comes_late, crosses, moves, moves_once, swaps
-from distlib.project.student import Student
 from tests.project import moving, swapping
 from tests.project.stores import further
 
 
 @pytest.fixture(autouse=True)
 def _patience(monkeypatch):
-    monkeypatch.setattr(form, "LIMIT_SECONDS", 600.0)  # on a busy machine, too
+    monkeypatch.setattr(scoring, "LIMIT_SECONDS", 600.0)  # on a busy machine, too
 
 
 def first_wrong(given, *checks):

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from symtable import symtable
 
-from tools.live import used
+from tools.bundle_python import used
 
 
 @dataclass(frozen=True)

@@ -1,7 +1,7 @@
 """What was written for a release goes on working: its notebooks say the same, and its names take the same calls.
 
-Each release has a file here, which `python -m tools.release` wrote. What its notebooks have in common with today's is
-held by the tests of those. So only the rest runs here.
+Each release has a file here, which `python -m tools.record_api` wrote. What its notebooks have in common with today's
+is held by the tests of those. So only the rest runs here.
 """
 
 from __future__ import annotations
@@ -13,9 +13,9 @@ import pickle
 import re
 import sys
 from collections.abc import Iterator, Mapping
-from functools import cache, reduce
+from functools import cache
 from importlib import import_module
-from inspect import Parameter, Signature, signature
+from inspect import Parameter, Signature, getattr_static, signature
 from typing import Any
 
 import pytest
@@ -28,7 +28,7 @@ from distlib import judge
 from tests.promise.differences import cells_to_run
 from tests.repository import ROOT
 from tools.outputs import difference
-from tools.release import PROMISES, call_of, notebooks, pages, said, things_to_save
+from tools.record_api import PROMISES, call_of, notebooks, pages, said, things_to_save
 
 RELEASES = [path.name.removesuffix(".json.gz") for path in sorted(PROMISES.glob("*.json.gz"))]
 
@@ -156,13 +156,20 @@ def test_only_what_differs_runs_with_what_it_needs() -> None:
 # The names.
 
 
+def find(module: str, name: str) -> Any:
+    """Return a name of a module, or a member of one of its classes as it is declared, without running a descriptor."""
+    owner, _, member = name.partition(".")
+    found = getattr(import_module(module), owner)
+    return getattr_static(found, member) if member else found
+
+
 def broken_names(promised: dict[str, dict[str, str]]) -> list[str]:
     """Return the names that are gone, and those that do not take every call that they took."""
     found = []
     for module, names in promised.items():
         for name, call in names.items():
             try:
-                thing = reduce(getattr, name.split("."), import_module(module))
+                thing = find(module, name)
             except (ImportError, AttributeError) as error:
                 found.append(f"{module}: {error}")
                 continue

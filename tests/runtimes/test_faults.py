@@ -27,7 +27,7 @@ from distlib.runtimes.faults import (
     nodes_of,
     pairs_between,
 )
-from distlib.runtimes.simulation import simulate
+from distlib.runtimes.simulator.simulation import simulate
 from distlib.runtimes.trace import Kind
 
 MESSAGES = 4000

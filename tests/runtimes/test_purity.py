@@ -19,8 +19,8 @@ import numpy as np
 import pytest
 
 from distlib.node import Node, Send, Step
-from distlib.runtimes.exploration import explore
-from tests.runtimes.exploration_examples import Bystanding
+from distlib.runtimes.explorer.exploration import explore
+from tests.runtimes.explorer.example_nodes import Bystanding
 
 generator, numpy_generator, numbers = random.Random(1), np.random.default_rng(1), itertools.count()
 draw = numpy_generator.random

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from distlib.figures.figure import taken
-from distlib.runtimes.replication import ReplicationFailed, replicate
+from distlib.runtimes.simulator.many_seeds import ReplicationFailed, replicate
 from distlib.systems.dask import cluster, plot_tasks
 from distlib.systems.server import SystemUnavailable
 

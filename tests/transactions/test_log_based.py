@@ -3,8 +3,8 @@
 import pytest
 
 from distlib import explore
+from distlib.analysis.mutation_testing import leave_out
 from distlib.exercise import exercises_of
-from distlib.runtimes.omission import leave_out
 from distlib.transactions import log_based as lb
 from distlib.transactions.log_based.log import OPENING
 

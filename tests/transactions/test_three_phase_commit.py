@@ -3,13 +3,13 @@
 import pytest
 
 from distlib import explore, simulate
+from distlib.analysis.mutants import useless
 from distlib.consistency.consensus import one_value
 from distlib.exercise import exercises_of
 from distlib.runtimes.trace import Kind
-from distlib.runtimes.useless import useless
 from distlib.transactions import three_phase_commit as tp
 from distlib.transactions.three_phase_commit.exercises import ended
-from tests.omissions import unnoticed
+from tests.mutation_testing import unnoticed
 
 AGREE = {"always": {"agree": tp.agree}, "messages": "multiset", "stop_at_violation": True}
 IN_TIME = {**AGREE, "within": tp.in_time, "timers": 3}

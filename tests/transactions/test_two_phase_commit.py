@@ -7,15 +7,15 @@ import pytest
 from scipy.integrate import quad
 
 from distlib import explore
+from distlib.analysis.mutants import useless
 from distlib.exercise import exercises_of
 from distlib.mathematics.latency import Constant, Exponential
 from distlib.node import Save, Send
 from distlib.runtimes.trace import Kind
-from distlib.runtimes.useless import useless
 from distlib.transactions import two_phase_commit as tpc
 from distlib.transactions.two_phase_commit.exercises import booked_twice, helped
 from distlib.transactions.two_phase_commit.protocol import ABORTED, Entry
-from tests.omissions import unnoticed
+from tests.mutation_testing import unnoticed
 
 SAFE = {"all or nothing": tpc.all_or_nothing}
 EVERY_WAY = {"crashes": 1, "always": SAFE, "sometimes": {"all booked": tpc.all_booked}}

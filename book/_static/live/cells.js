@@ -73,7 +73,7 @@ book.cells = (() => {
       say(""); // its code is not shown
       controls.classList.add("has-begun");
     }
-    const game = book.game({ place: answer, say, ask: isDrawn ? (_, ...more) => ask("drawn.play", ...more) : ask, run: played });
+    const game = book.game({ place: answer, say, ask: isDrawn ? (_, ...more) => ask("figure_to_game.play", ...more) : ask, run: played });
     play.onclick = () => game.go();
     const field = book.editor(cell.querySelector(".cell_input pre"), { run, leave: () => tryIt.focus() });
 

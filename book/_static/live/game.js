@@ -1,5 +1,5 @@
 /* The reader takes the network's seat. Python turns a run into a picture with buttons, and each of them holds the run that
- * comes of it: see distlib/game.py. */
+ * comes of it: see distlib/browser/game.py. */
 "use strict";
 book.game = (() => {
   const PATIENCE_MILLISECONDS = 700;

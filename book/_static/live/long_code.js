@@ -1,4 +1,4 @@
-/* An editor for code of more than a few lines: CodeMirror, fetched when the book was built (tools/editor.py). It works on
+/* An editor for code of more than a few lines: CodeMirror, fetched when the book was built (tools/bundle_editor.py). It works on
  * the text field that was there, which the page goes on reading and writing. */
 import { defaultKeymap, history, historyKeymap, indentWithTab } from "./codemirror/codemirror-commands.js";
 import { python } from "./codemirror/codemirror-lang-python.js";

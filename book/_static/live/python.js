@@ -90,7 +90,7 @@ book.python = (() => {
       book.python.start();
       running.port.postMessage({ name, values, isTrial: true });
     },
-    /* Call a function of distlib.live, and promise what it returns. `say` is told how far it is. */
+    /* Call a function of distlib.browser.cells, and promise what it returns. `say` is told how far it is. */
     ask(name, values, { say = () => {}, owner } = {}) {
       if (asked) throw new Error("Python is at work");
       book.python.start(owner);

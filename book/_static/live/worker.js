@@ -34,16 +34,16 @@ async function start(files) {
     return await load(files, { _loadSnapshot: new Response(memory).arrayBuffer() });
   } catch {}
   const python = await load(files);
-  python.pyimport("distlib.live").prepare();
+  python.pyimport("distlib.browser.cells").prepare();
   return python;
 }
 
 onmessage = async ({ data, ports: [page] }) => {
   let python;
-  /* Call a function of distlib.live, or of another module: "drawn.play". */
+  /* Call a function of distlib.browser.cells, or of a module beside it: "figure_to_game.play". */
   const call = (name, values) => {
-    const [said, module = "live"] = name.split(".").reverse();
-    return python.pyimport(`distlib.${module}`)[said](...values);
+    const [said, module = "cells"] = name.split(".").reverse();
+    return python.pyimport(`distlib.browser.${module}`)[said](...values);
   };
   let tried; // what was called before anybody asked, and what it returned
   const ready = start(data.files);

@@ -9,13 +9,13 @@ from numpy.random import default_rng
 
 from distlib.caching.coherence.mistakes import PlainCache, SilentDatabase
 from distlib.caching.coherence.protocol import Cache, Database, Get, Hit, Reader, Write, WriteBackCache, stale
-from distlib.figures.diagram import spacetime
 from distlib.figures.interactive import dial
+from distlib.figures.spacetime import spacetime
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Exponential
 from distlib.node import Node, Send, SetTimer
 from distlib.runtimes.faults import Crash, Link, Network, Pause
-from distlib.runtimes.simulation import Run, simulate
+from distlib.runtimes.simulator.simulation import Run, simulate
 from distlib.runtimes.trace import Kind
 
 

@@ -21,7 +21,7 @@ from distlib.caching.fault_tolerance.protocol import (
 from distlib.figures.table import matrix
 from distlib.mathematics.domain import domain
 from distlib.node import Map
-from distlib.runtimes.simulation import Run, simulate
+from distlib.runtimes.simulator.simulation import Run, simulate
 from distlib.runtimes.trace import Kind
 
 PLAIN = Cache()

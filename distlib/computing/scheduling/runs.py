@@ -12,9 +12,9 @@ from distlib import explore
 from distlib.computing.scheduling.protocol import Worker, all_done, none_twice, shared
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Exponential
-from distlib.runtimes.exploration import Exploration
+from distlib.runtimes.explorer.exploration import Exploration
 from distlib.runtimes.faults import Link, Network
-from distlib.runtimes.simulation import Run, simulate
+from distlib.runtimes.simulator.simulation import Run, simulate
 
 
 class Job(NamedTuple):

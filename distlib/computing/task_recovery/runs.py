@@ -5,15 +5,15 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from distlib.computing.task_recovery.protocol import BILLS, Coordinator, Done, Run, Store, Worker
-from distlib.figures.diagram import spacetime
 from distlib.figures.interactive import dial
+from distlib.figures.spacetime import spacetime
 from distlib.figures.table import matrix
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Constant, Exponential
 from distlib.node import Save, SetTimer
-from distlib.runtimes import simulation
 from distlib.runtimes.faults import Crash, CrashRandomly
-from distlib.runtimes.simulation import simulate
+from distlib.runtimes.simulator import simulation
+from distlib.runtimes.simulator.simulation import simulate
 from distlib.runtimes.trace import Kind
 
 MINUTE, HOUR = 60.0, 3600.0

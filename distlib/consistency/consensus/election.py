@@ -19,7 +19,7 @@ from distlib.consistency.consensus.runs import brief, servers, written
 from distlib.figures import svg
 from distlib.figures.figure import Figure
 from distlib.figures.interactive import dial
-from distlib.figures.signs import arrowhead
+from distlib.figures.spacetime_symbols import arrowhead
 from distlib.node import Send
 
 COLUMN = 128  # pixels from one server to the next

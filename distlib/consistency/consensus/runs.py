@@ -10,7 +10,7 @@ from distlib.consistency.consensus.members import MemberServer
 from distlib.consistency.consensus.paxos import Acceptor, Proposer
 from distlib.consistency.consensus.protocol import LEADER, Entry, Place, Server, answers, leaders
 from distlib.figures.table import matrix
-from distlib.linearizability import check_linearizable, counter
+from distlib.judge.linearizability import check_linearizable, counter
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Constant, Exponential
 from distlib.node import Complete, Map, Node, Save, SetTimer
@@ -24,7 +24,7 @@ from distlib.runtimes.faults import (
     PartitionRandomly,
     PauseRandomly,
 )
-from distlib.runtimes.simulation import simulate
+from distlib.runtimes.simulator.simulation import simulate
 from distlib.runtimes.trace import Kind
 
 ADD = ("add", 1)  # give me the next number

@@ -9,7 +9,7 @@ from distlib.consistency.leader_election.protocol import Count, Disk, Granted, L
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Constant, Exponential
 from distlib.runtimes.faults import Link, Network, PauseRandomly
-from distlib.runtimes.simulation import simulate
+from distlib.runtimes.simulator.simulation import simulate
 
 
 def office(disk=Disk, lock=Lock, worker=Worker, jobs=1):

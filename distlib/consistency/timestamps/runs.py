@@ -8,7 +8,7 @@ from distlib.consistency.timestamps.protocol import Client, Server
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Constant
 from distlib.runtimes.faults import Clock, Link, Network
-from distlib.runtimes.simulation import simulate
+from distlib.runtimes.simulator.simulation import simulate
 
 
 def pair(server=Server):

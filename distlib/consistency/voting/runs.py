@@ -7,16 +7,16 @@ import numpy as np
 from distlib.consistency.voting.model import MINUTES, majority, minutes_down
 from distlib.consistency.voting.protocol import Client, Replica
 from distlib.figures import svg
-from distlib.figures.diagram import spacetime
 from distlib.figures.figure import Figure
 from distlib.figures.interactive import dial
-from distlib.linearizability import linearizable
-from distlib.linearizability import register as one_copy
+from distlib.figures.spacetime import spacetime
+from distlib.judge.linearizability import linearizable
+from distlib.judge.linearizability import register as one_copy
 from distlib.mathematics.domain import domain, require
 from distlib.mathematics.latency import Exponential
 from distlib.node import Complete
 from distlib.runtimes.faults import Link, Network
-from distlib.runtimes.simulation import simulate
+from distlib.runtimes.simulator.simulation import simulate
 
 like_one_copy = linearizable(one_copy(0))
 """Whether the clients see only what a single copy could have shown them."""

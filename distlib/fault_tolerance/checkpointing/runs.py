@@ -8,7 +8,7 @@ from distlib.fault_tolerance.checkpointing.protocol import Branch, adds_up
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Exponential
 from distlib.runtimes.faults import Link, Network
-from distlib.runtimes.simulation import simulate
+from distlib.runtimes.simulator.simulation import simulate
 
 
 def bank(branch=Branch):

@@ -6,7 +6,7 @@ from distlib.fault_tolerance.failover.protocol import PRIMARY, STANDBY, Customer
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Exponential
 from distlib.runtimes.faults import Link, Network, Partition
-from distlib.runtimes.simulation import simulate
+from distlib.runtimes.simulator.simulation import simulate
 
 
 def pair(database=Database, monitor=Monitor, **customers):

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from numpy.random import default_rng
 
-from distlib.figures.diagram import spacetime
 from distlib.figures.interactive import dial
+from distlib.figures.spacetime import spacetime
 from distlib.file_systems.file_consistency.leases import Borrow, LendingServer, Reader
 from distlib.file_systems.file_consistency.merging import File, Laptop
 from distlib.file_systems.file_consistency.mistakes import LateReader
@@ -13,7 +13,7 @@ from distlib.file_systems.file_consistency.protocol import Editor, Server
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Constant, Exponential
 from distlib.runtimes.faults import Clock, Link, Network, Pause
-from distlib.runtimes.simulation import Run, simulate
+from distlib.runtimes.simulator.simulation import Run, simulate
 from distlib.runtimes.trace import Kind
 
 DISHES = ("cake", "salad", "bread", "soup", "cheese", "fruit", "juice", "crisps", "pizza", "ice")

@@ -9,7 +9,7 @@ from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Exponential
 from distlib.node import Node, World
 from distlib.runtimes.faults import Link, Network
-from distlib.runtimes.simulation import simulate
+from distlib.runtimes.simulator.simulation import simulate
 from distlib.runtimes.trace import Kind
 
 LEG = Exponential(0.001)

@@ -12,7 +12,7 @@ from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Constant, Exponential
 from distlib.node import CancelTimer, Node, Send, SetTimer
 from distlib.runtimes.faults import Link, Network
-from distlib.runtimes.simulation import Run, simulate
+from distlib.runtimes.simulator.simulation import Run, simulate
 from distlib.runtimes.trace import Kind
 
 COPY_SECONDS = 0.32  # 64 MB at 200 MB/s

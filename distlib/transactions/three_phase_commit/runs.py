@@ -10,7 +10,7 @@ from distlib.consistency.consensus.paxos import Acceptor, Proposer
 from distlib.mathematics.latency import Exponential
 from distlib.node import Save, SetTimer, World
 from distlib.runtimes.faults import Crash, Link, Network, Partition
-from distlib.runtimes.simulation import simulate
+from distlib.runtimes.simulator.simulation import simulate
 from distlib.transactions.three_phase_commit.protocol import FINAL, READY, YES, AllSaidYes, Ask, Bank, Coordinator, Tell
 
 WINDOW_SECONDS = 0.005

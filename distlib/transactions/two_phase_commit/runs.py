@@ -8,16 +8,16 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from distlib.figures.diagram import spacetime
-from distlib.figures.digest import labels
 from distlib.figures.interactive import dial
+from distlib.figures.spacetime import spacetime
+from distlib.figures.spacetime_filter import labels
 from distlib.figures.table import matrix
 from distlib.node import Map, Node, Send, SetTimer
 from distlib.runtimes.trace import Kind
 from distlib.transactions.two_phase_commit.protocol import TONES, Bank, Begin, Coordinator, states
 
 if TYPE_CHECKING:
-    from distlib.runtimes.simulation import Run
+    from distlib.runtimes.simulator.simulation import Run
 
 EVERY_SECONDS = 0.02  # one transfer after another
 
@@ -53,7 +53,7 @@ def run(nodes, seed=1, *, dies_after=None, dies_at=None, back_after=None, until=
     """Simulate the nodes; the coordinator may die after so many effects, or at a time, and come back later."""
     from distlib.mathematics.latency import Constant
     from distlib.runtimes.faults import Link, Network
-    from distlib.runtimes.simulation import simulate
+    from distlib.runtimes.simulator.simulation import simulate
     from distlib.transactions.two_phase_commit.model import DECISION_SECONDS, LEG, PROMISE_SECONDS
 
     faults = deaths(dies_after, dies_at, back_after)
@@ -63,7 +63,7 @@ def run(nodes, seed=1, *, dies_after=None, dies_at=None, back_after=None, until=
 
 def deploy(nodes, *, dies_after=None, dies_at=None, back_after=None, until=10.0) -> Run:
     """Run the nodes as processes that talk over TCP. The coordinator dies as in `run`, by ``kill -9``."""
-    from distlib.network import deploy
+    from distlib.runtimes.sockets.supervisor import deploy
 
     return deploy(nodes, faults=deaths(dies_after, dies_at, back_after), until_seconds=until)
 
@@ -80,7 +80,7 @@ def chaos(seed: int, **mistake) -> Run:
     """Run ten transfers in 20 s of crashes and splits, with one message in ten lost and one in ten repeated."""
     from distlib.mathematics.latency import Exponential, LogNormal
     from distlib.runtimes.faults import CrashRandomly, Link, Network, PartitionRandomly
-    from distlib.runtimes.simulation import simulate
+    from distlib.runtimes.simulator.simulation import simulate
 
     nodes = banks(3, 10, patience=0.2, pause=2.0, **mistake)
     faults = [CrashRandomly([*nodes][1:], Exponential(2.0), Exponential(0.3)),

@@ -1,0 +1,85 @@
+"""Hooks through which a host, such as a page of the book, changes what a few functions do.
+
+A page has to cap the size of an exploration, remember its result, and draw random numbers without numpy. It installs a
+replacement in the hook of the function concerned, so it makes no difference when or by which name that function was
+imported.
+
+>>> greeting = Hook()
+>>> @greeting.attach
+... def greet(name):
+...     return f"hello, {name}"
+>>> with greeting.replaced_by(lambda name: greet(name).upper()):
+...     greet("reader")
+'HELLO, READER'
+>>> greet("reader")
+'hello, reader'
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager
+from contextvars import ContextVar
+from functools import wraps
+from typing import Any, ParamSpec, TypeAlias, TypeVar
+
+Arguments = ParamSpec("Arguments")
+Result = TypeVar("Result")
+Replacement: TypeAlias = Callable[..., Any]
+
+
+class Hook:
+    """A stack of replacements for a function.
+
+    The most recent replacement is called in place of the function, with the same arguments. If it calls the function
+    itself, that call goes to the replacement below it, and finally to the original.
+    """
+
+    def __init__(self) -> None:
+        self._installed: tuple[Replacement, ...] = ()
+        self._current: ContextVar[tuple[Replacement, ...]] = ContextVar("replacements")
+
+    def attach(self, function: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
+        """Decorate a function so that this hook can replace it."""
+
+        @wraps(function)
+        def hooked(*arguments: Arguments.args, **options: Arguments.kwargs) -> Result:
+            replacements = self._replacements()
+            if not replacements:
+                return function(*arguments, **options)
+            with self._using(replacements[:-1]):
+                result: Result = replacements[-1](*arguments, **options)
+                return result
+
+        return hooked
+
+    def install(self, replacement: Replacement) -> None:
+        """Replace the function for the rest of the process."""
+        self._installed = (replacement,)
+
+    def replaced_by(self, replacement: Replacement) -> AbstractContextManager[None]:
+        """Replace the function within a `with` block."""
+        return self._using((*self._replacements(), replacement))
+
+    def suspended(self) -> AbstractContextManager[None]:
+        """Call the original function within a `with` block."""
+        return self._using(())
+
+    def _replacements(self) -> tuple[Replacement, ...]:
+        return self._current.get(self._installed)
+
+    @contextmanager
+    def _using(self, replacements: tuple[Replacement, ...]) -> Iterator[None]:
+        token = self._current.set(replacements)
+        try:
+            yield
+        finally:
+            self._current.reset(token)
+
+
+EXPLORE = Hook()
+"""For `explore`."""
+SPACETIME = Hook()
+"""For `spacetime`."""
+RANDOM_FRACTIONS = Hook()
+"""For the simulator's streams of uniform random numbers."""

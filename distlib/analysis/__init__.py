@@ -1,0 +1,7 @@
+"""Analyses built on the model checker.
+
+- `induction` has `explain`, which checks that a set of invariants is inductive.
+- `mutation_testing` has `leave_out`, which removes one effect at a time and reports the removals that no claim detects.
+  `mutants` builds the altered node classes, and `effect_sites` finds the source line of each effect.
+- `unneeded_lines` adds that report to the result of `explore` when the protocol was written by the reader.
+"""

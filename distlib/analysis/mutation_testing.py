@@ -1,0 +1,267 @@
+"""What a claim proves: leave out what the nodes do, one thing at a time, and ask the claim again.
+
+A claim that always holds may look at nothing, and a line of a protocol may do nothing. Both show when something is
+missing and nobody notices. A handler's effects are values, so a node that never does one of them needs no change in the
+code: it is the same node, whose step lacks that effect.
+
+Five nodes are of no use whatever the protocol is, and a claim should notice each: one that does nothing, one that never
+saves, one that is dead after its first crash, one that says everything once and never again, and one that does its
+work once in its life.
+
+Source: to judge a test by the faults that it notices is mutation testing: DeMillo, Lipton and Sayward, "Hints on test
+data selection", IEEE Computer, 1978.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, fields, is_dataclass
+from functools import cached_property, partial
+from typing import Any, NamedTuple
+
+from distlib import _hooks
+from distlib.analysis.effect_sites import OPTIONAL, Place, Places
+from distlib.analysis.mutants import LEFT_OUT, USELESS, AnyNode, altered, leaving_out, named
+from distlib.node import Effect, World, handler_of
+from distlib.runtimes.explorer.breadth_first import Bounds, Search
+from distlib.runtimes.explorer.exploration import Exploration, explore
+from distlib.runtimes.explorer.options import Rules
+from distlib.runtimes.explorer.state_space import Move, Space
+from distlib.runtimes.explorer.transitions import Reading
+from distlib.runtimes.trace import Kind
+
+EITHER = "Either the claims ask too little, or the protocol does not need them."
+
+
+class Omission(NamedTuple):
+    """What was left out, in words, such as "Bank.on_prepare: save", and whether a claim fails without it."""
+
+    what: str
+    is_noticed: bool | None
+
+
+@dataclass(frozen=True, repr=False)
+class Omissions:
+    """All that is left out, one at a time, when somebody wants to know. Printed, it says what nobody missed."""
+
+    nodes: Mapping[str, AnyNode]
+    options: Mapping[str, Any]
+
+    @cached_property
+    def changes(self) -> Sequence[tuple[str, Mapping[type[AnyNode], type[AnyNode]]]]:
+        """What can be left out, in words, each with the classes that lack it, by those that do not."""
+        changes = [
+            (f"{kind.__name__}.{handler}: {thing}", {kind: altered(kind, leaving_out(partial(_is, handler, thing)))})
+            for kind, things in _what_is_done(self.nodes, self.options).items()
+            for handler, thing in things
+        ]
+        kinds = {type(node): _with_article(type(node).__name__) for node in self.nodes.values()}
+        for what, change in USELESS.items():
+            changes += [(f"{name} that {what}", {kind: altered(kind, change)}) for kind, name in kinds.items()]
+        return changes
+
+    def without(self, what: str) -> dict[str, Any]:
+        """Return what to explore where this is left out."""
+        return _instead(dict(self.changes)[what], self.nodes, **self.options)
+
+    @cached_property
+    def tried(self) -> tuple[Omission, ...]:
+        """What was left out, and whether a claim fails without it."""
+        answers = [
+            Omission(what, _is_noticed(_explore(others, self.nodes, **self.options))) for what, others in self.changes
+        ]
+        return tuple(omission for omission in answers if omission.is_noticed is not None)
+
+    @property
+    def unnoticed(self) -> list[str]:
+        """What nobody missed, in words."""
+        return [omission.what for omission in self.tried if not omission.is_noticed]
+
+    @cached_property
+    def places(self) -> Mapping[Place, bool]:
+        """For each place in the source where something is done, whether a claim fails without it."""
+        return needed_places(self.nodes, **self.options) or {}
+
+    def __str__(self) -> str:
+        count = f"{len(self.tried)} things were left out, one at a time"
+        if not self.unnoticed:
+            return f"{count}. Each was missed."
+        lines = [f"{count}. Without these, all that you claim still holds:", *(f"  {what}" for what in self.unnoticed)]
+        return "\n".join([*lines, EITHER])
+
+    __repr__ = __str__
+
+
+def leave_out(nodes: Mapping[str, AnyNode], **options: Any) -> Omissions:
+    """Leave out what the nodes do, one thing at a time, and ask the claims again.
+
+    They must hold for the nodes as they are. Nodes and options are those of
+    :func:`~distlib.runtimes.explorer.exploration.explore`. What is returned can be printed, or given to
+    :func:`~distlib.figures.source.source`, which marks the lines that a claim needs.
+
+    >>> from dataclasses import dataclass, replace
+    >>> from distlib.node import Message, Node, Save, Send
+    >>> @dataclass(frozen=True)
+    ... class Take(Message):
+    ...     pass
+    >>> @dataclass(frozen=True)
+    ... class Yours(Message):
+    ...     pass
+    >>> @dataclass(frozen=True)
+    ... class Lock(Node):
+    ...     owner: str = ""
+    ...     def on_start(self, saved):
+    ...         return replace(self, owner=saved or ""), ()
+    ...     def on_take(self, client):
+    ...         if self.owner:
+    ...             return self, ()
+    ...         return replace(self, owner=client), (Save(client), Send(client, Yours()))
+    >>> @dataclass(frozen=True)
+    ... class Client(Node):
+    ...     holds: bool = False
+    ...     def on_start(self, saved):
+    ...         return self, (Send("lock", Take()),)
+    ...     def on_yours(self, lock):
+    ...         return replace(self, holds=True), ()
+    >>> nodes = {"a": Client(), "b": Client(), "lock": Lock()}
+    >>> exclusive = {"one at a time": lambda world: not all(client.holds for client in world.of(Client))}
+    >>> print(leave_out(nodes, crashes={"lock": 1}, always=exclusive))
+    7 things were left out, one at a time. Without these, all that you claim still holds:
+      Client.on_start: send take
+      Lock.on_take: send yours
+      a Client that does nothing
+      a Lock that does nothing
+      a Lock that is dead after its first crash
+    Either the claims ask too little, or the protocol does not need them.
+
+    Nobody has asked that anybody ever gets the lock:
+
+    >>> served = {"somebody is served": lambda world: any(client.holds for client in world.of(Client))}
+    >>> leave_out(nodes, crashes={"lock": 1}, always=exclusive, sometimes=served).unnoticed
+    ['a Lock that is dead after its first crash']
+    """
+    whole = explore(nodes, **options)
+    if whole.bound != "within" or whole.violations or whole.stuck:
+        whole.require_holds()
+    return Omissions(nodes, _bounded(options, whole.states))
+
+
+def _bounded(options: Mapping[str, Any], states: int) -> dict[str, Any]:
+    """Return the options for nodes that lack something, where those that lack nothing have so many states.
+
+    There may be more states then, and more still after a loss. A claim that nothing breaks among so many notices
+    nothing.
+    """
+    return {"max_states": 10 * states + 1000} | dict(options) | {"stop_at_violation": True}
+
+
+def _with_article(name: str) -> str:
+    return f"{'an' if name[0] in 'AEIO' else 'a'} {name}"
+
+
+def _is(handler: str, thing: str, own: str, effect: Effect) -> bool:
+    return own == handler and named(effect) == thing
+
+
+def needed_places(
+    nodes: Mapping[str, AnyNode], most_states: int | None = None, **options: Any
+) -> dict[Place, bool] | None:
+    """Return for each place in the source where nodes do something whether a claim fails without it.
+
+    The claims must hold for these nodes. Return None if it takes more than `most_states` in all to find out.
+    """
+    places = Places()
+    kinds = {type(node) for node in nodes.values()}
+    watched = {kind: altered(kind, lambda node, handler, stimulus, step: step, places.run) for kind in kinds}
+    unasked: Any = {"always": {}, "sometimes": {}, "eventually_possible": {}}
+    whole = _explore_variant(watched, nodes, **{**options, **unasked})
+    options = _bounded(options, whole.states)
+    answers = {}
+    for place in sorted(places.all):
+        if most_states is not None:
+            options["max_states"] = most_states
+        left_out = leaving_out(partial(places.is_at, place))
+        found = _explore({kind: altered(kind, left_out, places.run) for kind in kinds}, nodes, **options)
+        if most_states is not None and found is not None:
+            most_states -= found.states
+            if most_states < 1 or (found.bound or "").startswith("max_states"):
+                return None
+        answers[place] = _is_noticed(found) is not False
+    return answers
+
+
+def _instead(others: Mapping[type[AnyNode], type[AnyNode]], nodes: Mapping[str, Any], **options: Any) -> dict[str, Any]:
+    """Return what to explore if nodes are of other classes."""
+
+    def alter(node: Any) -> Any:
+        if type(node) not in others:
+            return node
+        known = fields(node) if is_dataclass(node) else ()
+        return others[type(node)](**{each.name: getattr(node, each.name) for each in known if each.init})
+
+    def shows(world: World) -> bool:
+        changed: list[Any] = [node for other in others.values() for node in world.of(other)]
+        return any(LEFT_OUT in node._noted for node in changed)
+
+    start = {name: (alter(node), effects) for name, (node, effects) in options.get("start", {}).items()}
+    sometimes = {**options.get("sometimes", {}), LEFT_OUT: shows}
+    instead = {name: alter(node) for name, node in nodes.items()}
+    return {**options, "nodes": instead, "start": start, "sometimes": sometimes}
+
+
+def _explore_variant(
+    others: Mapping[type[AnyNode], type[AnyNode]], nodes: Mapping[str, AnyNode], **options: Any
+) -> Exploration:
+    """Explore with some node classes replaced. A page must not mistake this for the exploration that its cell ran."""
+    with _hooks.EXPLORE.suspended():
+        return explore(**_instead(others, nodes, **options))
+
+
+def _explore(
+    others: Mapping[type[AnyNode], type[AnyNode]], nodes: Mapping[str, AnyNode], **options: Any
+) -> Exploration | None:
+    """Explore with nodes of other classes; return None if the nodes themselves miss what these leave out."""
+    try:
+        return _explore_variant(others, nodes, **options)
+    except (ArithmeticError, AssertionError, AttributeError, LookupError, TypeError, ValueError):
+        return None
+
+
+def _is_noticed(found: Exploration | None) -> bool | None:
+    """Return whether a claim fails in what was explored instead; None if what was left out is never done there."""
+    if found is None:
+        return True
+    unwitnessed = found.unwitnessed if found.bound in (None, "within") else ()
+    if LEFT_OUT in unwitnessed:
+        return None
+    return bool(found.violations or found.stuck or unwitnessed)
+
+
+def _what_is_done(
+    nodes: Mapping[str, AnyNode], options: Mapping[str, Any]
+) -> dict[type[AnyNode], list[tuple[str, str]]]:
+    """Return what the nodes of each class do in some state: pairs of a handler and a thing."""
+    known = {each.name for each in fields(Rules)}
+    space = Space(nodes, Rules(names=tuple(nodes), **{name: value for name, value in options.items() if name in known}))
+    bounds = Bounds(options.get("within"), options["max_states"], options.get("max_depth"), False)
+    Search(space, {"always": {}, "sometimes": {}, "eventually_possible": {}}, bounds).run()
+    done: dict[type[AnyNode], set[tuple[str, str]]] = {type(node): set() for node in nodes.values()}
+    for node, reacted in zip(nodes.values(), space.reacted, strict=True):
+        for moves in reacted.values():
+            done[type(node)].update(thing for move in moves for thing in _things(space, move))
+    return {kind: sorted(things) for kind, things in done.items()}
+
+
+def _things(space: Space, move: Move) -> Iterator[tuple[str, str]]:
+    """Yield what a node does in a move, each thing with its handler. What follows a reading is done by `on_clock`."""
+    if move.reaction is None or move.event is Kind.CRASH:
+        return
+    handler = {Kind.START: "on_start", Kind.TIMER: "on_timer"}.get(move.event)
+    if handler is None:
+        assert isinstance(move.subject, int)
+        handler = handler_of(space.messages[move.subject][2].__class__)
+    for happening in move.reaction.script.happenings:
+        if isinstance(happening, Reading):
+            handler = "on_clock"
+        elif isinstance(happening, OPTIONAL):
+            yield handler, named(happening)

@@ -1,0 +1,5 @@
+"""The Python that runs inside the pages of the book, where only the standard library is available.
+
+`cells` runs an edited cell, `game` lets the reader schedule a run by hand, `figure_to_game` opens a drawn
+counterexample as a game, and `translation` renders the output in the language of the page.
+"""

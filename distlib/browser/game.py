@@ -1,0 +1,463 @@
+"""The reader takes the network's seat: what happens next is theirs to choose, and a claim is theirs to break.
+
+A run is a short text, three letters a step. :meth:`Game.show` turns it into HTML in which each button holds the run
+that comes of it. So to take a step back, to follow a hint and to open a friend's link are one thing: to show a run. The
+letters come from the words of a step, not from its number: where the protocol was changed, the same run goes on as far
+as it can. What stands behind a dot in a run has not happened yet: it comes next, unless the reader wants something
+else. So one can go through a run step by step, back and forth.
+
+The reader wins where an `always` does not hold, and where an `eventually_possible` is out of reach for good.
+
+What can happen is what :func:`~distlib.runtimes.explorer.exploration.explore` tries. Its search goes on behind the
+game, from where the run stands, and :meth:`Game.look_ahead` says what it has found so far.
+
+Examples
+--------
+>>> from distlib.transactions import two_phase_commit as tpc
+>>> game = Game(tpc.banks(2), crashes=1, always={"all or nothing": tpc.all_or_nothing})
+>>> html = game.show("")
+>>> "coordinator" in html, "data-run" in html
+(True, True)
+>>> while not game.has_looked():
+...     game.look_further()
+>>> "Nobody can break it" in game.look_ahead()
+True
+"""
+
+from __future__ import annotations
+
+import re
+from base64 import urlsafe_b64encode
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import fields
+from time import monotonic
+from typing import Any, NamedTuple
+from zlib import crc32
+
+from distlib.analysis.induction import say
+from distlib.figures.figure import LARGEST_STRETCH
+from distlib.figures.spacetime import spacetime
+from distlib.figures.svg import escape
+from distlib.figures.wording import words
+from distlib.node import Node, World, require_nodes
+from distlib.runtimes.explorer.breadth_first import Bounds, Predicate, Search
+from distlib.runtimes.explorer.options import Rules, join
+from distlib.runtimes.explorer.path_to_trace import replay
+from distlib.runtimes.explorer.state_space import Move, Space
+from distlib.runtimes.explorer.world_view import HistoryIsReadError
+from distlib.runtimes.trace import Kind, Trace
+
+LETTERS = 3
+"""How many letters of a run stand for a step."""
+LATER = "."
+"""What stands behind it in a run has not happened yet."""
+MOST_STATES = 50_000
+MOMENT_SECONDS = 0.2
+"""For how long a search goes on before whoever plays has a say again."""
+MOST_STATES_AT_ONCE = 5_000
+"""How many states are tried before a picture is shown, to see whether a goal is out of reach."""
+RULES = {field.name for field in fields(Rules)} - {"names"}
+
+
+class Step(NamedTuple):
+    """Something that can happen next: to whom, what in words, the state after it, and how a run writes it."""
+
+    name: str
+    said: str
+    move: Move
+    state: int
+    letters: str
+
+
+class Told(Space):
+    """All that can happen, told by the steps that were taken: others may lead to the same states."""
+
+    taken: Iterator[Move]
+
+    def step(self, state: int, following: int) -> Move:
+        """Return the next step that was taken."""
+        return next(self.taken)
+
+
+class Ahead(Search):
+    """The search of an exploration, but from some states in the middle of a run, and a piece at a time."""
+
+    def __init__(self, game: Game, states: Sequence[int], max_states: int = MOST_STATES) -> None:
+        claims = {"always": game.always, "sometimes": {}, "eventually_possible": game.goals}
+        super().__init__(game.space, claims, Bounds(game.within, max_states, None, stop_at_violation=True))
+        self._locked: int | None = None
+        for state in states:
+            self._meet(state, -1)
+
+    @property
+    def is_over(self) -> bool:
+        """Whether a claim broke, or all was tried, or enough."""
+        return self.bound is not None or self._expanded == len(self.states)
+
+    def go_on(self) -> None:
+        """Search for a moment."""
+        end = monotonic() + MOMENT_SECONDS
+        while not self.is_over and monotonic() < end:
+            self._expand(self.states[self._expanded : self._expanded + 64])
+        if self.is_over and not self.violated and not self.broken_by:
+            self._locked = min((numbers[0] for numbers in self.find_stuck().values()), default=None)
+
+    def broken_after(self, before: int | None) -> list[str]:
+        """Return the claims that are broken already: by the state where this begins, or by the step from another."""
+        if before is not None and self._steps_always:
+            self._judge_steps(before, self.states[:1])
+        return [*self.violated, *self.broken_by]
+
+    def shortest_way(self) -> list[int]:
+        """Return the states on a shortest way to where a claim breaks, if one was found."""
+        for number in self.violated.values():
+            return self.way_to(number)
+        for number, reached in self.broken_by.values():
+            return [*self.way_to(number), reached]
+        return [] if self._locked is None else self.way_to(self._locked)
+
+    def steps_tried(self) -> int:
+        """Return how many steps ahead everything was tried."""
+        return len(self.way_to(self._expanded - 1)) - 1 if self._expanded else 0
+
+
+class WithoutFaults(Ahead):
+    """The same, if there is no other fault."""
+
+    def successors(self, state: int) -> tuple[Sequence[int], Sequence[int]]:
+        """Return the states one ordinary step on."""
+        return self.space.successors(state)[0], ()
+
+    def out_of_reach(self) -> list[str]:
+        """Return the goals that can never come true, as far as that is soon known."""
+        while not self.is_over and not all(1 in holds for holds in self._reached.values()):
+            self._expand(self.states[self._expanded : self._expanded + 64])
+        return [] if self.bound else [goal for goal, holds in self._reached.items() if 1 not in holds]
+
+
+class Game:
+    """A protocol to be broken. It takes what :func:`~distlib.runtimes.explorer.exploration.explore` takes."""
+
+    def __init__(self, nodes: Mapping[str, Node[Any, Any]], **options: Any) -> None:
+        require_nodes(nodes)
+        self._nodes = nodes
+        self.always: Mapping[str, Predicate] = options.get("always", {})
+        self.goals: Mapping[str, Predicate] = options.get("eventually_possible", {})
+        self.within: Predicate | None = options.get("within")
+        self._rules = {name: value for name, value in options.items() if name in RULES}
+        self._begin()
+
+    def _begin(self) -> None:
+        self.space = Told(self._nodes, Rules(names=tuple(self._nodes), **self._rules))
+        self._initial, *others = self.space.initial()
+        self._boots = [self._boot(state) for state in others]
+        """Other beginnings: somebody crashes while it boots."""
+        self._safe: set[int] = set()
+        """From where no claim can break any more."""
+        self._ways: dict[int, list[int]] = {}
+        """From where one can: the states on a shortest way there."""
+
+    def _record_history(self) -> None:
+        """Begin again with what clients did, for a claim reads it."""
+        self._rules["record_history"] = True
+        self._begin()
+
+    # What a page asks for ---------------------------------------------------------------------------------------------
+
+    def show(self, run: str, width: float = 385) -> str:
+        """Return a run as HTML: what has happened, and a button for each thing that can happen next."""
+        try:
+            self._follow(run)
+        except HistoryIsReadError:
+            self._record_history()
+            self._follow(run)
+        parts = [self._title(), self._picture(width), self._directions(), self._lanes(width), self._folds()]
+        return f'<div class="ds-game" data-run="{escape(_later(self._run, self._later))}">{"".join(parts)}</div>'
+
+    def show_trace(self, trace: Trace, width: float = 385) -> str:
+        """Return a run that an exploration of the same nodes has found, as HTML, a step before its end."""
+        run = ""
+        for time in range(round(trace[-1].time_seconds) + 1):
+            self._follow(run)
+            told = [event for event in trace if event.time_seconds <= time]
+            if time == 0 and told == [*self._trace()]:
+                continue
+            steps = self._steps(self._path[-1]) if time else self._boots
+            run += next((step.letters for step in steps if told == [*self._trace(step)]), "")
+        return self.show(_later(run[:-LETTERS], run[-LETTERS:]), width)
+
+    def look_further(self) -> None:
+        """Search on behind the game for a moment."""
+        ahead, run = self._ahead, self._run
+        try:
+            ahead.go_on()
+        except HistoryIsReadError:
+            self._record_history()
+            self._follow(run)
+            return
+        way = ahead.shortest_way()
+        self._ways |= {state: way[place:] for place, state in enumerate(way)}
+        if way and way[0] != self._path[-1]:  # somebody has to crash while it boots
+            self._ways[self._path[-1]] = [self._path[-1], *way]
+        if ahead.is_over and ahead.bound is None and not way:
+            self._safe.update(ahead.states)
+
+    def has_looked(self) -> bool:
+        """Whether the search behind the game has nothing more to find."""
+        state = self._path[-1]
+        return state in self._ways or state in self._safe or self._ahead.is_over
+
+    def look_ahead(self) -> str:
+        """Return as HTML in how few steps a claim can still be broken, as far as that is known."""
+        state, tried = self._path[-1], len(self._ahead.states)
+        if self._is_won or not (self.always or self.goals):
+            return ""
+        if way := self._ways.get(state):
+            hints = [step for step in self._choices() if step.state == way[1]]
+            buttons = [_button("Show me the next one", self._run + step.letters) for step in hints[:1]]
+            return f"<p>You can break it in <strong>{_count(len(way) - 1, 'step')}</strong>. {''.join(buttons)}</p>"
+        if state in self._safe:
+            if self._run:
+                return "<p>From here on nobody can break it, whatever happens. Take something back.</p>"
+            arrives = ", as long as what was sent may still arrive" * bool(self.goals and self.space.network == "set")
+            holds = f"It holds in all {len(self._safe):,} states that can follow{arrives}."
+            return f'<div class="ds-won"><p><strong>Nobody can break it.</strong> {holds}</p></div>'
+        steps = _count(self._ahead.steps_tried(), "step")
+        end = "That is as far as a page looks." if self._ahead.is_over else "Still looking …"
+        return f"<p>It takes more than {steps}, if it can be done: {tried:,} states were tried. {end}</p>"
+
+    # A run ------------------------------------------------------------------------------------------------------------
+
+    def _steps(self, state: int) -> Iterator[Step]:
+        """Yield what can happen next. What sounds the same gets a number, for it is not the same."""
+        heard: Counter[str] = Counter()
+        for node, name in enumerate(self.space.names):
+            for move in self.space.moves(node, state):
+                following = self.space.apply(state, move)
+                if self.within is not None and not self.within(self.space.world(following)):
+                    continue
+                said = say(self.space, move)
+                heard[name + said] += 1
+                if heard[name + said] > 1:
+                    said += f" ({heard[name + said]})"
+                yield Step(name, said, move, following, _letters(f"{name} {said}"))
+
+    def _boot(self, state: int) -> Step:
+        """Return what it takes to begin in a state that is not the usual one."""
+        boots = self.space.initial()
+        unusual = [move for move, usual in zip(boots[state], boots[self._initial], strict=True) if move != usual]
+        names = [self.space.names[move.node] for move in unusual]
+        said = join(f"{name} {_say_boot(move)}" for name, move in zip(names, unusual, strict=True))
+        said = said.removeprefix(f"{names[0]} ")
+        return Step(names[0], said, unusual[0], state, _letters(f"{names[0]} {said}"))
+
+    def _choices(self) -> list[Step]:
+        """Return all that can happen next."""
+        return [*([] if self._run else self._boots), *self._steps(self._path[-1])]
+
+    def _after(self, step: Step) -> list[int]:
+        """Return the states of the run, if this is its next step."""
+        is_boot = not self._run and step.move.event is Kind.START
+        return [step.state] if is_boot else [*self._path, step.state]
+
+    def _trace(self, *following: Step) -> Trace:
+        """Return what has happened, and perhaps one more step, as events."""
+        path = self._after(*following) if following else self._path
+        taken = [*self._taken, *following]
+        self.space.taken = iter([step.move for step in taken[len(taken) - len(path) + 1 :]])
+        return replay(self.space, path)
+
+    def _follow(self, run: str) -> None:
+        """Go where a run leads. A step that cannot happen here, for the protocol was changed, is left out."""
+        run, _, self._later = run.partition(LATER)
+        self._path, self._run = [self._initial], ""
+        self._taken: list[Step] = []
+        self._judge()
+        for place in range(0, len(run), LETTERS):
+            step = next((step for step in self._choices() if step.letters == run[place : place + LETTERS]), None)
+            if step is None or self._broken:
+                continue
+            self._path = self._after(step)
+            self._taken.append(step)
+            self._run += step.letters
+            self._judge()
+        self._out_of_reach: list[str] = []
+        if self.goals and not self._broken:
+            self._out_of_reach = WithoutFaults(self, self._path[-1:], MOST_STATES_AT_ONCE).out_of_reach()
+        self._ahead = self._here if self._run else Ahead(self, [*self.space.initial()])
+
+    def _judge(self) -> None:
+        """Hold the claims against where the run stands now, and the step to there."""
+        *before, state = self._path
+        self._here = Ahead(self, [state])
+        self._broken = self._here.broken_after(before[-1] if before else None)
+
+    def _guilty(self) -> list[str]:
+        """Return the nodes that contradict each other: without any one of them, no broken claim would be broken."""
+        state = self._path[-1]
+        nodes, saved = self.space.nodes(state), self.space.saved(state)
+        history = self.space.history(state) if self.space.records_history else ()
+        claims = [self.always[name] for name in self._here.violated]
+
+        def holds_without(name: str) -> bool:
+            rest = World({**nodes, name: None}, {**saved, name: None}, self.space.in_flight(state), history)
+            try:
+                return all(claim(rest) for claim in claims)
+            except Exception:  # it looks at this node
+                return True
+
+        up = [name for name, node in nodes.items() if node is not None]
+        guilty = [name for name in up if claims and holds_without(name)]
+        return guilty if 0 < len(guilty) < len(up) else [name for name in up if self._stands(name)]
+
+    # As HTML ----------------------------------------------------------------------------------------------------------
+
+    @property
+    def _is_won(self) -> bool:
+        return bool(self._broken or self._out_of_reach)
+
+    def _title(self) -> str:
+        if self._is_won:
+            what = f"{_quoted(self._broken, ' and ')} no longer holds."
+            if not self._broken:
+                what = f"{_quoted(self._out_of_reach, ' and ')} is out of reach for good."
+            stands = {name: self._stands(name) or "as it began" for name in self._guilty()}
+            stand = [f"{escape(name)}: <strong>{escape(how)}</strong>" for name, how in stands.items()]
+            return (
+                f'<div class="ds-won"><p><strong>Broken in {_count(len(self._taken), "step")}.</strong> '
+                f"{what}</p> <p>{', '.join(stand)}</p></div>"
+            )
+        aims = [f"break {_quoted(self.always, ' or ')}"] if self.always else []
+        aims += [f"put {_quoted(self.goals, ' or ')} out of reach for good"] if self.goals else []
+        goal = ", or ".join(aims) or "nothing is claimed to hold always, so look around"
+        rule = "Choose what happens next. Any timer may fire at any moment, however long it takes."
+        return (
+            f"<p><strong>You are the network. {goal[0].upper()}{goal[1:]}.</strong> "
+            f"{'' if self._run or self._later else rule}</p>"
+        )
+
+    def _picture(self, width: float) -> str:
+        """Draw what has happened, while there is room for all messages."""
+        if not self._taken:
+            return ""
+        latest = f"{self._taken[-1].name} {self._taken[-1].said}."
+        with suppress(ValueError):
+            return spacetime(self._trace(), latest, names=self.space.names, width=width, every_step=True).html
+        return f"<p>{escape(latest)}</p>"
+
+    def _stands(self, name: str) -> str:
+        """Return what a node says of itself, or else what it has learnt since it began."""
+        node = self.space.nodes(self._path[-1])[name]
+        if node is None:
+            return "down"
+        label = node.label()
+        first = self._nodes[name]
+        learnt = [
+            f"{field.replace('_', ' ')} {_say(getattr(node, field))}"
+            for field in getattr(type(node), "__match_args__", ())
+            if getattr(node, field) != getattr(first, field, None)
+        ]
+        return (label if isinstance(label, str) else label[0]) or ", ".join(learnt)
+
+    def _lanes(self, width: float) -> str:
+        """Return under the lane of each node what can happen to it next."""
+        if self._is_won:
+            return ""
+        steps = self._choices()
+        comes_again = self.space.network == "set"
+        before = {(step.name, step.said) for step in self._taken if comes_again and step.move.event is Kind.DELIVER}
+        lanes = []
+        for name in self.space.names:
+            own = [step for step in steps if step.name == name]
+            crashes = [step for step in own if step.move.reaction is not None and step.move.reaction.crashed]
+            calm = [step for step in own if step not in crashes]
+            again = [step for step in calm if (name, step.said) in before]
+            now = [step for step in calm if step not in again]
+            folds = _fold("once more …", again, self._run) + _fold("crash …", crashes, self._run)
+            lanes.append(
+                f"<div><strong>{escape(name)}</strong> <small>{escape(self._stands(name))}</small>"
+                f"{_buttons(now, self._run)}{folds}</div>"
+            )
+        return f'<div class="ds-lanes" style="max-width:{width * LARGEST_STRETCH:g}px">{"".join(lanes)}</div>'
+
+    def _directions(self) -> str:
+        """Return the ways back, and on to what comes next in a run that is already known."""
+        run, later = self._run, self._later
+        ways = []
+        if run:
+            ways += [_button("Take back", _later(run[:-LETTERS], run[-LETTERS:] + later))]
+            ways += [_button("From the start", _later("", run + later))]
+        coming = [step for step in self._choices() if step.letters == later[:LETTERS]]
+        if coming and not self._is_won:
+            said = f"Next: {coming[0].name} {coming[0].said}"
+            leads_nowhere = coming[0].state in self._safe  # whoever has seen that took it back to do something else
+            css = "ds-choice" if leads_nowhere else "ds-next"
+            ways += [_button(said, _later(run + later[:LETTERS], later[LETTERS:]), css)]
+        return f'<p class="ds-ways">{" ".join(ways)}</p>' if ways else ""
+
+    def _folds(self) -> str:
+        """Return what each node knows, and the run in words."""
+        nodes, saved = self.space.nodes(self._path[-1]), self.space.saved(self._path[-1])
+        known = []
+        for name, node in nodes.items():
+            fields = getattr(type(node), "__match_args__", ())
+            values = [f"{field.replace('_', ' ')}: {_say(getattr(node, field))}" for field in fields]
+            memory = ", ".join(values) or "nothing"
+            disk = "" if saved[name] is None else f". On its disk: {_say(saved[name])}"
+            known.append(f"{name}: {'down' if node is None else memory}{disk}")
+        return _list("What each node knows", "ul", known) + (
+            _list("In words", "ol", [f"{step.name} {step.said}" for step in self._taken]) if self._taken else ""
+        )
+
+
+def _count(count: int, thing: str) -> str:
+    return f"{count} {thing}{'s' * (count != 1)}"
+
+
+def _say(value: object) -> str:
+    """Return what a node keeps, in words."""
+    said = words(value)
+    return (said[1:-1] if said.startswith("{") else said) or "none"
+
+
+def _say_boot(move: Move) -> str:
+    """Return how the boot of a node went that went otherwise than usual."""
+    reaction = move.reaction
+    if reaction is None or not reaction.crashed:
+        return "starts with another time on its clock"
+    return f"crashes while it starts, before it can {reaction.script.happenings[reaction.applied]}"
+
+
+def _quoted(names: Iterable[str], between: str) -> str:
+    return between.join(f"“{escape(name)}”" for name in names)
+
+
+def _letters(told: str) -> str:
+    """Return how a run writes a step that is told in these words. Of a timer, the first links had others."""
+    told = re.sub("sees timer “(.*?)” fire", r"has waited for \1", told)
+    return urlsafe_b64encode(crc32(told.encode()).to_bytes(4, "big")).decode()[:LETTERS]
+
+
+def _later(run: str, later: str) -> str:
+    """Return how a run is written of which a part has not happened yet."""
+    return f"{run}{LATER}{later}" if later else run
+
+
+def _list(title: str, kind: str, entries: Iterable[str]) -> str:
+    """Return a fold that stays open from step to step."""
+    said = "".join(f"<li>{escape(entry)}</li>" for entry in entries)
+    return f'<details class="ds-stays"><summary>{title}</summary><{kind}>{said}</{kind}></details>'
+
+
+def _button(said: str, run: str, css: str = "ds-choice") -> str:
+    return f'<button class="{css}" data-run="{escape(run)}">{escape(said)}</button>'
+
+
+def _buttons(steps: Sequence[Step], run: str) -> str:
+    return "".join(_button(step.said, run + step.letters) for step in steps)
+
+
+def _fold(title: str, steps: Sequence[Step], run: str) -> str:
+    return f"<details><summary>{title}</summary>{_buttons(steps, run)}</details>" if steps else ""

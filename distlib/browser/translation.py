@@ -1,0 +1,203 @@
+"""What the program says, in another language: figures, tables and printed lines, after they were made.
+
+A table gives whole texts and patterns in the other language. ``{1}`` stands for a number or a name such as `p1`, and
+any other field for words, which are looked up in turn; but see :data:`KINDS`. So a number that changes makes no
+translation stale. What is not known as a whole stays as it is: half a sentence in each language helps nobody.
+
+>>> chinese = Words({"in doubt": "存疑", "{1} is {state}": "{1} {state}", "{count} of {1}": "{1} 次中 {count} 次"})
+>>> chinese.say("p1 is in doubt"), chinese.say("93 of 300"), chinese.say("p1 is in trouble")
+('p1 存疑', '300 次中 93 次', None)
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Mapping, Sequence
+from functools import cache, cached_property, wraps
+from html import escape, unescape
+from importlib.resources import files
+from itertools import count
+from math import copysign
+from typing import ParamSpec, TypeAlias
+
+from distlib.figures.svg import number, text_width
+
+Say: TypeAlias = Callable[[str], str | None]
+Given = ParamSpec("Given")
+
+THING = r"[-+−]?\d(?:[\d,]*\d)?(?:\.\d+)?|\b[a-z]\d+\b"
+NUMBERS = re.compile(rf"(?<![\w.{{]){THING}(?![\w}}])")
+FIELD = re.compile(r"\{([^{}]*)\}")
+KINDS = {"node": r"([\w-]+)", "word": "([a-z]+(?: [a-z]+)?)", "class": r"(\w+)", "error": r"(\w+Error)"}
+KINDS["claims"] = """((?:["“][^"”]+["”](?:, | and | or )?)+)"""
+"""What fields of these names hold. `class`, `error` and `value` are never looked up."""
+CODE = re.compile(
+    r"\w\(\w+=|\((?:'|\{?\d+\}?,)|',?\)|^(?:\w*[a-z_][A-Z_]\w*|True|False|None)$|^(?:✓ *)?(?:def|return|class) "
+)
+HAN, WIDE = "[\u3400-\u9fff]", "[\u3000-\u303f\u3400-\u9fff\uff00-\uffef]"
+MARK = "[\u3001\u3002\uff00-\uffef]"
+READ = re.compile(
+    r"""<pre>(?P<printed>[^<]*)</pre>
+    | <figcaption>(?P<caption>.*?)</figcaption> | <script\ type="application/json">(?P<data>.*?)</script>
+    | <(?:script|style)\b.*?</(?:script|style)> | (?<=>)\s*(?P<text>[^<>\s][^<>]*?)\s*(?=<)
+    | \ (?:aria-label|aria-valuetext|data-longest)="(?P<name>[^"]+)" """,
+    re.DOTALL | re.VERBOSE,
+)
+LANE = re.compile(r'<text x=\\?"([\d.]+)[^>]* class=\\?"ds-strong ds-m')  # also in the data of a dial
+BESIDE = re.compile(r'(?<=<text x=")([\d.]+)(?="[^>]* class="ds-small ds-halo[^>]*>([^<]*))')
+LEGEND = re.compile(r'([\d.]+)( [\d.]+ L )\1(?=[^>]*--d-paper\)" />(.*?)<defs>)')
+FULL = re.compile(r"^(.{50,})\n(?= *(?!\w+Error:|\d+ of \d+ |Step \d)(\S+))", re.MULTILINE)
+
+
+def general(text: str) -> tuple[str, list[str]]:
+    """Return a text with a field in place of each number and name, and what was there."""
+    places = count(1)
+    return NUMBERS.sub(lambda _: f"{{{next(places)}}}", text), NUMBERS.findall(text)
+
+
+def spaced(text: str) -> str:
+    """Set what was put together as Chinese is set: a space between Chinese and other words, and none within Chinese."""
+    text = re.sub(rf"(?<={WIDE}) (?={WIDE})|(?<={MARK}) | (?={MARK})", "", text)
+    return re.sub(rf"(?<={HAN})(?=[A-Za-z0-9])|(?<=[A-Za-z0-9%])(?={HAN})", " ", text)
+
+
+class Words:
+    """A table of texts and patterns."""
+
+    def __init__(self, table: Mapping[str, str]) -> None:
+        self.table, self.found = dict(table), dict[tuple[str, bool], str | None]()
+        patterns = [Pattern(text, other) for text, other in table.items() if re.search(r"\{(?!\d+\})", text)]
+        self.patterns = sorted(patterns, key=lambda pattern: -pattern.length)
+
+    def say(self, text: str, inner: bool = False) -> str | None:
+        """Return a text in the other language, or None. In the middle of a sentence, a single word is a name."""
+        if (text, inner) not in self.found:
+            self.found[text, inner] = self._look_up(text, inner)
+        return self.found[text, inner]
+
+    def _look_up(self, text: str, inner: bool) -> str | None:
+        kind, things = general(text)
+        if other := self.table.get(text) or self.table.get(kind):
+            return FIELD.sub(lambda field: things[int(field[1]) - 1] if things else field[0], other)
+        if not re.search("[A-Za-z]{2}", text) or (inner and re.fullmatch("[^A-Z ][^ ]*", text)):
+            return text
+        is_code = bool(CODE.search(text))
+        for pattern in self.patterns:
+            if pattern.tells or not is_code:
+                said = {name: self._part(name, part, inner or pattern.tells) for name, part in pattern.parts(text)}
+                if said and None not in said.values():
+                    return spaced(FIELD.sub(lambda field, said=said: said[field[1]], pattern.other))  # type: ignore[misc]
+        return text if is_code else None
+
+    def _part(self, name: str, part: str, inner: bool) -> str | None:
+        return part if name.startswith(("class", "error", "value")) else self.say(part, inner)
+
+
+class Pattern:
+    """A text with fields, and the same in the other language."""
+
+    def __init__(self, text: str, other: str) -> None:
+        self.between, self.names, self.other = FIELD.split(text)[::2], FIELD.findall(text), other
+        self.length = len("".join(self.between))
+        self.tells = len(re.sub(" |,|and", "", "".join(self.between))) + sum(map(str.isdigit, self.names)) > 1
+        """Whether it fits one kind of sentence, and not every one that has a comma."""
+
+    @cached_property
+    def form(self) -> re.Pattern[str]:
+        """What fits it."""
+        kinds = [f"({THING})" if name.isdigit() else KINDS.get(name, "(.+?)") for name in self.names]
+        return re.compile("".join(map(str.__add__, map(re.escape, self.between), [*kinds, ""])))
+
+    def parts(self, text: str) -> list[tuple[str, str]]:
+        """Return the fields with what stands there, if the text fits."""
+        found = all(part in text for part in self.between) and self.form.fullmatch(text)
+        return [*zip(self.names, found.groups(), strict=True)] if found else []
+
+
+def in_html(markup: str, say: Say, lanes: Sequence[float] = ()) -> str:
+    """Replace what is read in some HTML or SVG. A diagram has `lanes`, which may be in another part of it."""
+    lanes = lanes or [float(x) for x in LANE.findall(markup)]
+
+    def told(words: str) -> str:
+        return escape(say(unescape(words)) or unescape(words), quote=False).replace('"', "&quot;")
+
+    def width(words: str, pixels: float) -> float:
+        return text_width(unescape(told(words)), pixels)
+
+    def beside(found: re.Match[str]) -> str:  # a label beside a lane is centred, and has another width now
+        x, old = float(found[1]), text_width(unescape(found[2]), 13.5) / 2
+        near = [lane for lane in lanes if abs(abs(x - lane) - old - 10) < 0.2]
+        return number(near[0] + copysign(width(found[2], 13.5) / 2 + 10, x - near[0])) if near else found[1]
+
+    def legend(found: re.Match[str]) -> str:  # the paper under it is a little wider than its words
+        texts = re.findall(r' x="([\d.]+)"[^>]*>([^<]+)<', found[3])
+        right = number(max((float(x) + width(words, 13) + 6 for x, words in texts), default=float(found[1])))
+        return right + found[2] + right
+
+    def piece(found: re.Match[str]) -> str:
+        kind = found.lastgroup or ""
+        new = words = found[kind] if kind else ""
+        if kind == "data":  # of a dial
+            new = re.sub(r'("(?:[^"\\]|\\.)*")(:?)', in_data, words)
+        elif kind == "printed":
+            new = escape(in_lines(unescape(words), say), quote=False)
+        elif kind == "caption":  # in one piece, with its code between backticks
+            new = re.sub("`([^`]+)`", r"<code>\1</code>", told(re.sub("</?code>", "`", words)))
+        elif kind:
+            new = told(words)
+        start, end = found.span(kind or 0)
+        return found.string[found.start() : start] + new + found.string[end : found.end()] if kind else found[0]
+
+    def in_data(found: re.Match[str]) -> str:
+        text = json.loads(found[1])
+        new = text if found[2] else in_html(text, say, lanes) if text.startswith("<") else say(text) or text
+        return json.dumps(new, ensure_ascii=False).replace("</", r"<\/") + found[2]
+
+    markup = READ.sub(piece, LEGEND.sub(legend, BESIDE.sub(beside, markup)))
+    return re.sub(rf"(?<={WIDE})(</\w+>)\. ?", r"\1。", markup)
+
+
+def in_lines(printed: str, say: Say) -> str:
+    """Replace printed lines. A sentence that was broken into several is one."""
+
+    def joined(found: re.Match[str]) -> str:
+        end, length = found[1][-1], len(found[1])
+        is_full = length + len(found[2]) > 87 and end != ":" and (length < 89 or end not in ".?")
+        is_full |= found[2][0].islower() and end not in ".:?"
+        return f"{found[1]}\v" if is_full else found[0]
+
+    told = []
+    for line in FULL.sub(joined, printed).split("\n"):
+        text = " ".join(part.strip() for part in line.split("\v"))
+        said = say(text) if text else None
+        indent = line[: len(line) - len(line.lstrip(" "))]
+        told.append(line.replace("\v", "\n") if said in (None, text) else f"{indent}{said}")
+    return "\n".join(told)
+
+
+@cache
+def words_of(page: str) -> Words:
+    """Return what the book has for a page. Only a translated one has anything: see `tools/translation/build.py`."""
+    path = files("distlib") / "words.json"
+    return Words(json.loads(path.read_text(encoding="utf-8")).get(page, {}) if path.is_file() else {})
+
+
+def in_its_language(answer: Callable[Given, str]) -> Callable[Given, str]:
+    """Let a function answer a page in its language. The page is its second argument, or that of the call before."""
+
+    @wraps(answer)
+    def told(*arguments: Given.args, **named: Given.kwargs) -> str:
+        page[:] = map(str, arguments[1:2] or page)
+        found, words = answer(*arguments, **named), words_of(page[0])
+        if not words.table:
+            return found
+        if found.startswith("["):  # in JSON, with more
+            html, *more = json.loads(found)
+            return json.dumps([in_html(html, words.say), *more])
+        return in_html(found, words.say)
+
+    return told
+
+
+page = [""]

@@ -1,0 +1,382 @@
+"""Space-time diagrams: who told whom what, and when. Time runs down the page, and the picture fits on a phone.
+
+Theory of operation
+-------------------
+A lane for each node, an arrow for each message (Lamport, *Communications of the ACM* 21(7), 1978, figure 1). What a
+reader would only skip is left out by :mod:`~distlib.figures.spacetime_filter`. Events lie in their order. Their
+distances follow the time between them, but no two things come so close that they could not be told apart, and a long
+wait is cut short. Where words find no room, all distances grow.
+
+What happened is told apart by shape first and by colour second. The legend holds only what occurs.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from itertools import pairwise
+from typing import Any
+
+from distlib import _hooks
+from distlib.figures import svg
+from distlib.figures.figure import Figure
+from distlib.figures.labels import Box, Label, Place, place
+from distlib.figures.spacetime_filter import Arrow, Band, arrows, bands, in_words, labels, marks, who_matters
+from distlib.figures.spacetime_model import Partition, Period, downtimes, partitions
+from distlib.figures.spacetime_symbols import arrowhead, cross, sample, sign
+from distlib.figures.svg import Drawing, Point, text_width
+from distlib.runtimes.trace import Event, Kind, Trace
+
+MOST_ARROWS = 40
+MARGIN = 38.0  # pixels at the left, for the times
+TOP = 46.0  # pixels above the first event, for the names
+TEXT = 12  # pixels
+ROOM = 13.5  # pixels that a line of text keeps free of others
+ROW = 22.0  # pixels from one event to the next, on average
+LONGEST_WAIT = 55.0  # pixels
+NEAR = 13.0  # pixels between two things on one lane
+STRETCHES = (1.0, 1.2, 1.5)
+FAULT = 30.0  # pixels by which a picture may grow to keep one word from being in the way
+UNITS = ((0.1, "s", 1.0), (1e-4, "ms", 1e3), (0.0, "µs", 1e6))  # the least step between ticks, and how many make 1 s
+
+
+@_hooks.SPACETIME.attach
+def spacetime(
+    run: Any,
+    caption: str,
+    *,
+    names: Sequence[str] | None = None,
+    start_seconds: float | None = None,
+    end_seconds: float | None = None,
+    message_label: Callable[[Any], str] | None = None,
+    node_label: Callable[[Any], str | tuple[str, str]] = lambda node: node.label(),
+    alt: str | None = None,
+    width: float = 385,
+    identifier: str | None = None,
+    every_step: bool = False,
+) -> Figure:
+    """Draw what happened in a run, or in the trace of an exploration.
+
+    The `caption` says what to look at, and `alt` what the picture shows, for those who do not see it.
+
+    `names` says which nodes have a lane, in which order: by default all but those that listen to nobody and say a
+    single thing. Messages from the others come in from the side. `start_seconds` and `end_seconds` choose a part of the
+    run; in an exploration they count steps. `message_label` and `node_label` return what to write on a message, and
+    beside a lane. A phone has room for a `width` of 385 pixels, and that for three or four lanes. With `every_step`,
+    what no message tells is drawn, too, as a timer that only changes its node.
+
+    >>> sent = Event(0, 0.0, Kind.SEND, "a", "hello", "b")
+    >>> trace = Trace((sent, Event(1, 0.002, Kind.DELIVER, "b", "hello", "a", cause=0)), ("a", "b"))
+    >>> spacetime(trace, "A greeting.", names=["a", "b"])
+    [Figure: Messages between a, b.]
+    """
+    trace = getattr(run, "trace", run)
+    if not isinstance(trace, Trace):
+        raise TypeError(f"`run` must be a run, or a trace such as `found.violations[…]`, got {type(run).__name__}")
+    if not trace:
+        raise ValueError("`run` holds no events: was it simulated with `record=False`?")
+    start = trace[0].time_seconds if start_seconds is None else start_seconds
+    end = trace[-1].time_seconds if end_seconds is None else end_seconds
+    shown = tuple(names or who_matters(trace))
+    if not set(shown) <= set(trace.names):
+        raise ValueError(f"`names` must be out of {list(trace.names)}, got {list(shown)}")
+    told = arrows(trace, shown, start, end)
+    if len(told) > MOST_ARROWS:
+        enough = told[MOST_ARROWS // 2].end.time_seconds
+        raise ValueError(
+            f"`run` has {len(told)} messages to draw, and a picture has room for {MOST_ARROWS}. Choose a part of it, "
+            f"such as start_seconds={start:g}, end_seconds={enough:.4g}"
+        )
+    marked = marks(trace, shown)
+    if every_step:
+        seen = {arrow.send.cause for arrow in told}
+        marked += [event for event in trace.of(Kind.TIMER) if event.node in shown and event.number not in seen]
+    if not told and not (every_step and marked):
+        raise ValueError(f"`run` has no message to draw for {list(shown)} between {start:g} and {end:g}")
+    lasting, walls = bands(trace, shown, node_label), partitions(trace)
+    periods = [period for period in downtimes(trace) if period.node in shown]
+    moments = [arrow.end for arrow in told] + [arrow.send for arrow in told if arrow.send.node in shown] + marked
+    things: list[Band | Period | Partition] = [*lasting, *periods, *walls]
+    moments += [event for one in things for event in (one.start, one.end) if event is not None]
+    drawn = {event.number: event for event in moments if start <= event.time_seconds <= end}
+    events = [drawn[number] for number in sorted(drawn)]
+
+    gap = (width - MARGIN) / len(shown)
+    said = labels((arrow.send.value for arrow in told), lambda words: 2 * half_width(words) < gap - 12)
+    if message_label is not None:
+        said = {message: message_label(message) for message in said}
+    tries = []
+    for stretch in STRETCHES:
+        sheet = Sheet(trace, shown, width, events, _heights(events, told, stretch))
+        sheet.draw_lanes(periods)
+        for band in lasting:
+            sheet.draw_band(band)
+        for wall in walls:
+            sheet.draw_wall(wall)
+        sheet.draw_axis()
+        sheet.draw_arrows(told, said)
+        for mark in marked:
+            if mark.number in drawn:
+                sheet.draw_mark(mark)
+        tries.append(sheet.finish())
+        if not tries[-1][0]:
+            break
+    _, drawing = min(tries, key=lambda found: FAULT * found[0] + found[1].height)
+    alt = alt or in_words(trace, shown, lasting, end)
+    return Figure(drawing, alt=alt, caption=caption, identifier=identifier)
+
+
+def half_width(words: str) -> float:
+    """Return how far some words reach to either side, with the room that they keep free."""
+    return text_width(words, ROOM) / 2 + 2
+
+
+def _pace(events: Sequence[Event]) -> float:
+    """Return how many pixels a second takes: the longest waits are cut short, and the others share the room."""
+    waits = sorted((later.time_seconds - event.time_seconds for event, later in pairwise(events)), reverse=True)
+    waits = [wait for wait in waits if wait > 0]
+    for cut in range(len(waits)):
+        pace = (ROW * len(waits) - LONGEST_WAIT * cut) / sum(waits[cut:])
+        if pace * waits[cut] <= LONGEST_WAIT:
+            return pace
+    return 0.0
+
+
+def _heights(events: Sequence[Event], told: Sequence[Arrow], stretch: float) -> dict[int, float]:
+    """Return how far down each event lies, by its number."""
+    pace, near = _pace(events), NEAR * stretch
+    sent = {arrow.end.number: arrow.send.number for arrow in told}
+    heights: dict[int, float] = {}
+    latest: dict[str, float] = defaultdict(float)
+    written: dict[str, float] = defaultdict(float)
+    bursts: dict[Any, float] = {}
+    y = TOP
+    for before, event in pairwise([events[0], *events]):
+        y += min(pace * (event.time_seconds - before.time_seconds), LONGEST_WAIT) * stretch
+        if event.kind in (Kind.SEND, Kind.INVOKE, Kind.COMPLETE):  # at once, unless something was written first
+            y = max(y, written[event.node] + NEAR)
+        else:
+            y = max(y, latest[event.node] + near, heights.get(sent.get(event.number, -1), 0) + near)
+        if event.kind is Kind.SAVE:
+            written[event.node] = y
+        y = round(y, 1)  # the last bits of a time must not decide where words find room
+        latest[event.node] = heights[event.number] = y
+        if event.kind is Kind.SEND:  # what is sent together leaves together, whatever became of the first
+            heights[event.number] = bursts.setdefault((event.node, event.cause, written[event.node]), y)
+    return heights
+
+
+@dataclass
+class Sheet:
+    """A diagram being drawn: where things lie, its layers, and the words that look for a place."""
+
+    trace: Trace
+    names: tuple[str, ...]
+    width: float
+    events: Sequence[Event]
+    heights: dict[int, float]
+    back: list[str] = field(default_factory=list)
+    front: list[str] = field(default_factory=list)
+    labels: list[Label] = field(default_factory=list)
+    boxes: list[Box] = field(default_factory=list)
+    lines: list[tuple[Point, Point]] = field(default_factory=list)
+    legend: dict[str, str] = field(default_factory=dict)
+
+    def __post_init__(self) -> None:
+        self.bottom = max(self.heights.values()) + 18
+        self.gap = (self.width - MARGIN) / len(self.names)
+        # Words stand rather on the right of a lane, so there is more room behind the last than before the first.
+        self.lanes = {name: MARGIN + self.gap * (index + 0.43) for index, name in enumerate(self.names)}
+        self.pace = _pace(self.events)
+        in_steps = all(float(event.time_seconds).is_integer() for event in self.trace)
+        self.tick_seconds = 1.0 if in_steps or not self.pace else svg.ticks(0, 200 / self.pace, 5)[1]
+        _, self.unit, self.per_second = next(row for row in UNITS if self.tick_seconds >= row[0])
+        if in_steps:
+            self.unit, self.per_second = "step", 1.0
+
+    def at(self, event: Event | None) -> float:
+        """Return how far down an event lies; what is outside of the picture lies at its edge."""
+        if event is None or event.time_seconds > self.events[-1].time_seconds:
+            return self.bottom
+        return self.heights.get(event.number, TOP - 14)
+
+    def when(self, *events: Event) -> str:
+        """Return the times of some events in words."""
+        return " to ".join(f"{event.time_seconds * self.per_second:.4g}" for event in events) + f" ({self.unit})"
+
+    def say(self, words: str, places: Iterable[Place], css: str = "") -> None:
+        """Ask for a place for some words; one where an edge would cut them off is none."""
+        half = text_width(words, TEXT) / 2
+        inside = [at for at in places if half <= at.x <= self.width - half]
+        self.labels.append(Label(words, inside, f"ds-small ds-halo ds-clear {css}".strip(), ROOM))
+
+    def say_beside(self, words: str, x: float, heights: Iterable[float], css: str) -> None:
+        """Ask for a place beside a lane, rather right than left, and rather at the first height."""
+        away = half_width(words) + 8
+        places = enumerate((side, y) for y in heights for side in (1, -1))
+        self.say(words, [Place(x + side * away, y, number) for number, (side, y) in places], css)
+
+    def draw_lanes(self, periods: Sequence[Period]) -> None:
+        """Draw the lanes with their names, dotted where a node is down."""
+        for name, x in self.lanes.items():
+            parts, y = [], TOP - 14
+            for period in periods:
+                if period.node == name:
+                    start, end = self.at(period.start), self.at(period.end)
+                    parts.append(svg.segment((x, y), (x, start), "ds-line"))
+                    parts.append(svg.segment((x, start), (x, end), "ds-thin ds-dots"))
+                    y = end
+            parts.append(svg.segment((x, y), (x, self.bottom), "ds-line"))
+            self.back.append(svg.group(parts, "ds-calm"))
+            self.front.append(svg.text(x, 18, name, "ds-strong ds-m"))
+            self.lines.append(((x, 0), (x, self.bottom)))
+
+    def draw_band(self, band: Band) -> None:
+        """Draw what lasts as a bar on its lane."""
+        x, start, end = self.lanes[band.node], self.at(band.start), self.at(band.end)
+        if end - start < 1:
+            return
+        shape = [svg.rectangle(x - 6, start, 12, end - start, css, corner=3) for css in ("ds-open", "ds-tint")]
+        self.back.append(svg.group(shape, f"ds-{band.tone}", tooltip=band.words))
+        self.boxes.append(Box(x - 6, start, x + 6, end))
+        heights = range(10, max(12, min(int(end - start), 60)), 6)
+        self.say_beside(band.words, x, [start + down for down in heights], f"ds-{band.tone}")
+
+    def draw_wall(self, wall: Partition) -> None:
+        """Draw a wall between neighbours that cannot talk."""
+        start, end = self.at(wall.start), self.at(wall.end)
+        for (name, x), (other, far) in pairwise(self.lanes.items()):
+            if {(name, other), (other, name)} & wall.pairs and start < end:
+                middle, manner = (x + far) / 2, "ds-line ds-bold ds-long"
+                self.back.append(svg.group([svg.segment((middle, start), (middle, end), manner)], "ds-wait"))
+                self.legend["cut off"] = svg.group([svg.segment((12, -7), (12, 7), manner)], "ds-wait")
+
+    def draw_axis(self) -> None:
+        """Write the times at the left, and cut the lanes where a wait is cut short."""
+        times: dict[float, float] = {}
+        step = self.tick_seconds
+        for event, later in pairwise(self.events):
+            near, far = self.heights[event.number], self.heights[later.number]
+            begin, wait = event.time_seconds, later.time_seconds - event.time_seconds
+            if wait * self.pace > 1.5 * LONGEST_WAIT and far - near > NEAR:
+                self.back.append(svg.rectangle(MARGIN, (near + far) / 2 - 4, self.width - MARGIN, 8, "ds-blank"))
+                times[round(later.time_seconds / step, 1) * step] = far
+                continue
+            number = -(-begin // step)
+            while number * step <= begin + wait:
+                times.setdefault(number * step, near + (far - near) * ((number * step - begin) / wait if wait else 0))
+                number += 1
+        previous, rules = 0.0, []
+        shown = [svg.text(MARGIN - 6, TOP - 12, self.unit, "ds-small ds-e")]
+        for label, y in zip(svg.tick_labels([time * self.per_second for time in times]), times.values(), strict=True):
+            if y - previous >= 16:
+                rules.append(svg.segment((MARGIN, y), (self.width, y), "ds-grid"))
+                right = max(MARGIN - 6, round(text_width(label, TEXT) + 1, 1))  # whole, however long it is
+                shown.append(svg.text(right, y + 4, label, "ds-small ds-e"))
+                previous = y
+        self.back.insert(0, svg.group(rules, "ds-faint"))
+        self.front.append(svg.group(shown, "ds-soft"))
+        self.boxes.append(Box(0, 0, MARGIN - 4, self.bottom))
+
+    def draw_arrows(self, told: Sequence[Arrow], said: Mapping[Any, str]) -> None:
+        """Draw the messages. What a node says to several at once is written once."""
+        places: dict[tuple[str, str, int | None], list[Place]] = defaultdict(list)
+        for arrow in told:
+            tail, head = self.draw_arrow(arrow)
+            words, line = said[arrow.send.value], len(self.lines) - 1
+            if not words:
+                continue
+            if arrow.times > 1:
+                words = f"{arrow.times} × {words}"
+            if self.comes_in(arrow):
+                away = half_width(words) * (1 if tail[0] > head[0] else -1)
+                places[words, "", arrow.end.number].append(Place(tail[0] + away, tail[1], 0, line))
+                continue
+            span = max(1, round(abs(head[0] - tail[0]) / self.gap))
+            for share in (step / 16 for step in range(3, 14)):
+                x, y = tail[0] + share * (head[0] - tail[0]), tail[1] + share * (head[1] - tail[1])
+                cost = 10 * abs((share * span) % 1 - 0.5) + 3 * abs(share - 0.5)  # best in the middle, between lanes
+                spots = [Place(x, y, cost, line), Place(x, y - 14, cost + 8, line)]
+                places[words, arrow.send.node, arrow.send.cause] += spots
+        for (words, *_), found in places.items():
+            self.say(words, found)
+
+    def comes_in(self, arrow: Arrow) -> bool:
+        """Tell whether a message comes in from the side: from a node without a lane, or from its own."""
+        return arrow.send.node not in self.lanes or arrow.send.node == arrow.end.node
+
+    def draw_arrow(self, arrow: Arrow) -> tuple[Point, Point]:
+        """Draw one message, and return where it begins and ends."""
+        source = None if self.comes_in(arrow) else self.lanes[arrow.send.node]
+        target = self.lanes[arrow.end.node]
+        is_lost = arrow.end.kind is Kind.LOSE
+        head = target, self.at(arrow.end)
+        if source is None:
+            tail = target + (-30 if arrow.end.node == self.names[-1] else 30), head[1] - 8
+        else:
+            tail = source, self.at(arrow.send)
+            if is_lost and arrow.end.note != "down":  # on its way, past the middle, and not on another lane
+                span = max(1, round(abs(target - source) / self.gap))
+                share = (span // 2 + 0.5) / span
+                head = source + share * (target - source), tail[1] + share * (head[1] - tail[1])
+        tone, manner = "ds-bad" if is_lost else "ds-calm", " ds-dash" if arrow.is_copy else ""
+        parts = [svg.segment(tail, head, f"ds-line{manner}"), cross(head, 5) if is_lost else arrowhead(tail, head)]
+        if source is not None:
+            is_timed = arrow.send.cause is not None and self.trace[arrow.send.cause].kind is Kind.TIMER
+            parts.append(_clock(tail) if is_timed else svg.circle(tail, 3, "ds-fill"))
+            if is_timed:
+                self.legend["timer fires"] = svg.group([_clock((12, 0))], "ds-calm")
+        if is_lost:
+            self.legend["lost"] = svg.group([svg.segment((0, 0), (18, 0), "ds-line"), cross((19, 0), 5)], "ds-bad")
+        if arrow.is_copy:
+            self.legend["a second copy"] = sample("ds-calm", manner)
+        self.front.append(svg.group(parts, tone, tooltip=f"{arrow.send.value}, {self.when(arrow.send, arrow.end)}"))
+        self.lines.append((tail, head))
+        back = head[0] + (12 if head[0] < tail[0] else -12)
+        self.boxes.append(Box(min(head[0], back), head[1] - 4, max(head[0], back), head[1] + 4))
+        return tail, head
+
+    def draw_mark(self, mark: Event) -> None:
+        """Draw a save, a crash or a restart."""
+        x, y = self.lanes[mark.node], self.at(mark)
+        glyph, tone = sign(mark)
+        what = f"{mark.kind.value} {'' if mark.value is None else mark.value}".strip()
+        self.front.append(svg.group([svg.moved(glyph, (x, y))], tone, tooltip=f"{what}, {self.when(mark)}"))
+        self.boxes.append(Box(x - 8, y - 8, x + 8, y + 8))
+        if mark.kind is Kind.SAVE:
+            words = "saved, not yet forced" if mark.note == "unforced" else "saved to disk"
+            self.legend[words] = svg.group([svg.moved(glyph, (12, 0))], tone)
+        elif mark.kind is Kind.TIMER:
+            self.legend["timer fires"] = svg.group([_clock((12, 0))], "ds-calm")
+            self.say_beside(str(self.trace[mark.number].value), x, (y, y + 8, y - 8, y + 14), tone)
+        else:
+            words = "crash" if mark.kind is Kind.CRASH else "restart"
+            self.say_beside(words, x, (y, y + 8, y - 8, y + 14), tone)
+
+    def finish(self) -> tuple[int, Drawing]:
+        """Find room for the words. Return how often they are in the way, and the drawing."""
+        faults, written = 0, []
+        for label, at in place(self.labels, marks=self.boxes, lines=self.lines):
+            if at is None:
+                faults += 6
+                continue
+            box = label.box(at)
+            faults += sum(box.overlap(other) > 4 for other in self.boxes)
+            faults += sum(box.meets(*line) for index, line in enumerate(self.lines) if index != at.own)
+            self.boxes.append(box)
+            written.append(svg.text(at.x, at.y + 4, label.content, f"{label.css} ds-m"))
+        legend, x, y = [], MARGIN, self.bottom + 18
+        for words, glyph in sorted(self.legend.items()):
+            if x + 30 + text_width(words, TEXT) > self.width:
+                x, y = MARGIN, y + 20
+            legend.append(svg.moved(glyph, (x, y)) + svg.text(x + 30, y + 4, words, "ds-small ds-soft"))
+            x += text_width(words, TEXT) + 42
+        elements = (*self.back, *self.front, *written, *legend)
+        return faults, Drawing(self.width, y + 12, elements, "Space-time diagram", TEXT)
+
+
+def _clock(centre: Point) -> str:
+    """Return the sign of a timer."""
+    x, y = centre
+    return svg.circle(centre, 4.5, "ds-open") + svg.path([(x, y - 3), centre, (x + 2, y)], "ds-thin")

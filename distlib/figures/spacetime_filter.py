@@ -1,0 +1,179 @@
+"""What of a run is worth drawing, and in how many words.
+
+Theory of operation
+-------------------
+A run holds more than anybody wants to see. A diagram leaves out
+
+- messages that nobody has heard when the picture ends: they have changed nothing yet;
+- what is said again and again in vain, as by a node that asks one that is dead: after the third time it is counted;
+- what nodes save when they are switched on for the first time;
+- the lane of a node that listens to nobody and says a single thing: its message comes in from the side.
+
+A message is called what it prints, without what the reader knows: a name that every message carries, such as that of
+the only transaction, and the contents of tables. Where that does not fit between two lanes, a word says more than the
+kind of message that it is in ("committed" of "decision committed"), and numbers are dropped from the end.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import is_dataclass
+from typing import Any, NamedTuple
+
+from distlib.figures.spacetime_model import downtimes, messages, operations, pauses, state_bands
+from distlib.figures.wording import words
+from distlib.node import Map, Message, Node, Outcome, spaced
+from distlib.runtimes.trace import Event, Kind, Trace
+
+MOST_IN_VAIN = 3  # times that the same is drawn if it changes nothing
+
+
+class Arrow(NamedTuple):
+    """A message that came to its end; or the first of several `times` that changed nothing."""
+
+    send: Event
+    end: Event
+    is_copy: bool
+    times: int = 1
+
+
+class Band(NamedTuple):
+    """What lasts for a while: a node's state, a client's operation, a pause."""
+
+    node: str
+    start: Event
+    end: Event | None
+    words: str
+    tone: str
+
+
+def who_matters(trace: Trace) -> list[str]:
+    """Return all nodes but those that listen to nobody and say a single thing: they are the world outside."""
+    acts: dict[str, int] = defaultdict(int)
+    for event in trace:
+        if event.kind is Kind.SEND:
+            acts[event.node] += 1
+        elif event.kind in (Kind.DELIVER, Kind.SAVE, Kind.CRASH, Kind.INVOKE):
+            acts[event.node] += 2
+    deaf = {event.node for event in trace.of(Kind.START) if _is_deaf(type(event.state))}
+    return [name for name in trace.names if acts[name] != 1 or name not in deaf]
+
+
+def _is_deaf(kind: type) -> bool:
+    """Tell whether a class of nodes has no handler for any message."""
+    handlers = {name for name in dir(kind) if name.startswith("on_")}
+    return handlers <= set(dir(Node)) and getattr(kind, "on_message", None) is Node.on_message
+
+
+def arrows(trace: Trace, names: Sequence[str], start: float, end: float) -> list[Arrow]:
+    """Return the messages to these nodes that came to their end between two times, without vain repetitions."""
+    ended = [Arrow(one.send, one.end, one.duplicate) for one in messages(trace) if one.end is not None]
+    vain = _in_vain(trace, ended)
+    series: list[list[Arrow]] = []
+    latest: dict[Any, list[Arrow]] = {}
+    for arrow in ended:
+        if arrow.end.node not in names or not start <= arrow.end.time_seconds <= end:
+            continue
+        said, is_vain = (arrow.send.node, arrow.send.peer, arrow.send.value), arrow.send.number in vain
+        if is_vain and said in latest:
+            latest[said].append(arrow)
+            continue
+        series.append([arrow])
+        latest[said] = series[-1]
+        if not is_vain:
+            del latest[said]
+    found: list[Arrow] = []
+    for same in series:
+        found += [same[0]._replace(times=len(same))] if len(same) > MOST_IN_VAIN else same
+    return found
+
+
+def _in_vain(trace: Trace, ended: Sequence[Arrow]) -> set[int]:
+    """Return the numbers of the messages that led to no new state, and to no message that did."""
+    states: dict[str, Any] = {}
+    changed = set()
+    led_to = defaultdict(list)
+    for event in trace:
+        if event.cause is not None and event.kind not in (Kind.SET_TIMER, Kind.CANCEL_TIMER):
+            led_to[event.cause].append(event.number)
+        if event.state is not None:
+            if states.get(event.node) != event.state:
+                changed.add(event.number)
+            states[event.node] = event.state
+    found: set[int] = set()
+    for arrow in reversed(ended):  # an answer is judged before its question
+        if arrow.end.number not in changed and found.issuperset(led_to[arrow.end.number]):
+            found.add(arrow.send.number)
+    return found
+
+
+def bands(trace: Trace, names: Sequence[str], label: Callable[[Any], Any]) -> list[Band]:
+    """Return the states of these nodes, their operations and their pauses."""
+    found = [Band(one.node, one.start, one.end, one.label, one.tone) for one in state_bands(trace, names, label)]
+    found += [Band(one.node, one.start, one.end, "paused", "calm") for one in pauses(trace)]
+    tones = {Outcome.OK: "accent", Outcome.FAIL: "bad", Outcome.UNKNOWN: "wait"}
+    for one in operations(trace):
+        asked, result = one.invoke.value, one.complete.value[0] if one.complete else None
+        said = " ".join(map(words, asked)) if isinstance(asked, tuple) else words(asked)
+        answer = {Outcome.OK: "" if result is None else f" → {words(result)}", Outcome.FAIL: " fails"}
+        said += answer.get(one.outcome, " → ?")
+        found.append(Band(one.invoke.node, one.invoke, one.complete, said, tones[one.outcome]))
+    return [band for band in found if band.node in names]
+
+
+def marks(trace: Trace, names: Sequence[str]) -> list[Event]:
+    """Return the crashes, the restarts and the saves of these nodes."""
+    restarts = [period.end for period in downtimes(trace) if period.end is not None]
+    first = {event.number for event in trace.of(Kind.START)} - {event.number for event in restarts}
+    found = restarts + [event for event in trace.of(Kind.SAVE, Kind.CRASH) if event.cause not in first]
+    return [event for event in found if event.node in names]
+
+
+def in_words(trace: Trace, names: Sequence[str], lasting: Sequence[Band], end: float) -> str:
+    """Say how each node stands in the end, and what clients were told."""
+    down = {one.node for one in downtimes(trace) if one.end is None or one.end.time_seconds > end}
+    found = []
+    for name in names:
+        own = [band for band in lasting if band.node == name and band.start.time_seconds <= end]
+        said = [
+            band.words
+            for band in own
+            if band.start.kind is Kind.INVOKE or band.end is None or band.end.time_seconds > end
+        ]
+        if name in down or said:
+            found.append(f"{name} {'is down' if name in down else ' and '.join(said)}")
+    return f"In the end: {', '.join(found)}." if found else f"Messages between {', '.join(names)}."
+
+
+def labels(said: Iterable[Any], fits: Callable[[str], bool]) -> dict[Any, str]:
+    """Return for each message the words that a reader needs, as far as they fit."""
+    said = dict.fromkeys(said)
+    known = _known(said)
+    return {message: _shorten(message, known, fits) for message in said}
+
+
+def _known(said: Iterable[Any]) -> set[str]:
+    """Return the fields that hold the same name in all messages, of several kinds."""
+    held = defaultdict(set)
+    for message in said:
+        for name in getattr(message, "__match_args__", ()):
+            held[name].add((type(message), getattr(message, name)))
+    known = set()
+    for name, pairs in held.items():
+        kinds, values = map(set, zip(*pairs, strict=True))
+        if len(kinds) > 1 and len(values) == 1 and isinstance(values.pop(), str):
+            known.add(name)
+    return known
+
+
+def _shorten(message: Any, known: set[str], fits: Callable[[str], bool]) -> str:
+    """Return the words of one message."""
+    if not is_dataclass(message) or type(message).__str__ not in (Message.__str__, object.__str__):
+        return str(message)  # the author's own words
+    kind, fields = spaced(type(message).__name__), getattr(message, "__match_args__", ())
+    values = [getattr(message, name) for name in fields if name not in known]
+    told = [value for value in values if value is not None and type(value) not in (tuple, frozenset, Map)]
+    word = " ".join(value for value in told if isinstance(value, str))
+    every = [" ".join(map(str, [kind, *told[:count]])) for count in reversed(range(len(told) + 1))]
+    return next(filter(fits, [every[0], word] if word else every), word or kind)

@@ -1,0 +1,156 @@
+"""One moment of a system, and the step that comes next: what each node is, what is on its disk, and what is on its way.
+
+Nodes stand side by side, as in a space-time diagram, and time runs down. A node that is down shows its disk, too. A
+message that is still on its way when the picture ends is dashed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Set as AbstractSet
+from dataclasses import dataclass, field
+from textwrap import wrap
+from typing import Any
+
+from distlib.figures import svg
+from distlib.figures.figure import Figure
+from distlib.figures.spacetime_filter import labels
+from distlib.figures.spacetime_symbols import arrowhead, sign
+from distlib.figures.svg import Drawing
+from distlib.figures.wording import words
+from distlib.node import World
+from distlib.runtimes.trace import Event, Kind
+
+WIDTH = 385.0  # pixels
+LINE = 15.0  # pixels from one line of text to the next
+LETTER = 6.8  # pixels, on average
+DISK, _ = sign(Event(0, 0.0, Kind.SAVE, ""))
+
+
+@dataclass(frozen=True)
+class Step:
+    """What happens: to which node, what in words, and the message that arrives, if one does."""
+
+    name: str
+    said: str
+    arriving: tuple[str, str, Any] | None = None
+
+
+def moment(
+    before: World, step: Step, after: World, booted: Mapping[str, Any], names: Sequence[str], caption: str
+) -> Figure:
+    """Draw a moment and the step that comes next, with the nodes that `names` lists.
+
+    What a node still is, as it was when it `booted`, is not told.
+    """
+    every = dict.fromkeys(message for world in (before, after) for _, _, message in world.in_flight)
+    sheet = Sheet(names, booted)
+    sheet.said = labels(every, lambda said: svg.text_width(said, 12) < sheet.gap)
+    sheet.draw_nodes(before, names)
+    sheet.draw_messages([each for each in before.in_flight if each != step.arriving], "ds-dash")
+    if step.arriving:
+        sheet.draw_messages([step.arriving], "ds-bold")
+    else:
+        sheet.y = sheet.write(step.name, step.said, "ds-halo") + 8
+    sheet.draw_nodes(after, [step.name])
+    sheet.draw_messages([each for each in after.in_flight if each not in before.in_flight], "ds-dash")
+    lines = [f"{name}: {sheet.in_a_line(before, name)}" for name in names]
+    lines += [f"on its way: {sheet.said[message]} from {source} to {to}" for source, to, message in before.in_flight]
+    does = step.said.replace(str(step.arriving[2]), sheet.said[step.arriving[2]]) if step.arriving else step.said
+    lines += [f"then {step.name} {does}, and is: {sheet.in_a_line(after, step.name)}"]
+    return Figure(sheet.finish(), alt="\n".join(lines), caption=caption)
+
+
+def told(value: object) -> str:
+    """Return a value in a few words.
+
+    >>> told({"t1": frozenset({"p2"})}), told({}), told(None)
+    ('t1 p2', 'nothing', 'nothing')
+    """
+    if isinstance(value, Mapping):
+        return ", ".join(f"{key} {told(held)}" for key, held in value.items()) or "nothing"
+    if isinstance(value, AbstractSet):
+        return " and ".join(sorted(map(told, value))) or "nobody"
+    return words(value) if type(value).__str__ is object.__str__ else str(value)
+
+
+@dataclass
+class Sheet:
+    """A picture that is drawn from the top to the bottom."""
+
+    names: Sequence[str]
+    booted: Mapping[str, Any]
+    y: float = 28.0
+    drawn: list[str] = field(default_factory=list)
+    said: Mapping[Any, str] = field(default_factory=dict)
+
+    def __post_init__(self) -> None:
+        self.gap = WIDTH / len(self.names)
+        self.lanes = {name: self.gap * (place + 0.5) for place, name in enumerate(self.names)}
+        self.drawn += [svg.text(x, 18, name, "ds-strong ds-m") for name, x in self.lanes.items()]
+
+    def stands(self, world: World, name: str) -> tuple[str, str]:
+        """Return how a node stands, with a tone: what it says of itself, and what it knows and has not on disk."""
+        node: Any = world.nodes[name]
+        if node is None:
+            return "down", "calm"
+        label, saved = node.label(), world.saved[name]
+        said, tone = (label, "calm") if isinstance(label, str) else label
+        learnt = [
+            f"{field.replace('_', ' ')} {told(value)}"
+            for field in type(node).__match_args__
+            if (value := getattr(node, field)) not in (getattr(self.booted[name], field), saved)
+            and value != getattr(saved, field, None)
+            and not (said and isinstance(value, str))
+        ]
+        return ", ".join([said] * bool(said) + learnt) or "up", tone
+
+    def in_a_line(self, world: World, name: str) -> str:
+        """Return in words how a node stands, and what it has on disk."""
+        return f"{self.stands(world, name)[0]}; on disk: {told(world.saved[name])}"
+
+    def write(self, name: str, said: str, css: str = "") -> float:
+        """Write at a lane, in as many lines as it takes, and return where they end."""
+        lines = wrap(said, int((self.gap - 12) / LETTER))
+        for number, line in enumerate(lines, 1):
+            self.drawn.append(svg.text(self.lanes[name], self.y + number * LINE, line, f"ds-small ds-m {css}"))
+        return self.y + len(lines) * LINE
+
+    def draw_nodes(self, world: World, names: Iterable[str]) -> None:
+        """Draw a box for each node, with how it stands, and under the sign of a disk what is on it."""
+        top, ends = self.y, []
+        for name in names:
+            said, tone = self.stands(world, name)
+            place = len(self.drawn)
+            bottom = self.write(name, said) + 7
+            box = self.lanes[name] - self.gap / 2 + 4, top, self.gap - 8, bottom - top
+            shape = [svg.rectangle(*box, css, corner=4) for css in ("ds-open", "ds-tint")]
+            self.drawn.insert(place, svg.group(shape, f"ds-{tone}"))
+            self.drawn.append(svg.moved(DISK, (self.lanes[name], bottom + 12)))
+            self.y = bottom + 18
+            ends.append(self.write(name, told(world.saved[name]), "ds-halo"))
+            self.y = top
+        self.y = max(ends) + 10
+
+    def draw_messages(self, messages: Iterable[tuple[str, str, Any]], manner: str) -> None:
+        """Draw messages, one under another. From a node that is not drawn, or to itself, one comes in from the side."""
+        for source, target, message in messages:
+            self.y += 24
+            head = self.lanes[target], self.y
+            aside = head[0] + (-50 if target == self.names[-1] else 50)
+            tail = aside if source == target else self.lanes.get(source, aside), self.y
+            line = [svg.segment(tail, head, f"ds-line {manner}"), arrowhead(tail, head)]
+            middle = min(max((head[0] + tail[0]) / 2, self.gap / 2), WIDTH - self.gap / 2)
+            self.drawn += [
+                svg.group(line, "ds-calm"),
+                svg.text(middle, self.y - 6, self.said[message], "ds-small ds-halo ds-m"),
+            ]
+        self.y += 10 * bool(messages)
+
+    def finish(self) -> Drawing:
+        """Return the drawing, with the lanes behind it."""
+        lanes = [svg.segment((x, 26), (x, self.y + 4), "ds-thin") for x in self.lanes.values()]
+        if "ds-dash" in "".join(self.drawn):
+            self.y += 22
+            self.drawn.append(svg.text(WIDTH / 2, self.y, "dashed: still on its way", "ds-small ds-soft ds-m"))
+        return Drawing(WIDTH, self.y + 8, (svg.group(lanes, "ds-faint"), *self.drawn), "A moment", 12)

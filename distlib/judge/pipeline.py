@@ -1,0 +1,109 @@
+"""From a file to a verdict, in four steps: read, recognise, judge, tell."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any, Final
+
+from distlib.judge.history import UNSEEN, Operation
+from distlib.judge.linearizability import Verdict, check_linearizable
+from distlib.judge.objects import ANYTHING, by_key, register
+from distlib.judge.reading import Record, read_history
+from distlib.judge.reading.encoding import decode
+from distlib.judge.recognise import (
+    OBJECTS,
+    Subject,
+    as_operation,
+    as_transaction,
+    find_questions,
+    is_about_transactions,
+    recognise,
+)
+from distlib.judge.report import Judged
+from distlib.judge.transaction import Transaction
+from distlib.node import Outcome
+
+TIES: Final = "whether events at the same time were in the order of lines (--ties lines), or in any (--ties concurrent)"
+
+
+def judge(
+    source: str | Path,
+    *,
+    kind: str | None = None,
+    keyed: bool | None = None,
+    nil: str | None = None,
+    failed_cas: str | None = None,
+    ties: str | None = None,
+    initial: Any = ANYTHING,
+    budget: int = 200_000,
+    columns: Mapping[str, str] | None = None,
+) -> Judged:
+    """Judge a history in a file, or in a text.
+
+    What the file leaves open can be said, as the command takes it: ``--nil value`` is ``nil="value"`` here. If the
+    answer depends on it, the error says what to say.
+
+    - `kind`: what the clients used: register, set, counter, list, text, queue, lock or transactions.
+    - `keyed`: whether values are [key value], of many objects.
+    - `nil`: what a read of nil says: that there was nothing ("value"), or nothing ("unseen").
+    - `failed_cas`: what that says: that it met another value ("compared"), or nothing ("unseen").
+    - `ties`: whether events with the same time were in the order of their lines ("lines"), or in any ("concurrent").
+    - `initial`: the first value of a register.
+    - `budget`: as for :func:`~distlib.judge.linearizability.check_linearizable`.
+    - `columns`: what a field is called in the file, where that cannot be told: ``{"process": "who"}``.
+    """
+    reading = read_history(decode(source.read_bytes()) if isinstance(source, Path) else source, columns)
+    # What is open counts as a fact first, and then as saying nothing, which allows more.
+    in_order, in_any = reading.records, reading.concurrent or reading.records
+    strict = in_any if ties == "concurrent" else in_order
+    lenient = in_order if ties == "lines" else in_any
+    clients = len({record.process for record in strict})
+    about = f"{len(strict):,} operations of {clients} client{'s' * (clients != 1)}"
+    if kind == "transactions" or (kind is None and is_about_transactions(strict)):
+        return _judge_transactions(f"{about}, each a transaction.{reading.remark}", strict, lenient, initial)
+
+    subject = recognise(strict, kind, keyed)
+    about = f"{about} {_describe(subject, initial)}{reading.remark}"
+    verdict = _judge_object(subject, nil or "value", failed_cas or "compared", initial, budget)
+    questions = find_questions(subject.records, nil, failed_cas) + [TIES] * (strict is not lenient)
+    if verdict.answer == "linearizable" or not questions:
+        return Judged(about, verdict)
+    subject = recognise(lenient, kind, keyed)
+    verdict = _judge_object(subject, nil or "unseen", failed_cas or "unseen", initial, budget)
+    if verdict.answer != "linearizable":
+        return Judged(about, verdict)
+    raise ValueError("it depends on " + ", and on ".join(questions))
+
+
+def _describe(subject: Subject, initial: Any) -> str:
+    keys = f" for each key ({subject.why_keyed})" if subject.why_keyed else ""
+    is_any = subject.kind == "register" and initial is ANYTHING
+    return f"on a {subject.kind}{keys}{', whose first value may be any' * is_any}."
+
+
+def _judge_object(subject: Subject, nil: str, failed_cas: str, initial: Any, budget: int) -> Verdict:
+    model = register(initial) if subject.kind == "register" else OBJECTS[subject.kind]()
+    operations = [as_operation(record, nil, failed_cas) for record in subject.records]
+    _refuse_silence(operations)
+    return check_linearizable(operations, by_key(model) if subject.why_keyed else model, budget)
+
+
+def _judge_transactions(about: str, strict: Sequence[Record], lenient: Sequence[Record], initial: Any) -> Judged:
+    # Judging transactions needs networkx, which a page has not.
+    from distlib.judge.serializability import check_serializability
+
+    first = None if initial is ANYTHING else initial
+    verdicts = []
+    for records in (strict, lenient)[: 1 + (strict is not lenient)]:
+        transactions = [as_transaction(record) for record in records]
+        _refuse_silence(transactions)
+        verdicts.append(check_serializability(transactions, first))
+    if verdicts[0].violated != verdicts[-1].violated:
+        raise ValueError(f"it depends on {TIES}")
+    return Judged(about, verdicts[0])
+
+
+def _refuse_silence(operations: Sequence[Operation | Transaction]) -> None:
+    if not any(one.outcome is Outcome.OK and getattr(one, "result", None) is not UNSEEN for one in operations):
+        raise ValueError("nothing was ever answered, so it says nothing")

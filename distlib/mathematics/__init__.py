@@ -1,0 +1,1 @@
+"""Mathematics that several chapters share: latency distributions, queueing formulas and confidence intervals."""

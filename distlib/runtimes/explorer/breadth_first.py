@@ -1,0 +1,309 @@
+"""The search of an exploration: breadth first through a state space, with what it has found so far.
+
+Where messages are a set, what was sent can always still arrive. So who sends once and never repeats would reach every
+goal. :class:`SearchAfterLoss` asks for the goals once more, from where all that was on its way is lost.
+"""
+
+from __future__ import annotations
+
+from array import array
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import partial
+from inspect import Parameter, signature
+from typing import TypeAlias
+
+from distlib.node import World
+from distlib.runtimes.explorer.options import require_count
+from distlib.runtimes.explorer.path_to_trace import replay
+from distlib.runtimes.explorer.state_space import Space
+from distlib.runtimes.progress import Progress
+from distlib.runtimes.trace import Trace
+
+Predicate: TypeAlias = Callable[..., bool]
+"""Takes a world; an `always` may take two, before and after a step."""
+
+POSITIONAL = Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD
+
+
+@dataclass(frozen=True)
+class Bounds:
+    """Where a search ends: the options of the same names of :func:`~distlib.runtimes.explorer.exploration.explore`."""
+
+    within: Predicate | None
+    max_states: int
+    max_depth: int | None
+    stop_at_violation: bool
+
+    def __post_init__(self) -> None:
+        require_count("max_states", self.max_states, at_least=1)
+        if self.max_depth is not None:
+            require_count("max_depth", self.max_depth, at_least=1)
+
+
+class Search:
+    """States are numbered in the order in which they are met, and expanded in that order.
+
+    Claims are "always", "sometimes" and "eventually_possible": each a mapping from names to predicates.
+    """
+
+    def __init__(self, space: Space, claims: Mapping[str, Mapping[str, Predicate]], bounds: Bounds) -> None:
+        self.space, self.claims = space, claims
+        self.states: list[int] = []
+        self.generated = self.depth = 0
+        self.bound: str | None = None
+        """What ended the search early, in words."""
+        self.violated: dict[str, int] = {}
+        self.witnessed: dict[str, int] = {}
+        self.bounds = bounds
+        self._steps_always = {name: claim for name, claim in claims["always"].items() if _compares(claim)}
+        self.broken_by: dict[str, tuple[int, int]] = {}
+        """For each claim about steps that one breaks: the number of the state before, and the state after."""
+        self._always = {name: claim for name, claim in claims["always"].items() if name not in self._steps_always}
+        self._sometimes = dict(claims["sometimes"])
+        """What is neither violated nor witnessed yet."""
+        self._goals = claims["eventually_possible"]
+        self._reached = {name: bytearray() for name in self._goals}
+        """For each goal, whether it holds in each state."""
+        self._judged: dict[int, tuple[bool, ...]] = {}
+        """Of each way in which the nodes stood when no claim looked at messages: whether each goal holds."""
+        self._numbers: dict[int, int] = {}
+        self._parents = array("q")
+        """For each state, the number of the one from which it was met; -1 if none."""
+        self._outside: set[int] = set()
+        self._expanded = 0
+        self._steps = array("q")
+        """Where there are goals: to which states ordinary steps lead, one after another; -1 is outside."""
+        self._first_steps = array("q", [0])
+        """For each state that was expanded, where its steps begin in there; and where those of the next will."""
+
+    def begin(self) -> None:
+        """Meet the states in which the search begins."""
+        for state in self.space.initial():
+            self.generated += 1
+            self._meet(state, -1)
+        if not self.states:
+            raise ValueError("`within` must hold in an initial state")
+
+    def successors(self, state: int) -> tuple[Sequence[int], Sequence[int]]:
+        """Return the states one step on from the one that is expanded now: by ordinary steps, and by others."""
+        return self.space.successors(state)
+
+    def run(self) -> None:
+        """Search level by level until nothing is new or a bound is met."""
+        self.begin()
+        with Progress() as progress:
+            while self._expanded < len(self.states) and self.bound is None:
+                self.depth += 1
+                if self.depth == self.bounds.max_depth:
+                    self.bound = f"max_depth={self.depth}"
+                    break
+                level = self.states[self._expanded :]
+                for place in range(0, len(level), 256):
+                    self._expand(level[place : place + 256])
+                    progress.tell(f"explored {self._expanded:,} of {len(self.states):,} states so far")
+        if self._outside and self.bound is None:
+            self.bound = "within"
+
+    def _expand(self, states: list[int]) -> None:
+        """Meet the successors of states, until a bound is met."""
+        numbers, successors = self._numbers, self.successors
+        for state in states:
+            if self.bound is not None:
+                return
+            try:
+                ordinary, others = successors(state)
+            except Exception as error:
+                error.add_note(f"after these steps:\n{self.trace(self._expanded)}")
+                raise
+            self.generated += len(ordinary) + len(others)
+            if self._steps_always:
+                self._judge_steps(state, [*ordinary, *others])
+            for steps in (ordinary, others):
+                for reached in steps:
+                    if reached not in numbers:
+                        self._meet(reached, self._expanded)
+            if self._goals:
+                self._steps.extend([numbers.get(reached, -1) for reached in ordinary])
+                self._first_steps.append(len(self._steps))
+            self._expanded += 1
+
+    def _meet(self, state: int, parent: int) -> None:
+        """Take in a state that may be new, and judge it."""
+        if self.bound is not None or state in self._numbers or state in self._outside:
+            return
+        if state & self.space.guards:
+            self.space.require_countable(state)
+        number, within = len(self.states), self.bounds.within
+        if within is not None and not self._ask("within", "", within, self.space.world(state), parent):
+            self._outside.add(state)
+        elif number == self.bounds.max_states:
+            self.bound = f"max_states={self.bounds.max_states:,}"
+        else:
+            self._numbers[state] = number
+            self.states.append(state)
+            self._parents.append(parent)
+            if self._always or self._sometimes or self._goals:
+                self._judge(state, number)
+
+    def _judge(self, state: int, number: int) -> None:
+        """Hold the claims against a state that was just met, unless the nodes stood like this before."""
+        looks, stand = self.space.looks, self.space.without_messages(state)
+        holds = self._judged.get(stand)
+        if holds is None:
+            before = looks.at_messages
+            holds = self._ask_all(self.space.world(state), number)
+            if looks.at_messages == before:
+                self._judged[stand] = holds
+        for reached, answer in zip(self._reached.values(), holds, strict=True):
+            reached.append(answer)
+
+    def _ask_all(self, world: World, number: int) -> tuple[bool, ...]:
+        """Note which claims a state breaks, and which it bears out. Return whether each goal holds."""
+        for name, predicate in tuple(self._always.items()):
+            if not self._ask("always", name, predicate, world, number):
+                self.violated[name] = number
+                del self._always[name]
+                if self.bounds.stop_at_violation:
+                    self.bound = "stop_at_violation"
+        for name, predicate in tuple(self._sometimes.items()):
+            if self._ask("sometimes", name, predicate, world, number):
+                self.witnessed[name] = number
+                del self._sometimes[name]
+        goals = self._goals.items()
+        return tuple([self._ask("eventually_possible", name, goal, world, number) for name, goal in goals])
+
+    def _judge_steps(self, state: int, following: Sequence[int]) -> None:
+        """Hold the claims that compare against the steps from a state."""
+        before = self.space.world(state)
+        for name, claim in tuple(self._steps_always.items()):
+            for reached in following:
+                if not self._ask("always", name, partial(claim, before), self.space.world(reached), self._expanded):
+                    self.broken_by[name] = self._expanded, reached
+                    del self._steps_always[name]
+                    if self.bounds.stop_at_violation:
+                        self.bound = "stop_at_violation"
+                    break
+
+    def unbroken(self) -> Mapping[str, Predicate]:
+        """Return the `always` claims about a single state that nothing broke."""
+        return dict(self._always)
+
+    def violations(self) -> dict[str, Trace]:
+        """Return a shortest run to where each `always` breaks."""
+        runs = {name: self.trace(number) for name, number in self.violated.items()}
+        for name, (number, reached) in self.broken_by.items():
+            runs[name] = replay(self.space, [*self.way_to(number), reached])
+        return runs
+
+    def _ask(self, kind: str, name: str, predicate: Predicate, world: World, number: int) -> bool:
+        """Return what a predicate says; where it fails, say how the state came about."""
+        self.space.looks.asking = name or kind
+        try:
+            answer = predicate(world)
+            if answer is not True and answer is not False:
+                raise TypeError(f"{_argument(kind, name)} must return a bool, got {answer!r}")
+        except Exception as error:
+            error.add_note(f"{_argument(kind, name)}, after these steps:\n{self.trace(number)}")
+            raise
+        return answer
+
+    def trace(self, number: int) -> Trace:
+        """Return a shortest run that leads to a state; nothing, where there is none yet."""
+        return replay(self.space, self.way_to(number)) if number >= 0 else Trace((), self.space.names)
+
+    def way_to(self, number: int) -> list[int]:
+        """Return the states on a shortest way to a state, with itself at the end."""
+        way = []
+        while number >= 0:
+            way.append(self.states[number])
+            number = self._parents[number]
+        return way[::-1]
+
+    def misses(self, goal: str) -> list[int]:
+        """Return the numbers of the states in which a goal does not hold."""
+        return [number for number, holds in enumerate(self._reached[goal]) if not holds]
+
+    def find_stuck(self) -> dict[str, list[int]]:
+        """Return, for each goal that is out of reach somewhere, the states where it is, in order.
+
+        The goal is in reach where it holds, and from where a step leads to where it is. Where a bound cut steps off,
+        the future is not known: there it may be in reach.
+        """
+        found: dict[str, list[int]] = {}
+        for name, holds in self._reached.items():
+            in_reach = holds + b"\1"  # The last one stands for what is outside: steps there lead to place -1.
+            open_ends = [number for number in range(self._expanded) if not holds[number]]
+            in_reach[self._expanded :] = b"\1" * (len(in_reach) - self._expanded)
+            before = None
+            while before != len(open_ends):
+                before = len(open_ends)
+                # Most steps lead to later states, so going backwards finds most of it in one go.
+                open_ends.reverse()
+                open_ends = [number for number in open_ends if not self._gets_there(number, in_reach)]
+            if open_ends:
+                found[name] = sorted(open_ends)
+        return found
+
+    def _gets_there(self, number: int, in_reach: bytearray) -> bool:
+        for following in self._steps[self._first_steps[number] : self._first_steps[number + 1]]:
+            if in_reach[following]:
+                in_reach[number] = True
+                return True
+        return False
+
+
+def _compares(claim: Callable[..., bool]) -> bool:
+    """Return whether a claim takes two worlds: before a step, and after it."""
+    try:
+        parameters = signature(claim).parameters.values()
+    except (TypeError, ValueError):  # it is written in C
+        return False
+    return sum(each.default is each.empty and each.kind in POSITIONAL for each in parameters) == 2
+
+
+def _argument(kind: str, name: str) -> str:
+    """Return what a predicate was given as."""
+    return f"{kind}[{name!r}]" if name else kind
+
+
+class SearchAfterLoss(Search):
+    """What ordinary steps can still lead to from the states of a search, once all that is on its way gets lost."""
+
+    def __init__(self, before: Search, goals: Mapping[str, Predicate]) -> None:
+        super().__init__(before.space, {"always": {}, "sometimes": {}, "eventually_possible": goals}, before.bounds)
+        self._before = before
+        self._first_met: dict[int, int] = {}
+        """For each state in which this search begins, the number of the first one in the other that leads to it."""
+
+    def begin(self) -> None:
+        """Meet what a loss leaves of each state that has not reached every goal. Many leave the same."""
+        waiting = {number for goal in self._goals for number in self._before.misses(goal)}
+        for number in sorted(waiting):
+            state = self.space.after_loss(self._before.states[number])
+            if state not in self._first_met:
+                self._first_met[state] = number
+                self._meet(state, -1)
+
+    def successors(self, state: int) -> tuple[Sequence[int], Sequence[int]]:
+        """Return where ordinary steps lead: nowhere, where every goal is reached, for no more is asked."""
+        if all(reached[self._expanded] for reached in self._reached.values()):
+            return (), ()
+        return self.space.successors(state)[0], ()
+
+    def trace(self, number: int) -> Trace:
+        """Return a shortest run of the other search, the loss, and a shortest one from there to a state."""
+        way = self.way_to(number)
+        return replay(self.space, self._before.way_to(self._first_met[way[0]]), way) if way else super().trace(number)
+
+    def stuck_runs(self) -> dict[str, Trace]:
+        """Return, for each goal that a loss puts out of reach somewhere, a shortest run to there, and the loss."""
+        found: dict[str, Trace] = {}
+        for goal, numbers in self.find_stuck().items():
+            stuck = {self.states[number] for number in numbers}
+            for number in self._before.misses(goal):
+                left = self.space.after_loss(self._before.states[number])
+                if left in stuck:
+                    found[goal] = replay(self.space, self._before.way_to(number), [left])
+                    break
+        return found

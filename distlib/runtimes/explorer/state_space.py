@@ -1,0 +1,468 @@
+"""The states of a distributed system and the steps between them, packed so that a search is quick.
+
+Theory of operation
+-------------------
+A state of the whole system is one Python integer. Its fields, from the low end:
+
+- what is left of the budgets for faults, and the number of the clients' history, where they are asked for;
+- one field for each node: the number of its *local state* (:class:`~distlib.runtimes.explorer.transitions.Local`);
+- the network: one bit (a set) or one byte (a multiset) for each distinct message, or one field for each link (FIFO).
+
+Local states, messages, queues and histories are *interned*: each distinct one is kept once and named by a small
+number, in the order of discovery, so that an exploration gives the same numbers under every hash seed. Equal values of
+different classes, as 1 and True are, have numbers of their own.
+
+What a node may do next depends on its local state, on the messages for it and on the budgets: on the integer *masked*
+by the fields that the node sees. So a node's steps are computed once for each masked value and kept as pairs
+``(delta, added)``. The successors of a state are then ``(state + delta) | added``: two operations on integers each.
+Queues and histories change in a way that depends on what they hold; their steps carry *operations* besides.
+
+Sources: to replace the parts of a state by numbers is COLLAPSE compression: Holzmann, "State compression in SPIN", SPIN
+workshop 1997. To compute a node's own transitions only once is what the purity of the handlers buys here.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple, TypeAlias
+
+from distlib.node import Complete, Invoke, NodeT, World
+from distlib.runtimes.equality import Exactly, exactly, same
+from distlib.runtimes.explorer.history_order import extend, linear_order
+from distlib.runtimes.explorer.options import Rules
+from distlib.runtimes.explorer.transitions import AnyNode, Local, Reaction, Reactions
+from distlib.runtimes.explorer.world_view import Looks, View
+from distlib.runtimes.trace import Kind
+
+Message: TypeAlias = tuple[int, int, Any]
+"""Number of the source, number of the target, and what was sent."""
+
+FIELD_BITS = 26
+"""Width of a field that holds the number of an interned value: 67 million of them."""
+FIELD = (1 << FIELD_BITS) - 1
+COPY_BITS = 8
+"""Width of the count of one message's copies in a multiset; its top bit is a guard that must stay clear."""
+COPIES = (1 << COPY_BITS) - 1
+COPIES_LIMIT = COPIES >> 1
+
+
+class Interned:
+    """Values with small numbers in order of discovery, and a function on them, computed once for each argument."""
+
+    def __init__(self, initial: Hashable, advance: Callable[[Any, Any], Hashable] | None = None) -> None:
+        self.values: list[Any] = [initial]
+        self._numbers: dict[Exactly, int] = {Exactly(initial): 0}
+        self._advance = advance
+        self._advanced: dict[tuple[int, int], int] = {}
+
+    def number(self, value: Hashable) -> int:
+        """Return the number of `value`, a new one if it was not seen before."""
+        number = self._numbers.setdefault(Exactly(value), len(self.values))
+        if number == len(self.values):
+            if number > FIELD:
+                raise OverflowError(f"more than {FIELD:,} distinct values of one part of the state: lower `max_states`")
+            self.values.append(value)
+        return number
+
+    def advance(self, number: int, symbol: int) -> int:
+        """Return the number of what value `number` becomes by `symbol`."""
+        key = (number, symbol)
+        advanced = self._advanced.get(key)
+        if advanced is None:
+            assert self._advance is not None
+            advanced = self._advanced[key] = self.number(self._advance(self.values[number], symbol))
+        return advanced
+
+
+class Operation(NamedTuple):
+    """Advance the interned value in the field at `shift` by `symbol`, whatever it is."""
+
+    shift: int
+    values: Interned
+    symbol: int
+
+
+class Move(NamedTuple):
+    """One step of the system: what happens, and what it does to the packed state.
+
+    `event` is DELIVER, LOSE, TIMER, CRASH or START, and `subject` the number of the message or the name of the timer.
+    `ordinary` says that the step is no fault.
+    """
+
+    node: int
+    event: Kind
+    subject: Hashable
+    reaction: Reaction | None
+    ordinary: bool
+    delta: int
+    added: int = 0
+    operations: tuple[Operation, ...] = ()
+
+
+class Space:
+    """All that can happen to some nodes, within rules."""
+
+    def __init__(self, nodes: Mapping[str, AnyNode], rules: Rules) -> None:
+        self.names = rules.names
+        self.network = rules.messages
+        self.linear = rules.messages != "fifo" and not rules.record_history
+        """Whether no step carries operations."""
+        self.rules = rules
+        self.initial_nodes = dict(nodes)
+        self._numbers = {name: number for number, name in enumerate(self.names)}
+        self._crashes_are_shared = isinstance(rules.crashes, int)
+        self._nodes = [Reactions(name, node, rules) for name, node in nodes.items()]
+        self.looks = Looks(nodes)
+        self._lay_out()
+        self.messages: list[Message] = []
+        self._message_numbers: dict[Exactly, int] = {}
+        self._links: dict[tuple[int, int], int] = {}
+        """FIFO only: the place of each link's queue."""
+        self.guards = 0
+        """The top bits of all counts of copies: a state with one of them set has more copies than can be counted."""
+        self.reacted: list[dict[tuple[int, Kind, Hashable], tuple[Move, ...]]] = [{} for _ in self.names]
+        """For each node: what can come of each (local state, event, subject)."""
+        self._steps: list[dict[int, tuple[Any, Any]]] = [{} for _ in self.names]
+        """For each node: from the masked state to the changes that its steps make, ordinary steps and others."""
+
+    def _lay_out(self) -> None:
+        """Give every field its place."""
+        rules = self.rules
+        self._budgets: dict[str, tuple[int, int]] = {}
+        self._full_budgets = place = 0
+        shared = rules.crashes if isinstance(rules.crashes, int) else 0
+        for name, count in (("losses", rules.losses), ("crashes", shared), ("restarts", rules.restarts)):
+            if count:
+                self._budgets[name] = (place, (1 << count.bit_length()) - 1)
+                self._full_budgets |= count << place
+                place += count.bit_length()
+        seen_by_all = (1 << place) - 1
+        self.records_history = rules.record_history
+        self._history_shift = place
+        place += FIELD_BITS if rules.record_history else 0
+        restarts, count = self._budgets.get("restarts", (0, 0))
+        self._survives_loss = (count << restarts) | (((1 << place) - 1) & ~seen_by_all)
+        """What is left of the restarts, which may be repairs, and the history."""
+        self._calm: list[dict[int, int]] = [{} for _ in self.names]
+        """For each node: from the number of a local state to that of the same with no fault to come."""
+        self.shifts = [place + FIELD_BITS * number for number in range(len(self.names))]
+        self._network_shift = place + FIELD_BITS * len(self.names)
+        self._own = (1 << self._network_shift) - 1
+        """All fields but the network's."""
+        self._masks = [seen_by_all | (FIELD << shift) for shift in self.shifts]
+        """What each node sees of the state; grows as messages are discovered."""
+        self.local_states = [Interned(node.before_boot) for node in self._nodes]
+        values = [interned.values for interned in self.local_states]
+        self.places: list[tuple[str, int, list[Any]]] = [*zip(self.names, self.shifts, values, strict=True)]
+        """For each node: its name, the place of its field, and the local states that the field numbers."""
+        self._places_by_name = sorted(self.places)
+        self._queues = Interned((), lambda queue, message: (*queue, message))
+        self._recorded = Interned(None)
+        """What clients record, each with the client's number: the symbols by which a history advances."""
+        self._histories = Interned(
+            ((),) * len(self.names), lambda history, recorded: extend(history, self._recorded.values[recorded])
+        )
+
+    # What a state holds -----------------------------------------------------------------------------------------------
+
+    def local(self, node: int, state: int) -> Local:
+        local: Local = self.local_states[node].values[(state >> self.shifts[node]) & FIELD]
+        return local
+
+    def without_messages(self, state: int) -> int:
+        """Return what is left of a state without the messages on their way."""
+        return state & self._own
+
+    def _network_contents(self, state: int) -> Iterator[tuple[int, int]]:
+        """Yield (number of a message, how many copies of it are in flight); link by link if FIFO."""
+        rest = state >> self._network_shift
+        while rest:
+            if self.network == "fifo":
+                yield from ((message, 1) for message in self._queues.values[rest & FIELD])
+                rest >>= FIELD_BITS
+            elif self.network == "set":
+                lowest = rest & -rest
+                yield lowest.bit_length() - 1, 1
+                rest ^= lowest
+            else:
+                message = ((rest & -rest).bit_length() - 1) // COPY_BITS
+                copies = (rest >> message * COPY_BITS) & COPIES
+                yield message, copies
+                rest ^= copies << message * COPY_BITS
+
+    def nodes(self, state: int) -> dict[str, Any]:
+        """Return the nodes by name; None for one that is down."""
+        return self.looks.name({name: local[(state >> at) & FIELD].node for name, at, local in self.places})
+
+    def nodes_of(self, kind: type[NodeT], state: int) -> list[NodeT]:
+        """Return the nodes of a class that are up, in the order of their names."""
+        up = [local[(state >> at) & FIELD].node for _, at, local in self._places_by_name]
+        return [node for node in up if isinstance(node, kind)]
+
+    def saved(self, state: int) -> dict[str, Any]:
+        """Return the durable values by name."""
+        return self.looks.name({name: local[(state >> at) & FIELD].saved for name, at, local in self.places})
+
+    def in_flight(self, state: int) -> tuple[tuple[str, str, Any], ...]:
+        """Return the messages on their way, as (source, target, message), one for each copy."""
+        return tuple(
+            (self.names[source], self.names[target], message)
+            for number, copies in self._network_contents(state)
+            for source, target, message in (self.messages[number],) * copies
+        )
+
+    def history(self, state: int) -> tuple[tuple[str, Invoke | Complete], ...]:
+        """Return what the clients recorded, in an order that has the state's real-time order."""
+        return linear_order(self._histories.values[(state >> self._history_shift) & FIELD], self.names)
+
+    def looks_in_vain(self) -> tuple[str, ...]:
+        """Return in sentences what claims looked for and never was there."""
+        kinds = {type(local.node) for interned in self.local_states for local in interned.values}
+        return self.looks.told(kinds, is_history_empty=len(self._recorded.values) == 1)
+
+    def world(self, state: int) -> World:
+        """Return what a predicate sees of a state."""
+        return View(self, state)
+
+    def _left(self, budget: str, state: int) -> int:
+        """Return what is left of a budget that is counted: 0 where there never was any."""
+        place, mask = self._budgets.get(budget, (0, 0))
+        return (state >> place) & mask
+
+    def _use(self, budget: str) -> int:
+        """Return what one use of a budget adds to the state: nothing, if it is not counted."""
+        return -(1 << self._budgets[budget][0]) if budget in self._budgets else 0
+
+    def _may_crash(self, node: int, state: int) -> bool:
+        if self._crashes_are_shared:
+            return self._left("crashes", state) > 0
+        return self.local(node, state).crashes > 0
+
+    def require_countable(self, state: int) -> None:
+        """Raise if more copies of a message are in flight than can be counted."""
+        for number, copies in self._network_contents(state):
+            if copies > COPIES_LIMIT:
+                source, target, message = self.messages[number]
+                raise OverflowError(
+                    f"more than {COPIES_LIMIT} copies of {message!r} from {self.names[source]!r} to "
+                    f"{self.names[target]!r} are in flight: the protocol resends without bound; bound its `timers`, "
+                    "or explore with messages='set'"
+                )
+
+    # What can happen --------------------------------------------------------------------------------------------------
+
+    def initial(self) -> dict[int, tuple[Move, ...]]:
+        """Return the states right after the boots, each with how every node's boot went.
+
+        Every node boots before anything else happens. Where there is a budget for crashes, boots may be cut short.
+        """
+        booted: dict[int, tuple[Move, ...]] = {self._full_budgets: ()}
+        for node, name in enumerate(self.names):
+            following: dict[int, tuple[Move, ...]] = {}
+            if name in self.rules.start:
+                begun = self._nodes[node].begin(self.rules.start[name])
+                boots = [self._move(node, 0, Kind.START, None, reaction) for reaction in begun]
+            else:
+                boots = [*self._react(node, 0, Kind.START, None)]
+            for state, past in booted.items():
+                for move in boots:
+                    if move.ordinary or self._may_crash(node, state):
+                        following.setdefault(self.apply(state, move), (*past, move))
+            booted = following
+        return booted
+
+    def apply(self, state: int, move: Move) -> int:
+        """Return the state after a step."""
+        state = (state + move.delta) | move.added
+        for shift, values, symbol in move.operations:
+            number = (state >> shift) & FIELD
+            state += (values.advance(number, symbol) - number) << shift
+        return state
+
+    def after_loss(self, state: int) -> int:
+        """Return what is left of a state where all that is on its way gets lost, and no fault comes after that.
+
+        Each timer may then fire as often as at first: its limit bounds the search, and is no property of the nodes.
+        """
+        left = state & self._survives_loss
+        for node, shift in enumerate(self.shifts):
+            number = (state >> shift) & FIELD
+            calm = self._calm[node].get(number)
+            if calm is None:
+                local: Local = self.local_states[node].values[number]
+                calm = self.local_states[node].number(local._replace(crashes=0, fired=frozenset()))
+                self._calm[node][number] = calm
+            left |= calm << shift
+        return left
+
+    def successors(self, state: int) -> tuple[list[int], list[int]]:
+        """Return the states one step on, one for each step: by ordinary steps, and by others."""
+        ordinary: list[int] = []
+        others: list[int] = []
+        for node, mask in enumerate(self._masks):
+            part = state & mask
+            found = self._steps[node].get(part) or self._compile(node, part)
+            if self.linear:
+                ordinary += [(state + delta) | added for delta, added in found[0]]
+                if found[1]:
+                    others += [(state + delta) | added for delta, added in found[1]]
+            else:
+                ordinary += [self.apply(state, move) for move in found[0]]
+                others += [self.apply(state, move) for move in found[1]]
+        return ordinary, others
+
+    def _compile(self, node: int, part: int) -> tuple[Sequence[Any], Sequence[Any]]:
+        """Remember and return a node's steps, ordinary ones and others: as (delta, added) if no step can need more."""
+        ordinary: list[Any] = []
+        others: list[Any] = []
+        for move in self.moves(node, part):
+            step = (move.delta, move.added) if self.linear else move
+            (ordinary if move.ordinary else others).append(step)
+        steps = self._steps[node][part] = ordinary, others
+        return steps
+
+    def step(self, state: int, following: int) -> Move:
+        """Return a step that leads from one state to another."""
+        every = (move for node in range(len(self.names)) for move in self.moves(node, state))
+        return next(move for move in every if self.apply(state, move) == following)
+
+    def moves(self, node: int, state: int) -> Iterator[Move]:
+        """Yield what can happen at a node, in a state of which only what the node sees is looked at."""
+        part = state & self._masks[node]
+        number = (part >> self.shifts[node]) & FIELD
+        moves = self._moves_up if self.local(node, part).node is not None else self._moves_down
+        known: set[Hashable] = set()
+        for move in moves(node, number, part):
+            # A crash in the middle of a handler that leaves what another crash leaves is no step of its own.
+            if move.reaction is not None and move.reaction.crashed:
+                change = (move.delta, move.added, move.operations)
+                if change in known:
+                    continue
+                known.add(change)
+            yield move
+
+    def _moves_up(self, node: int, number: int, part: int) -> Iterator[Move]:
+        """Yield what can happen at a node that is up."""
+        local = self.local(node, part)
+        may_crash = self._may_crash(node, part)
+        if may_crash:
+            yield from self._react(node, number, Kind.CRASH, None)
+        for message, removal in self._inbox(node, part):
+            for move in self._react(node, number, Kind.DELIVER, message):
+                if (may_crash or move.ordinary) and (removal or not _is_ignored(move, local)):
+                    yield move._replace(delta=removal + move.delta)
+            if self.rules.losses is None or self._left("losses", part):
+                yield Move(node, Kind.LOSE, message, None, False, removal + self._use("losses"))
+        for timer in local.timers:
+            for move in self._react(node, number, Kind.TIMER, timer):
+                if may_crash or move.ordinary:
+                    yield move
+
+    def _moves_down(self, node: int, number: int, part: int) -> Iterator[Move]:
+        """Yield what can happen at a node that is down: it restarts, or a message arrives in vain."""
+        if self.rules.restarts is None or self._left("restarts", part):
+            for move in self._react(node, number, Kind.START, None):
+                if move.ordinary or (self._may_crash(node, part) and _leaves_a_mark(move, self.local(node, part))):
+                    is_repair = move.ordinary and self.rules.repair
+                    yield move._replace(ordinary=is_repair, delta=self._use("restarts") + move.delta)
+        for message, removal in self._inbox(node, part):
+            if removal:
+                yield Move(node, Kind.LOSE, message, None, True, removal)
+
+    def _inbox(self, node: int, part: int) -> Iterator[tuple[int, int]]:
+        """Yield (a message that may be delivered to a node next, what its removal from the network adds to the state).
+
+        Only the node's own messages are in the masked state.
+        """
+        if self.network == "fifo":
+            for (_, target), place in list(self._links.items()):
+                queue = (part >> place) & FIELD
+                if target == node and queue:
+                    message, *later = self._queues.values[queue]
+                    yield message, (self._queues.number(tuple(later)) - queue) << place
+            return
+        for message, _ in self._network_contents(part):
+            yield message, 0 if self.network == "set" else -(1 << self._network_shift + message * COPY_BITS)
+
+    def _react(self, node: int, number: int, event: Kind, subject: Any) -> tuple[Move, ...]:
+        """Return all that can come of an event at a node in a local state; its handler runs only for the first time."""
+        key = (number, event, exactly(subject) if event is Kind.TIMER else subject)
+        moves = self.reacted[node].get(key)
+        if moves is None:
+            does, local = self._nodes[node], self.local_states[node].values[number]
+            if event is Kind.START:
+                reactions = does.start(local)
+            elif event is Kind.CRASH:
+                reactions = does.crash(local)
+            elif event is Kind.TIMER:
+                reactions = does.fire(local, subject)
+            else:
+                source, _, message = self.messages[subject]
+                reactions = does.receive(local, self.names[source], message)
+            moves = tuple(self._move(node, number, event, subject, reaction) for reaction in reactions)
+            self.reacted[node][key] = moves
+        return moves
+
+    def _move(self, node: int, number: int, event: Kind, subject: Hashable, reaction: Reaction) -> Move:
+        """Return the move in which a node in local state `number` reacts, but for what the event itself uses up."""
+        delta = (self.local_states[node].number(reaction.local) - number) << self.shifts[node]
+        if reaction.crashed and self._crashes_are_shared:
+            delta += self._use("crashes")
+        added = 0
+        operations: list[Operation] = []
+        sent = [self.message(node, target, message) for target, message in reaction.sent]
+        for message, copies in Counter(sent).items():
+            if copies > COPIES_LIMIT:
+                raise OverflowError(f"{self.names[node]!r} sent {copies} copies of a message in one step")
+            if self.network == "set":
+                added |= 1 << self._network_shift + message
+            elif self.network == "multiset":
+                delta += copies << self._network_shift + message * COPY_BITS
+        if self.network == "fifo":
+            operations += [Operation(self._link_place(*self.messages[each][:2]), self._queues, each) for each in sent]
+        if self.records_history:
+            for recorded in reaction.recorded:
+                symbol = self._recorded.number((node, recorded))
+                operations.append(Operation(self._history_shift, self._histories, symbol))
+        return Move(node, event, subject, reaction, not reaction.crashed, delta, added, tuple(operations))
+
+    def message(self, source: int, target_name: str, content: Any) -> int:
+        """Return the number of a message; give it a place on the network if it is new."""
+        target = self._numbers.get(target_name)
+        if target is None:
+            raise ValueError(
+                f"{self.names[source]!r} sent {content!r} to {target_name!r}, which is not in `nodes`: "
+                f"they are {', '.join(self.names)}"
+            )
+        message = Exactly((source, target, content))
+        number = self._message_numbers.get(message)
+        if number is None:
+            number = self._message_numbers[message] = len(self.messages)
+            self.messages.append((source, target, content))
+            if self.network == "set":
+                self._masks[target] |= 1 << self._network_shift + number
+            elif self.network == "multiset":
+                place = self._network_shift + number * COPY_BITS
+                self._masks[target] |= COPIES << place
+                self.guards |= 1 << place + COPY_BITS - 1
+            else:
+                self._masks[target] |= FIELD << self._link_place(source, target)
+        return number
+
+    def _link_place(self, source: int, target: int) -> int:
+        """Return the place of a link's queue."""
+        return self._links.setdefault((source, target), self._network_shift + FIELD_BITS * len(self._links))
+
+
+def _is_ignored(move: Move, local: Local) -> bool:
+    """Return whether a handler ignored its message: it returned the same object, not an equal one, and no effects."""
+    assert move.reaction is not None
+    return not move.reaction.script.happenings and move.reaction.script.node is local.node
+
+
+def _leaves_a_mark(move: Move, local: Local) -> bool:
+    """Return whether a recovery that crashed changed anything but the budgets."""
+    reaction = move.reaction
+    assert reaction is not None
+    return bool(reaction.sent or any(reaction.recorded) or not same(reaction.local.saved, local.saved))

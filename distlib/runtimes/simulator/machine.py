@@ -1,0 +1,429 @@
+"""What surrounds a simulated node: its machine, which carries out what it asks for, and the links to others."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Hashable, Iterator
+from dataclasses import FrozenInstanceError
+from heapq import heappush
+from typing import Any
+
+from distlib.mathematics.latency import Law
+from distlib.node import (
+    NEVER_CHANGES,
+    CancelTimer,
+    Complete,
+    Effect,
+    Effects,
+    Invoke,
+    Node,
+    Outcome,
+    ReadClock,
+    Save,
+    Send,
+    SetTimer,
+    require_value,
+)
+from distlib.runtimes.equality import exactly
+from distlib.runtimes.faults import Clock, Link
+from distlib.runtimes.simulator import random_streams
+from distlib.runtimes.simulator.event_queue import ALWAYS, Action, Span, Timeline
+from distlib.runtimes.trace import Kind
+
+__all__ = ["Channel", "Machine"]
+
+CHECKED = 100
+"""How many messages of each class, and how many states and saves of each node, are tried for hashability. A field that
+cannot be hashed shows at once, while to hash every state with a growing log would make the time of a run quadratic."""
+
+READINGS_AT_ONE_INSTANT = 10_000
+"""How many readings of its clock a node may take before another stimulus. More can only be an endless loop."""
+
+# To look a member up in its class costs more than the rest of a record.
+SEND, DELIVER = Kind.SEND, Kind.DELIVER
+
+
+class Machine:
+    """Where a node lives: everything about it that the node itself does not know."""
+
+    def __init__(
+        self,
+        name: str,
+        initial: Node[Any, Any],
+        *,
+        clock: Clock,
+        save_latency: Law,
+        seed: int,
+        timeline: Timeline,
+        connect: Callable[[Machine, str], Channel],
+    ) -> None:
+        self.name = name
+        self.initial = initial
+        self.node: Node[Any, Any] | None = None
+        """None while it is down."""
+        self.saved: Any = None
+        """The durable value."""
+        self.saves = self.steps = 0
+        self.seed = seed
+        self.clock = clock
+        self.rate = 1.0 + clock.drift
+        self.draw_save_seconds = random_streams.draws(save_latency, seed, "save", name)
+        self.draw_timer_fraction = random_streams.fractions(seed, "timer", name)
+        self.timeline = timeline
+        self.connect = connect
+        self.channels: dict[str, Channel] = {}
+        """The links out of it that were used or cut so far, by target."""
+
+        self.life = Span()
+        """Ends with each crash."""
+        self.timers: dict[Hashable, Span] = {}
+        """Those that are set."""
+        self.readings: deque[tuple[Hashable, float, int | None]] = deque()
+        """Readings of the clock that wait for the current step's effects: name, seconds, number of the stimulus."""
+        self.is_operating = False
+        self.invocation: int | None = None
+        """Whether a client's operation is open, and the number of its INVOKE event."""
+
+        self.is_busy = False
+        """Whether stimuli queue: it is paused, waits for its disk, or has a queue to work off."""
+        self.pauses = 0
+        self.is_saving = False
+        self.waiting: tuple[Iterator[Effect], int | None] | None = None
+        """The effects that wait for the disk, and the number of the stimulus that they came from."""
+        self.queue: deque[tuple[Span, Action, tuple[Any, ...]]] = deque()
+        """The stimuli that wait."""
+
+        self.effect_count = 0
+        self.crash_points: dict[int, float | None] = {}
+        """By the number of the effect after which it crashes: how many seconds until it restarts."""
+
+    # Stimuli: what calls a handler.
+
+    def start(self) -> None:
+        """Boot, with what was saved."""
+        self.node = self.initial
+        effects, number = self.stimulate("on_start", (self.saved,), Kind.START, self.saved)
+        if not self.dies_here():
+            self.apply(iter(effects), number)
+
+    def expire(self, name: Hashable, cause: int | None) -> None:
+        """Let a timer fire, now or when the node has time."""
+        if self.is_busy:
+            self.queue.append((self.timers[exactly(name)], self.fire, (name, cause)))
+        else:
+            self.fire(name, cause)
+
+    def fire(self, name: Hashable, cause: int | None) -> None:
+        """Hand over that a timer has fired."""
+        del self.timers[exactly(name)]
+        effects, number = self.stimulate("on_timer", (name,), Kind.TIMER, name, None, cause)
+        self.apply(iter(effects), number)
+
+    def stimulate(
+        self,
+        handler: str,
+        arguments: tuple[Any, ...],
+        kind: Kind,
+        value: Any,
+        peer: str | None = None,
+        cause: int | None = None,
+    ) -> tuple[Effects, int | None]:
+        """Call a handler and take over its next node. Return its effects and the number of the stimulus's event."""
+        before = self.node
+        try:
+            step = getattr(before, handler)(*arguments)
+        except Exception as error:
+            where = f"node {self.name!r}, {handler}, at {self.timeline.now:.6f} s, seed {self.seed}"
+            error.add_note(f"in a simulation: {where}")
+            if isinstance(error, FrozenInstanceError):
+                error.add_note(NEVER_CHANGES)
+            raise
+        if step.__class__ is not tuple or len(step) != 2 or step[1].__class__ not in (tuple, list):
+            raise TypeError(self.no_step(handler, step))
+        node, effects = step
+        if node.__class__ is not before.__class__ and not isinstance(node, Node):
+            raise TypeError(self.no_step(handler, step))
+        if self.steps < CHECKED:
+            require_value(f"node {self.name!r} after {handler}", node)
+            self.steps += 1
+        self.node = node
+        records = self.timeline.records
+        if records is None:
+            return effects, None
+        records.append((self.timeline.now, kind, self.name, value, peer, cause, "", node))
+        return effects, len(records) - 1
+
+    def no_step(self, handler: str, step: object) -> str:
+        """Say what is wrong with what a handler returned."""
+        return (
+            f"node {self.name!r}: {handler} must return (node, effects), a Node and a tuple of effects such as "
+            f"(Send('b', 1),), got {step!r}"
+        )
+
+    # Effects: what a handler asks for.
+
+    def apply(self, remaining: Iterator[Effect], cause: int | None) -> None:
+        """Apply effects in order, then hand over the readings of the clock, until the node has to wait or crashes."""
+        for _ in range(READINGS_AT_ONE_INSTANT):
+            for effect in remaining:
+                if type(effect) is Send:
+                    channel = self.channels.get(effect.target) or self.connect(self, effect.target)
+                    channel.send(effect.message, cause)
+                elif type(effect) is Save and effect.forced and (seconds := self.draw_save_seconds()) > 0:
+                    self.begin_save(effect, seconds, remaining, cause)
+                    return
+                elif type(effect) in APPLIERS:
+                    APPLIERS[type(effect)](self, effect, cause)
+                else:
+                    raise TypeError(f"node {self.name!r}: a handler returned {effect!r}, which is not an effect")
+                self.effect_count += 1
+                if self.crash_points and self.dies_here():
+                    return
+            if not self.readings:
+                return
+            name, seconds, asked = self.readings.popleft()
+            reading = (name, seconds)
+            effects, cause = self.stimulate("on_clock", reading, Kind.CLOCK, reading, None, asked)
+            remaining = iter(effects)
+        raise RuntimeError(
+            f"node {self.name!r} read its clock {READINGS_AT_ONE_INSTANT} times in a row without letting time pass"
+        )
+
+    def save(self, effect: Save, cause: int | None) -> None:
+        """Carry out a save that takes no time, or has taken it."""
+        if self.saves < CHECKED:
+            require_value(f"what node {self.name!r} saves", effect.value)
+        self.saves += 1
+        if effect.forced:
+            self.saved = effect.value
+        self.timeline.record(Kind.SAVE, self.name, effect.value, None, cause, "" if effect.forced else "unforced")
+
+    def begin_save(self, effect: Save, seconds: float, remaining: Iterator[Effect], cause: int | None) -> None:
+        """Let the disk work. The effects behind wait, and so does what arrives."""
+        self.is_busy = self.is_saving = True
+        self.waiting = (remaining, cause)
+        self.timeline.at(self.timeline.now + seconds, self.complete_save, effect, cause, span=self.life)
+
+    def complete_save(self, effect: Save, cause: int | None) -> None:
+        """Go on once the value is on disk."""
+        self.is_saving = False
+        self.save(effect, cause)
+        self.effect_count += 1
+        if not self.dies_here() and not self.pauses:
+            self.go_on()
+
+    def set_timer(self, effect: SetTimer, cause: int | None) -> None:
+        """Set a timer; one of the same name is forgotten."""
+        self.cancel_timer(effect, cause)
+        number = self.timeline.record(Kind.SET_TIMER, self.name, effect.name, None, cause)
+        shortest, longest = effect.range_seconds
+        # A duration that is certain takes no draw: heartbeats do not shift the draws of election timeouts.
+        seconds = shortest if shortest == longest else shortest + self.draw_timer_fraction() * (longest - shortest)
+        timer = self.timers[exactly(effect.name)] = Span()
+        self.timeline.at(self.timeline.now + seconds / self.rate, self.expire, effect.name, number, span=timer)
+
+    def cancel_timer(self, effect: SetTimer | CancelTimer, cause: int | None) -> None:
+        """Forget a timer, if it is set."""
+        require_value(f"the name of a timer of node {self.name!r}", effect.name)
+        if timer := self.timers.pop(exactly(effect.name), None):
+            timer.is_over = True
+            self.timeline.record(Kind.CANCEL_TIMER, self.name, effect.name, None, cause)
+
+    def read_clock(self, effect: ReadClock, cause: int | None) -> None:
+        """Read the clock; the node gets the reading after the effects of its step."""
+        self.readings.append((effect.name, self.rate * self.timeline.now + self.clock.skew_seconds, cause))
+
+    def invoke(self, effect: Invoke, cause: int | None) -> None:
+        """Note that a client's operation begins."""
+        if self.is_operating:
+            raise ValueError(f"node {self.name!r} invoked {effect.operation!r} before its open operation was complete")
+        self.is_operating = True
+        self.invocation = self.timeline.record(Kind.INVOKE, self.name, effect.operation, None, cause)
+        self.timeline.history.append((self.name, effect))
+
+    def complete(self, effect: Complete, _: int | None, note: str = "") -> None:
+        """Note that a client's operation ends."""
+        if not self.is_operating:
+            raise ValueError(f"node {self.name!r} returned {effect!r}, but has no open operation")
+        self.is_operating = False
+        result = (effect.result, effect.outcome)
+        self.timeline.record(Kind.COMPLETE, self.name, result, None, self.invocation, note)
+        self.timeline.history.append((self.name, effect))
+
+    # Waiting: a node that is paused or waits for its disk.
+
+    def go_on(self) -> None:
+        """Apply the effects that had to wait, then let the queue go."""
+        if self.waiting is not None:
+            waiting, self.waiting = self.waiting, None
+            self.apply(*waiting)
+        self.release()
+
+    def release(self) -> None:
+        """Plan the next stimulus that waits, or stop queueing if there is none."""
+        if self.node is None or self.is_saving:
+            return
+        if self.queue:
+            # One event each, so that invariants are checked between them, and a pause may still come first.
+            self.timeline.at(self.timeline.now, self.drain, span=self.life)
+        else:
+            self.is_busy = False
+
+    def drain(self) -> None:
+        """Take the next stimulus that waits."""
+        if self.pauses:
+            return
+        while self.queue:
+            span, action, arguments = self.queue.popleft()
+            # A timer that expired meanwhile may have been cancelled by what was taken before it.
+            if not span.is_over:
+                action(*arguments)
+                break
+        self.release()
+
+    # Faults.
+
+    def dies_here(self) -> bool:
+        """Crash if the effect that has just applied was the last one, and return whether it was."""
+        if self.effect_count not in self.crash_points:
+            return False
+        self.crash(self.crash_points.pop(self.effect_count))
+        return True
+
+    def crash(self, restart_after_seconds: float | None) -> None:
+        """Lose everything that is not on disk. If it is down already, nothing happens."""
+        if self.node is None:
+            return
+        if self.is_operating:
+            self.complete(Complete(None, Outcome.UNKNOWN), None, "crash")
+        self.timeline.record(Kind.CRASH, self.name)
+        self.node = None
+        for span in (self.life, *self.timers.values()):
+            span.is_over = True
+        self.life = Span()
+        self.timers.clear()
+        self.readings.clear()
+        self.is_busy = self.is_saving = False
+        self.pauses = 0
+        self.waiting = None
+        for _, action, arguments in self.queue:
+            if action is Channel.deliver:
+                channel, message, cause = arguments
+                channel.lose(message, cause, "down")
+        self.queue.clear()
+        if restart_after_seconds is not None:
+            self.timeline.at(self.timeline.now + restart_after_seconds, self.start)
+
+    def pause(self, seconds: float) -> None:
+        """Stop handling stimuli for a while. If it is down, nothing happens."""
+        if self.node is None:
+            return
+        if not self.pauses:
+            self.timeline.record(Kind.PAUSE, self.name)
+        self.pauses += 1
+        self.is_busy = True
+        self.timeline.at(self.timeline.now + seconds, self.resume, span=self.life)
+
+    def resume(self) -> None:
+        """End a pause."""
+        self.pauses -= 1
+        if self.pauses:
+            return
+        self.timeline.record(Kind.RESUME, self.name)
+        if not self.is_saving:
+            self.go_on()
+
+
+APPLIERS: dict[type, Callable[[Machine, Any, int | None], None]] = {
+    Save: Machine.save,
+    SetTimer: Machine.set_timer,
+    CancelTimer: Machine.cancel_timer,
+    ReadClock: Machine.read_clock,
+    Invoke: Machine.invoke,
+    Complete: Machine.complete,
+}
+
+
+class Channel:
+    """A link in use."""
+
+    def __init__(self, source: str, target: Machine, link: Link, seed: int, timeline: Timeline) -> None:
+        key = ("link", source, target.name)
+        self.source = source
+        self.target = target
+        self.link = link
+        self.draw_latency = random_streams.draws(link.latency, seed, *key, "latency")
+        self.draw_loss = random_streams.fractions(seed, *key, "loss")
+        self.draw_copy = random_streams.fractions(seed, *key, "copy")
+        self.draw_copy_latency = random_streams.draws(link.latency, seed, *key, "latency of copies")
+        self.timeline = timeline
+        self.cuts = 0
+        """How many partitions cut it."""
+        self.last_arrival_seconds = 0.0
+        # A link that only delays is by far the most common: it gets a short way through.
+        self.is_plain = not (link.loss_probability or link.duplicate_probability or link.ordered)
+
+    def send(self, message: Any, cause: int | None) -> None:
+        """Send a message on its way, or not."""
+        timeline = self.timeline
+        kind = message.__class__
+        number = timeline.sent.get(kind, 0)
+        if number < CHECKED:
+            require_value(f"a message of node {self.source!r}", message)
+        timeline.sent[kind] = number + 1
+        records = timeline.records
+        if records is not None:
+            records.append((timeline.now, SEND, self.source, message, self.target.name, cause, "", None))
+            cause = len(records) - 1
+        if self.is_plain and not self.cuts:
+            arrival = timeline.now + self.draw_latency()
+            heappush(timeline.heap, (arrival, timeline.next_number(), ALWAYS, Channel.arrive, (self, message, cause)))
+        else:
+            self.transmit(message, cause)
+
+    def transmit(self, message: Any, cause: int | None) -> None:
+        """Carry a message over a link that does more than delay."""
+        link = self.link
+        # Every message takes its draws, needed or not, so that one fault does not shift the luck of those that follow.
+        seconds = self.draw_latency()
+        is_lost = link.loss_probability > 0 and self.draw_loss() < link.loss_probability
+        is_copied = link.duplicate_probability > 0 and self.draw_copy() < link.duplicate_probability
+        if self.cuts:
+            self.lose(message, cause, "partition")
+        elif is_lost:
+            self.lose(message, cause, "loss")
+        else:
+            self.put_through(seconds, message, cause)
+            if is_copied:
+                self.timeline.record(Kind.DUPLICATE, self.source, message, self.target.name, cause)
+                self.put_through(self.draw_copy_latency(), message, cause)
+
+    def put_through(self, seconds: float, message: Any, cause: int | None) -> None:
+        """Let a message arrive after so many seconds, or behind what was sent before it if the link is ordered."""
+        arrival = self.timeline.now + seconds
+        if self.link.ordered:
+            arrival = self.last_arrival_seconds = max(arrival, self.last_arrival_seconds)
+        self.timeline.at(arrival, Channel.arrive, self, message, cause)
+
+    def arrive(self, message: Any, cause: int | None) -> None:
+        """Bring a message to its target, which may be cut off, down or busy."""
+        machine = self.target
+        if self.cuts:
+            self.lose(message, cause, "partition")
+        elif machine.node is None:
+            self.lose(message, cause, "down")
+        elif machine.is_busy:
+            machine.queue.append((ALWAYS, Channel.deliver, (self, message, cause)))
+        else:
+            self.deliver(message, cause)
+
+    def deliver(self, message: Any, cause: int | None) -> None:
+        """Hand a message over."""
+        machine = self.target
+        effects, number = machine.stimulate("on_message", (self.source, message), DELIVER, message, self.source, cause)
+        if effects:
+            machine.apply(iter(effects), number)
+
+    def lose(self, message: Any, cause: int | None, reason: str) -> None:
+        """Note that a message is lost."""
+        self.timeline.record(Kind.LOSE, self.target.name, message, self.source, cause, reason)

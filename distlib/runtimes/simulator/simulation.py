@@ -1,0 +1,392 @@
+"""A seeded simulation of nodes in virtual time: the protocol's real code, under faults, the same every time.
+
+Theory of operation
+-------------------
+A heap holds what is to come, ordered by (time, sequence number), so the order is total: what was planned first comes
+first at the same instant. The next event is taken, the clock jumps to it, and it happens in full before the next one is
+looked at [1]_. Faults given by their time were planned before all else, so at one instant they come before messages
+and timers. At time 0: first partitions, then the boots in the order of `nodes`, then the other faults.
+
+*Stimuli.* A node takes a start, a message, a timer or a reading of its clock; the handler's effects apply in order, and
+no other stimulus of that node comes between.
+
+- A forced ``Save`` that takes time blocks the node: the effects behind it wait, and stimuli queue in the order of their
+  arrival. Only its completion makes the value durable. A crash before it leaves the earlier value, and the effects
+  behind it never happen. A save that takes no time costs no event. An unforced save is free, and a crash loses it.
+- ``ReadClock`` reads the clock in its place among the effects. The reading is handed over once all effects of the step
+  have applied, and before any other stimulus. (Were it handed over in the middle of the step, what its handler saves
+  would be overwritten by an older value that the step saves behind it.) Several are handed over in order, and the
+  effects that one leads to apply before the next.
+- While a node is paused or blocked its stimuli queue. Afterwards they are taken in order at one instant, each an
+  event of its own. A timer that expired in the queue can still be cancelled by what is taken before it.
+- A crash ends a client's open operation as ``UNKNOWN``, so that no history has two open operations of one client.
+
+*Network.* A message is lost if its link is cut when it is sent or when it would arrive (note "partition"), by
+chance (note "loss"), or because its target is down when it arrives or crashes before handling it (note "down").
+
+*Randomness.* A run depends on nothing but its nodes, its options and its seed, and runs that differ in one thing share
+the luck of everything else (:mod:`distlib.runtimes.simulator.random_streams`). That a seed brings back a whole
+distributed execution with all its faults is what makes simulation a way to find mistakes, and not only to measure [2]_.
+
+References
+----------
+.. [1] A. M. Law, *Simulation Modeling and Analysis*, 5th ed., McGraw-Hill 2015, section 1.3.
+.. [2] J. Zhou et al., "FoundationDB: a distributed unbundled transactional key value store", SIGMOD 2021, section 4.
+"""
+
+from __future__ import annotations
+
+import math
+import operator
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
+from heapq import heappush
+from types import MappingProxyType
+from typing import Any, Literal, TypeAlias
+
+import numpy as np
+
+from distlib.mathematics.latency import Constant, Law, require_finite, require_law
+from distlib.node import Node, World, require_nodes
+from distlib.runtimes.explorer.options import require_count
+from distlib.runtimes.faults import (
+    Clock,
+    Crash,
+    CrashAfterEffect,
+    CrashRandomly,
+    Fault,
+    Link,
+    Network,
+    Partition,
+    PartitionRandomly,
+    Pause,
+    PauseRandomly,
+    nodes_of,
+    pairs_between,
+)
+from distlib.runtimes.run import InvariantViolated, Run
+from distlib.runtimes.simulator import random_streams
+from distlib.runtimes.simulator.event_queue import Timeline
+from distlib.runtimes.simulator.machine import Channel, Machine
+from distlib.runtimes.trace import Kind
+from distlib.runtimes.validation import require_by_name, require_several
+
+__all__ = [
+    "Clock", "Crash", "CrashAfterEffect", "CrashRandomly", "InvariantViolated", "Link", "Network", "Partition",
+    "PartitionRandomly", "Pause", "PauseRandomly", "Run", "simulate",
+]  # fmt: skip
+
+Nodes: TypeAlias = Mapping[str, Node[Any, Any]]
+Predicate: TypeAlias = Callable[[World], bool]
+
+NOTHING: Mapping[Any, Any] = MappingProxyType({})
+ONE_MILLISECOND = Network()
+NO_LATENCY = Constant(0.0)
+
+
+def simulate(
+    nodes: Nodes,
+    *,
+    seed: int,
+    network: Network = ONE_MILLISECOND,
+    faults: Sequence[Fault] = (),
+    save_latency: Law | Mapping[str, Law] = NO_LATENCY,
+    clocks: Mapping[str, Clock] = NOTHING,
+    until_seconds: float | None = None,
+    max_events: int = 1_000_000,
+    always: Mapping[str, Predicate] = NOTHING,
+    record: bool = True,
+) -> Run:
+    """Run nodes in virtual time until nothing is left to happen, or a bound is reached.
+
+    The same nodes, options and seed, a whole number of at least 0, give the same run. Nodes boot at time 0, in this
+    order. By default every message takes a millisecond and none is lost, a save takes no time, and clocks are true.
+
+    - `faults`: what goes wrong. See :mod:`distlib.runtimes.faults`.
+    - `save_latency`: the law of the time that a forced save takes, in seconds, for all nodes, or by name (others: 0).
+    - `until_seconds`: the run ends after the events of this instant.
+    - `max_events`: it ends after so many. A stimulus with its effects is one; so is a fault or the end of a save.
+    - `always`: predicates by name. If one does not hold after an event, that is an :class:`InvariantViolated`.
+    - `record`: whether to keep a trace. Without one a run is faster and takes less memory.
+
+    >>> from dataclasses import dataclass, replace
+    >>> from distlib.node import Node, Send
+    >>> @dataclass(frozen=True)
+    ... class Pinger(Node):
+    ...     peer: str
+    ...     answers: int = 0
+    ...     def on_start(self, saved):
+    ...         return self, (Send(self.peer, "ping"),)
+    ...     def on_message(self, source, message):
+    ...         return replace(self, answers=self.answers + 1), ()
+    >>> class Ponger(Node):
+    ...     def on_start(self, saved):
+    ...         return self, ()
+    ...     def on_message(self, source, message):
+    ...         return self, (Send(source, "pong"),)
+    >>> run = simulate({"a": Pinger("b"), "b": Ponger()}, seed=1)
+    >>> print(run.trace)
+      0.000000  a  start
+      0.000000  a  send ping to b
+      0.000000  b  start
+      0.001000  b  receive ping from a
+      0.001000  b  send pong to a
+      0.002000  a  receive pong from b
+    >>> run.ended, run.nodes["a"].answers, run.sent
+    ('quiet', 1, {'str': 2})
+
+    One fault, and nobody answers:
+
+    >>> run = simulate({"a": Pinger("b"), "b": Ponger()}, seed=1, faults=[Crash("b", at_seconds=0.0005)])
+    >>> run.ended, run.nodes["a"].answers
+    ('quiet', 0)
+    """
+    require_count("seed", seed, at_least=0)
+    require_by_name("nodes", nodes, "{'a': Server(), 'b': Server()}")
+    require_by_name("always", always, "{'agree': agree}")
+    require_several("faults", faults, "[Crash('a', at_seconds=1)]")
+    require_nodes(nodes)
+    require_network(network, nodes)
+    require_clocks(clocks, nodes)
+    require_faults(faults, nodes)
+    latencies = save_latencies(save_latency, nodes)
+    limit = require_bounds(until_seconds, max_events, faults)
+    for name, predicate in always.items():
+        if not callable(predicate):
+            raise TypeError(f"`always[{name!r}]` must be a function of a World, got {predicate!r}")
+    simulation = Simulation(nodes, int(seed), network, latencies, clocks, record)
+    simulation.plan(faults)
+    return simulation.run(limit, max_events, always)
+
+
+class Simulation:
+    """Nodes on their machines, and the time that they share."""
+
+    def __init__(
+        self,
+        nodes: Nodes,
+        seed: int,
+        network: Network,
+        save_latency: Mapping[str, Law],
+        clocks: Mapping[str, Clock],
+        record: bool,
+    ) -> None:
+        self.seed = seed
+        self.network = network
+        self.timeline = Timeline(record)
+        self.machines = {
+            name: Machine(
+                name,
+                node,
+                clock=clocks.get(name, Clock()),
+                save_latency=save_latency.get(name, NO_LATENCY),
+                seed=seed,
+                timeline=self.timeline,
+                connect=self.connect,
+            )
+            for name, node in nodes.items()
+        }
+
+    def connect(self, machine: Machine, target: str) -> Channel:
+        """Return the link from a node to a target; make it the first time."""
+        if target not in machine.channels:
+            if target not in self.machines:
+                names = [*self.machines]
+                raise ValueError(f"node {machine.name!r} sent a message to {target!r}, but the nodes are {names}")
+            link = self.network.link(machine.name, target)
+            machine.channels[target] = Channel(machine.name, self.machines[target], link, self.seed, self.timeline)
+        return machine.channels[target]
+
+    def run(self, limit: float, max_events: int, always: Mapping[str, Predicate]) -> Run:
+        """Let events happen up to and including the time `limit`, at most `max_events` of them."""
+        timeline = self.timeline
+        left = max_events
+        while entry := timeline.next():
+            if entry[0] > limit:
+                heappush(timeline.heap, entry)
+                timeline.now = limit
+                return self.ended("time")
+            if not left:
+                heappush(timeline.heap, entry)
+                return self.ended("events")
+            left -= 1
+            timeline.now, _, _, action, arguments = entry
+            action(*arguments)
+            if always:
+                self.check(always)
+        return self.ended("quiet")
+
+    def ended(self, why: Literal["quiet", "time", "events"]) -> Run:
+        """Return what the run came to so far."""
+        timeline = self.timeline
+        sent: Counter[str] = Counter()
+        for kind, number in timeline.sent.items():
+            sent[kind.__name__] += number
+        records = tuple(timeline.records or ())
+        initial = {name: machine.initial for name, machine in self.machines.items()}
+        return Run(self.seed, why, timeline.now, dict(sent), self.world(), tuple(initial), records, initial)
+
+    def world(self) -> World:
+        """Return the nodes, what they saved, the messages in flight in the order of their sending, and the history."""
+        machines = self.machines.values()
+        # Messages that wait for a busy node left the heap before those still in it.
+        queued = [stimulus for machine in machines for stimulus in machine.queue]
+        waiting = [arguments for _, action, arguments in queued if action is Channel.deliver]
+        travelling = [entry for entry in self.timeline.heap if entry[3] is Channel.arrive]
+        travelling.sort(key=operator.itemgetter(1))
+        messages = [*waiting, *(entry[4] for entry in travelling)]
+        return World(
+            nodes={machine.name: machine.node for machine in machines},
+            saved={machine.name: machine.saved for machine in machines},
+            in_flight=tuple((channel.source, channel.target.name, message) for channel, message, _ in messages),
+            history=tuple(self.timeline.history),
+        )
+
+    def check(self, always: Mapping[str, Predicate]) -> None:
+        """Raise if a predicate does not hold now."""
+        world = self.world()
+        for name, predicate in always.items():
+            verdict = predicate(world)
+            if verdict not in (True, False):
+                raise TypeError(f"`always[{name!r}]` must return True or False, got {verdict!r}")
+            if not verdict:
+                raise InvariantViolated(name, self.ended("events"))
+
+    # Faults.
+
+    def plan(self, faults: Sequence[Fault]) -> None:
+        """Plan what is known beforehand: partitions first, then boots, then the faults of nodes."""
+        for fault in faults:
+            if isinstance(fault, Partition):
+                self.timeline.at(fault.at_seconds, self.partition, fault.pairs(), fault.until_seconds)
+            elif isinstance(fault, PartitionRandomly):
+                names = sorted(fault.nodes)
+                sides = random_streams.generator(self.seed, "partition", *names, "sides")
+                laws = fault.time_to_partition, fault.time_to_heal
+                self.again_and_again(laws, ("partition", *names), partial(self.split, names, sides))
+        for machine in self.machines.values():
+            self.timeline.at(0.0, machine.start)
+        for fault in faults:
+            for name in nodes_of(fault):
+                self.plan_for(self.machines[name], fault)
+
+    def plan_for(self, machine: Machine, fault: Fault) -> None:
+        match fault:
+            case Crash():
+                self.timeline.at(fault.at_seconds, machine.crash, fault.restart_after_seconds)
+            case Pause():
+                self.timeline.at(fault.at_seconds, machine.pause, fault.duration_seconds)
+            case CrashAfterEffect():
+                machine.crash_points[fault.effect_number] = fault.restart_after_seconds
+            case CrashRandomly():
+                laws = fault.time_to_failure, fault.time_to_repair
+                self.again_and_again(laws, ("crash", machine.name), machine.crash)
+            case PauseRandomly():
+                laws = fault.time_to_pause, fault.time_to_resume
+                self.again_and_again(laws, ("pause", machine.name), machine.pause)
+
+    def again_and_again(self, laws: tuple[Law, Law], key: Sequence[str], harm: Callable[[float], None]) -> None:
+        """Let something bad begin after a time drawn from the first law, last as long as the second says; and so on."""
+        wait = random_streams.draws(laws[0], self.seed, *key, "wait")
+        hold = random_streams.draws(laws[1], self.seed, *key, "hold")
+
+        def begin() -> None:
+            seconds = hold()
+            harm(seconds)
+            # The timetable goes on even if the node was down already: it depends on the seed and on nothing else.
+            next_seconds = seconds + wait()
+            self.timeline.at(self.timeline.now + next_seconds, begin)
+
+        self.timeline.at(wait(), begin)
+
+    def partition(self, pairs: frozenset[tuple[str, str]], until_seconds: float | None) -> None:
+        """Cut links, until they heal if they do."""
+        channels = [self.connect(self.machines[source], target) for source, target in pairs]
+        for channel in channels:
+            channel.cuts += 1
+        self.timeline.record(Kind.PARTITION, "", pairs)
+        if until_seconds is not None:
+            self.timeline.at(until_seconds, self.heal, channels)
+
+    def heal(self, channels: Sequence[Channel]) -> None:
+        """End a partition. What another one still cuts does not carry again."""
+        for channel in channels:
+            channel.cuts -= 1
+        healed = frozenset((channel.source, channel.target.name) for channel in channels if not channel.cuts)
+        self.timeline.record(Kind.HEAL, "", healed)
+
+    def split(self, names: Sequence[str], sides: np.random.Generator, seconds: float) -> None:
+        """Part some nodes in two groups by chance, for a while."""
+        while True:
+            side = sides.integers(0, 2, len(names)).tolist()
+            if 0 < sum(side) < len(names):
+                break
+        groups = [{name for name, where in zip(names, side, strict=True) if where == each} for each in (0, 1)]
+        self.partition(pairs_between(groups), self.timeline.now + seconds)
+
+
+# What is refused.
+
+
+def require_known(argument: str, names: Iterable[str], nodes: Nodes) -> None:
+    """Refuse names that no node has."""
+    for name in names:
+        if name not in nodes:
+            raise ValueError(f"{argument} must name nodes among {[*nodes]}, got {name!r}")
+
+
+def require_network(network: Network, nodes: Nodes) -> None:
+    """Refuse links between strangers."""
+    if not isinstance(network, Network):
+        raise TypeError(f"`network` must be a Network, such as Network(Link(Constant(0.01))), got {network!r}")
+    for pair in network.links:
+        require_known("the links of `network`", pair, nodes)
+
+
+def require_clocks(clocks: Mapping[str, Clock], nodes: Nodes) -> None:
+    """Refuse clocks of strangers, and what is no clock."""
+    require_known("`clocks`", clocks, nodes)
+    for name, clock in clocks.items():
+        if not isinstance(clock, Clock):
+            raise TypeError(f"`clocks[{name!r}]` must be a Clock, such as Clock(skew_seconds=0.1), got {clock!r}")
+
+
+def require_faults(faults: Sequence[Fault], nodes: Nodes) -> None:
+    """Refuse faults of strangers, and two that would share their draws: the second would copy the first."""
+    seen: set[str] = set()
+    for fault in faults:
+        require_known(f"the fault {fault!r}", nodes_of(fault), nodes)
+        match fault:
+            case CrashRandomly() | PauseRandomly():
+                claims = [f"{type(fault).__name__} of {name!r}" for name in fault.nodes]
+            case PartitionRandomly():
+                claims = [f"PartitionRandomly of {[*nodes_of(fault)]}"]
+            case CrashAfterEffect():
+                claims = [f"CrashAfterEffect of {fault.node!r} with effect_number {fault.effect_number}"]
+            case _:
+                claims = []
+        for claim in claims:
+            if claim in seen:
+                raise ValueError(f"`faults` must hold at most one {claim}, got two")
+            seen.add(claim)
+
+
+def require_bounds(until_seconds: float | None, max_events: int, faults: Sequence[Fault]) -> float:
+    """Return when the run ends at the latest. Refuse a bound out of range, and none where faults never end."""
+    require_count("max_events", max_events, at_least=1)
+    if until_seconds is None:
+        for fault in faults:
+            if isinstance(fault, CrashRandomly | PauseRandomly | PartitionRandomly):
+                raise ValueError(f"`until_seconds` must be given, because {fault!r} never ends, got None")
+        return math.inf
+    require_finite("until_seconds", until_seconds, at_least=0)
+    return until_seconds
+
+
+def save_latencies(save_latency: Law | Mapping[str, Law], nodes: Nodes) -> dict[str, Law]:
+    """Return the law of each node's disk by name."""
+    if not isinstance(save_latency, Mapping):
+        return dict.fromkeys(nodes, require_law("save_latency", save_latency))
+    require_known("`save_latency`", save_latency, nodes)
+    return {name: require_law(f"save_latency[{name!r}]", law) for name, law in save_latency.items()}

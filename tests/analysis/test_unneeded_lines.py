@@ -1,0 +1,112 @@
+"""Whoever checks a protocol of their own hears which of its lines the claims do not need."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import Any
+
+import pytest
+
+from distlib import explore, leave_out, source
+from distlib.analysis import unneeded_lines
+from distlib.analysis.mutation_testing import needed_places
+from distlib.node import Message, Node, Save, Send, SetTimer, World
+from distlib.transactions import two_phase_commit as tpc
+
+
+@dataclass(frozen=True)
+class Bid(Message):
+    price: int
+
+
+@dataclass(frozen=True)
+class Auction(Node[Any, Any]):
+    """Keeps the highest bid."""
+
+    price: int = 0
+
+    def on_start(self, saved: int | None) -> Any:
+        return replace(self, price=saved or 0), ()
+
+    def on_bid(self, bidder: str, price: int) -> Any:
+        return self.raised(max(price, self.price))
+
+    def raised(self, price: int) -> Any:
+        return replace(self, price=price), [effect for effect in (Save(price), SetTimer("end", (1, 1)))]
+
+    def on_timer(self, end: str) -> Any:
+        return self, ()
+
+
+@dataclass(frozen=True)
+class Bidder(Node[Any, Any]):
+    """Bids once."""
+
+    price: int
+
+    def on_start(self, saved: Any) -> Any:
+        return self, (Send("auction", Bid(self.price)),)
+
+
+NODES = {"auction": Auction(), "ann": Bidder(1), "ben": Bidder(2)}
+CLAIMS: dict[str, Any] = {
+    "crashes": {"auction": 1},
+    "always": {"on disk": lambda world: all(node.price <= (world.saved["auction"] or 0) for node in world.of(Auction))},
+    "sometimes": {"sold to ben": lambda world: any(node.price == 2 for node in world.of(Auction))},
+}
+
+
+def test_what_a_claim_does_not_need_is_shown_as_it_is_written() -> None:
+    told = str(explore(NODES, **CLAIMS)).splitlines()
+    assert told[0] == '"on disk" always holds, and "sold to ben" can happen.'
+    assert told[-3:-1] == [
+        "It would also hold without any one of these:",
+        '  Auction.raised: SetTimer("end", (1, 1))',
+    ]
+
+
+def test_the_source_has_marks_at_what_a_claim_needs_and_names_the_rest() -> None:
+    shown = source(Auction, Bidder.on_start, left_out=leave_out(NODES, **CLAIMS))
+    marked = [line[2:].strip() for line in str(shown).splitlines() if line.startswith("✓")]
+    assert marked == [
+        'return replace(self, price=price), [effect for effect in (Save(price), SetTimer("end", (1, 1)))]',
+        'return self, (Send("auction", Bid(self.price)),)',
+    ]
+    assert 'No claim misses `Auction.raised: SetTimer("end", (1, 1))`.' in shown.caption
+    assert shown.html.count("✓") == len(marked) + 1  # and the caption says what it means
+
+
+def test_nothing_is_said_where_each_line_is_needed() -> None:
+    class Endless(Auction):
+        def raised(self, price: int) -> Any:
+            return replace(self, price=price), (Save(price),)
+
+    told = str(explore(NODES | {"auction": Endless()}, **CLAIMS))
+    assert told.splitlines()[-1].endswith("twice or never.")
+
+
+def test_one_line_that_two_classes_share_is_left_out_for_both() -> None:
+    class Other(Bidder):
+        pass
+
+    def is_sold(world: World) -> bool:
+        return any(node.price for node in world.of(Auction))
+
+    nodes = {"auction": Auction(), "ann": Bidder(1), "ben": Other(2)}
+    places = needed_places(nodes, sometimes={"sold": is_sold})
+    assert places is not None
+    assert [str(place) for place, is_needed in places.items() if is_needed] == [
+        'Bidder.on_start: Send("auction", Bid(self.price))'
+    ]
+
+
+def test_a_large_search_says_how_to_ask(monkeypatch: pytest.MonkeyPatch) -> None:
+    states = explore(NODES, **CLAIMS).states
+    for most_states in (states, states + 1):  # too few for the search itself, and for what comes then
+        monkeypatch.setattr(unneeded_lines, "MOST_STATES", most_states)
+        last = str(explore(NODES, **CLAIMS)).splitlines()[-1]
+        assert last.startswith("Would it also hold without some of the lines? `leave_out` tells")
+
+
+def test_of_what_the_book_wrote_nothing_is_said() -> None:
+    assert "also hold" not in str(explore(tpc.banks(1), always={"all or nothing": tpc.all_or_nothing}))

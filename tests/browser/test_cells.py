@@ -1,0 +1,163 @@
+"""What a page answers when its code is tried there: in a Python that has only what a page has."""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+import sys
+from html import unescape
+from pathlib import Path
+from shutil import unpack_archive
+
+import pytest
+
+from tests.repository import ROOT
+from tools.bundle_python import MEMORY, live_cells, needed, pack, remember, written_cells
+
+CELLS = [(page, number) for page, cells in live_cells().items() for number in range(len(cells))]
+INSTEAD = {("transactions/two_phase_commit", 1): "all or nothing", ("caching/coherence", 1): "wrong for a while only"}
+"""Cells that simulate in the notebook, and what the page finds by exploration."""
+PAGE = """import json, sys
+sys.path.insert(0, sys.argv[1])
+from distlib.browser import cells
+cells.prepare()
+print(json.dumps([cells.answer(*asked) for asked in json.load(sys.stdin)]))"""
+
+
+@pytest.fixture(scope="module")
+def packed(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """All that a page has, besides Python itself."""
+    folder = tmp_path_factory.mktemp("page")
+    pack(folder / "distlib.zip")
+    unpack_archive(folder / "distlib.zip", folder)
+    return folder
+
+
+def answers(folder: Path, *asked: tuple[str, str, int], program: str = PAGE) -> list[str]:
+    """Ask as a page does, and return the words of the answers."""
+    command = [sys.executable, "-I", "-S", "-c", program, str(folder)]
+    page = subprocess.run(command, input=json.dumps(asked), text=True, capture_output=True, check=False)
+    assert page.returncode == 0, page.stderr
+    return [unescape(answer) for answer in json.loads(page.stdout)]
+
+
+def printed(page: str, number: int) -> str:
+    """Return what a cell that can be tried prints in its notebook; of a picture alone, the first line of its words."""
+    notebook = json.loads((ROOT / "chapters" / f"{page}.ipynb").read_text(encoding="utf-8"))
+    live = [cell for cell in notebook["cells"] if "live" in cell["metadata"].get("tags", ())]
+    outputs = live[number]["outputs"]
+    lines = [line for output in outputs[:1] for line in output.get("text") or output["data"]["text/plain"][:1]]
+    return "".join(line for line in lines if not line.startswith("To see it: "))  # a page shows it anyway
+
+
+def test_a_page_says_what_the_notebook_says(packed: Path) -> None:
+    sources = [(live_cells()[page][number]["source"], page, number) for page, number in CELLS]
+    for cell, answer in zip(CELLS, answers(packed, *sources), strict=True):
+        expected = f'"{INSTEAD[cell]}" fails' if cell in INSTEAD else printed(*cell).strip()
+        assert expected in answer, cell
+        assert cell not in INSTEAD or "<figure" in answer, cell  # the shortest run that fails is drawn
+
+
+def test_a_page_accepts_the_right_answers(packed: Path) -> None:
+    asked = []
+    for page, number in CELLS:
+        if found := re.search(r"(\w+\.exercises\.\w+)\.check", live_cells()[page][number]["source"]):
+            asked.append((f"{found[1]}.check({found[1]}.right[0])", page, number))
+    for question, answer in zip(asked, answers(packed, *asked), strict=True):
+        assert answer.startswith("<pre>Right"), question
+        assert "<figure" not in answer, question
+
+
+@pytest.mark.parametrize(
+    ("body", "told"),
+    [
+        ("pass", "MyBank.on_ask must return (node, tuple of effects), got None"),
+        ("return self, (Send(bank, 1))", "One effect needs a comma to be a tuple"),
+        ("return self, (Snd(bank, 1),)", "Line 3: return self, (Snd(bank, 1),)"),
+        ("self.log = 3", "a node never changes itself"),
+        ("retrun self, ()", "SyntaxError"),
+        ("import nunpy", "No module named 'nunpy'"),
+    ],
+)
+def test_an_error_is_told_in_the_words_of_the_reader(packed: Path, body: str, told: str) -> None:
+    code = f"class MyBank(tpc.Bank):\n    def on_ask(self, bank, transfer):\n        {body}\n\n"
+    code += "tpc.exercises.neighbour.check(MyBank)"
+    assert told in answers(packed, (code, "transactions/two_phase_commit", 0))[0]
+
+
+def test_what_is_drawn_needs_no_hint_how_to_draw_it(packed: Path) -> None:
+    claim = "{'quiet': lambda world: len(world.in_flight) < 2}"
+    code = f"found = explore(tpc.banks(2), crashes=1, always={claim})\nprint(found)\nfound"
+    (answer,) = answers(packed, (code, "transactions/two_phase_commit", 0))
+    assert answer.count('"quiet" fails') == 2
+    assert "<figure" in answer
+    assert "spacetime(" not in answer
+
+
+def test_an_error_in_a_handler_begins_with_the_line_and_folds_the_steps(packed: Path) -> None:
+    code = "class Lost(Node):\n    def on_start(self, saved):\n        return self, (Send('a', 1),)\n"
+    code += "    def on_message(self, source, message):\n        return {}[source]\n\nexplore({'a': Lost()})"
+    (answer,) = answers(packed, (code, "transactions/two_phase_commit", 0))
+    assert answer.startswith("<pre>Line 5: return {}[source]\nKeyError: 'a'</pre><details>")
+    assert "a  send 1 to a" in answer
+
+
+def test_what_the_reader_took_away_is_named_and_no_line_is_blamed(packed: Path) -> None:
+    (answer,) = answers(packed, ("print(1)", "transactions/two_phase_commit", 1))
+    assert "NameError: name 'Hasty' is not defined" in answer
+    assert "line" not in answer
+
+
+def test_the_exercise_of_the_core_concepts_takes_any_kind_of_answer(packed: Path) -> None:
+    told = {"{1, 2}": "Right.", "[2, 1]": "Right.", "1": "not all", "{0, 1, 2}": "no order explains one of these"}
+    number = len(live_cells()["core_concepts"]) - 1
+    source = live_cells()["core_concepts"][number]["source"]
+    asked = [(source.replace("my_answer = {2}", f"my_answer = {answer}"), "core_concepts", number) for answer in told]
+    for words, answer in zip(told.values(), answers(packed, *asked), strict=True):
+        assert words in answer
+
+
+def test_what_the_claims_of_a_reader_do_not_need_comes_behind_the_answer(packed: Path) -> None:
+    (written,) = [cells for page, cells in written_cells().items() if page == "book/your_own"]
+    number = next(number for number, cell in enumerate(written) if 'crashes={"lock": 1}' in cell["source"])
+    look_back = PAGE.replace(
+        "for asked in json.load(sys.stdin)]", "for asked in json.load(sys.stdin)] + [cells.look_back()]"
+    )
+    first, then = answers(packed, (written[number]["source"], "book/your_own", number), program=look_back)
+    assert "always holds" in first
+    assert "also hold" not in first
+    assert 'Client.on_timer: Send("lock", Release(self.turn))' in then
+
+
+def test_a_search_that_grows_too_large_says_what_to_make_smaller(packed: Path) -> None:
+    code = "print(explore(tpc.banks(4, 3), **every_way))"
+    (answer,) = answers(packed, (code, "transactions/two_phase_commit", 1))
+    told = " ".join(answer.split())
+    assert "Nothing fails in the first 50,000 states" in told
+    assert "But there are more, so this proves nothing. What makes them many:" in told
+
+
+def test_a_cell_is_given_what_it_needs_from_the_cells_above_and_no_more() -> None:
+    above = "import math\nfrom os import path, sep\nspare = slow()\nhalf = 0.5\ndef area(r): return half * math.pi * r"
+    assert needed(above, "def volume(sep): return area(sep)").split("\n")[:2] == ["import math", "half = 0.5"]
+
+
+def test_every_cell_has_what_its_chapter_teaches(packed: Path) -> None:
+    names = "Message, Node, Save, Send, SetTimer, dataclass, explore, replace, spacetime"
+    for cell, answer in zip(CELLS, answers(packed, *((f"len([{names}])", *cell) for cell in CELLS)), strict=True):
+        assert answer.startswith("<pre>9</pre>") or answer.startswith("<pre>9\n"), cell
+
+
+def test_long_output_says_what_was_cut(packed: Path) -> None:
+    (answer,) = answers(packed, ("print('first', '.' * 10_000, 'last')", "transactions/two_phase_commit", 0))
+    assert re.fullmatch(r"<pre>first \.+\n\[4,011 characters are left out here\]\n\.+ last</pre>", answer)
+
+
+def test_a_book_is_built_though_its_python_cannot_be_started_here(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    (tmp_path / MEMORY).write_bytes(b"of an older book")
+    remember(tmp_path)  # there is no Pyodide in this folder
+    assert not (tmp_path / MEMORY).exists()
+    assert "cannot be started here" in capsys.readouterr().out

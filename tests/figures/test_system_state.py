@@ -1,0 +1,41 @@
+"""A moment shows every node that is named, with its disk, and what is on its way."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import Any
+
+from distlib.figures.system_state import Step, moment
+from distlib.node import Map, Node, World
+
+
+@dataclass(frozen=True)
+class Bank(Node[Any, Any]):
+    """Knows what it was told."""
+
+    log: Map = Map()
+    asked: frozenset[str] = frozenset()
+
+    def on_start(self, saved: Any) -> Any:
+        return self, ()
+
+
+BOOTED = {"a": Bank(), "b": Bank()}
+BEFORE = World({"a": None, "b": Bank(asked=frozenset({"a"}))}, {"a": Map(t1="paid"), "b": None}, (("a", "b", "<b>"),))
+AFTER = World({"a": BEFORE.nodes["a"], "b": replace(BOOTED["b"], log=Map(t1="paid"))}, {"a": None, "b": Map(t1="paid")})
+DRAWN = moment(BEFORE, Step("b", "gets <b> from a", ("a", "b", "<b>")), AFTER, BOOTED, ["a", "b"], "Paid twice.")
+
+
+def test_a_node_that_is_down_shows_its_disk() -> None:
+    assert "a: down; on disk: t1 paid" in DRAWN.alt
+    assert DRAWN.html.count(">t1 paid</text>") == 2
+
+
+def test_what_a_node_knows_is_told_once_if_it_is_on_disk_too() -> None:
+    assert "b: asked a; on disk: nothing" in DRAWN.alt
+    assert "then b gets <b> from a, and is: up; on disk: t1 paid" in DRAWN.alt
+
+
+def test_words_of_a_protocol_stay_text() -> None:
+    assert "&lt;b&gt;" in DRAWN.html
+    assert "<b>" not in DRAWN.html

@@ -1,0 +1,150 @@
+"""Small nodes on which the explorer is tried."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable, Hashable
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import Any, Self
+
+from distlib.node import CancelTimer, Effects, Node, Save, Send, SetTimer, Step, World
+from distlib.runtimes.explorer.exploration import explore
+
+SOON = (0.0, 1.0)
+explore_once = partial(explore, messages="multiset")
+"""Explore where each message arrives once, so that what happens can be counted."""
+
+
+@dataclass(frozen=True)
+class Tabled(Node[int, int]):
+    """A node whose handlers look everything up in a table that chance has made. Only its state is part of its value."""
+
+    table: RandomTable
+    state: int = 0
+
+    def on_start(self, saved: int | None) -> Step[Self]:
+        return self.look_up(("start", saved))
+
+    def on_message(self, source: str, message: int) -> Step[Self]:
+        return self.look_up(("message", source, message))
+
+    def on_timer(self, name: Any) -> Step[Self]:
+        return self.look_up(("timer", name))
+
+    def look_up(self, stimulus: Hashable) -> Step[Self]:
+        state, effects = self.table.row((self.state, stimulus))
+        return (self, ()) if state is None else (replace(self, state=state), effects)
+
+
+class RandomTable:
+    """Rows are made from a seed when they are first asked for, each by a generator of its own."""
+
+    def __init__(self, seed: int, names: list[str], own: str) -> None:
+        self.seed, self.names, self.own = seed, names, own
+        self.rows: dict[Hashable, tuple[int | None, Effects]] = {}
+
+    def row(self, key: Any) -> tuple[int | None, Effects]:
+        if key not in self.rows:
+            chance = random.Random(f"{self.seed} {self.own} {key}")
+            old, (kind, *_) = key
+            # What is not ignored makes the state grow, so that there are finitely many states.
+            state = old + 1
+            makers: list[Callable[[], Any]] = [
+                lambda: Send(chance.choice(self.names), chance.randrange(2)),
+                lambda: Save(chance.randrange(2), forced=chance.random() < 0.5),
+                lambda: SetTimer(chance.choice("st"), SOON),
+                lambda: CancelTimer(chance.choice("st")),
+            ]
+            ends = old == 3 or (kind != "start" and chance.random() < 0.15)
+            effects = () if old == 3 else tuple(chance.choice(makers)() for _ in range(chance.randrange(4 - old)))
+            self.rows[key] = (None, ()) if ends else (state, effects)
+        return self.rows[key]
+
+
+@dataclass(frozen=True)
+class Keeper(Node[str, int]):
+    """It keeps a number safe, or says so before it has: that is the mistake which only a crash in between shows."""
+
+    saves_first: bool
+    kept: int = 0
+
+    def on_start(self, saved: int | None) -> Step[Self]:
+        return replace(self, kept=saved or 0), ()
+
+    def on_message(self, source: str, message: str) -> Step[Self]:
+        save, send = Save(1), Send(source, "kept")
+        return replace(self, kept=1), (save, send) if self.saves_first else (send, save)
+
+
+@dataclass(frozen=True)
+class Customer(Node[str, None]):
+    """It asks to keep, and believes the answer. With `patience` it asks again, so often, when none comes."""
+
+    patience: int = 0
+    answered: bool = False
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, self.ask()
+
+    def ask(self) -> Effects:
+        return (Send("keeper", "keep"), *((SetTimer("again", SOON),) if self.patience else ()))
+
+    def on_message(self, source: str, message: str) -> Step[Self]:
+        return (self, ()) if self.answered else (replace(self, answered=True), (CancelTimer("again"),))
+
+    def on_timer(self, name: Any) -> Step[Self]:
+        node = replace(self, patience=self.patience - 1)
+        return node, node.ask()
+
+
+def keeping(saves_first: bool, patience: int = 0) -> dict[str, Node[Any, Any]]:
+    return {"keeper": Keeper(saves_first), "customer": Customer(patience)}
+
+
+def answered(world: World) -> bool:
+    customer = world.nodes["customer"]
+    return isinstance(customer, Customer) and customer.answered
+
+
+def kept_if_answered(world: World) -> bool:
+    return not answered(world) or world.saved["keeper"] == 1
+
+
+@dataclass(frozen=True)
+class Counter(Node[int, None]):
+    """It notes what it gets, in order."""
+
+    got: tuple[int, ...] = ()
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, ()
+
+    def on_message(self, source: str, message: int) -> Step[Self]:
+        return replace(self, got=(*self.got, message)), ()
+
+
+@dataclass(frozen=True)
+class Sender(Node[int, None]):
+    """It sends some numbers at its boot."""
+
+    numbers: tuple[int, ...]
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, tuple(Send("counter", number) for number in self.numbers)
+
+    def on_message(self, source: str, message: int) -> Step[Self]:
+        return self, ()
+
+
+def unanswered(world: World) -> bool:
+    return not answered(world)
+
+
+@dataclass(frozen=True)
+class Bystanding(Node[str, None]):
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, ()
+
+    def on_message(self, source: str, message: str) -> Step[Self]:
+        return self, ()

@@ -1,0 +1,96 @@
+"""States with most on its way stand for the others: the same verdicts, from fewer of them."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from distlib.consistency import voting
+from distlib.file_systems import replication
+from distlib.node import Node, World
+from distlib.runtimes.explorer.breadth_first import Bounds, Search
+from distlib.runtimes.explorer.covering_search import Cover
+from distlib.runtimes.explorer.exploration import Verdict, explore
+from distlib.runtimes.explorer.options import Rules
+from distlib.runtimes.explorer.state_space import Space
+from distlib.transactions import two_phase_commit as tpc
+from tests.runtimes.explorer.example_nodes import RandomTable, Tabled
+
+CLAIMS: dict[str, Any] = {"always": {}, "sometimes": {}, "eventually_possible": {}}
+
+
+@settings(max_examples=40)
+@given(seed=st.integers(0, 10**6), crashes=st.integers(0, 2))
+def test_nodes_stand_in_no_way_that_is_not_covered(seed: int, crashes: int) -> None:
+    names = ["a", "b", "c"]
+    nodes: dict[str, Node[Any, Any]] = {name: Tabled(RandomTable(seed, names, name)) for name in names}
+    rules = Rules(names=tuple(names), crashes=crashes)
+    every = Search(Space(nodes, rules), CLAIMS, Bounds(None, 3_000, None, False))
+    every.run()
+    cover = Cover(every)
+    cover.run()
+    ways = [{search.space.without_messages(state) for state in search.states} for search in (every, cover)]
+    assert ways[0] <= ways[1]
+    assert every.bound or (ways[0] == ways[1] and len(cover.states) <= len(every.states))
+
+
+ONE_CRASH: dict[str, Any] = {"crashes": 1, "always": {"all or nothing": tpc.all_or_nothing}}
+ONE_SILENT: dict[str, Any] = {"timers": replication.silent("b1"), "always": {"nothing lost": replication.nothing_lost}}
+LIKE_ONE_COPY: dict[str, Any] = {"always": {"like one copy": voting.like_one_copy}}
+BOOK: dict[str, tuple[dict[str, Node[Any, Any]], dict[str, Any]]] = {
+    "two banks": (tpc.banks(2), {**ONE_CRASH, "sometimes": {"all booked": tpc.all_booked}}),
+    "two banks, and a way out": (
+        tpc.banks(2),
+        {"crashes": 1, "repair": True, "eventually_possible": {"all free": tpc.all_free}},
+    ),
+    "two banks, and none after a crash": (
+        tpc.banks(2),
+        {"crashes": 1, "eventually_possible": {"all free": tpc.all_free}},
+    ),
+    **{rule: (tpc.banks(2, **broken), ONE_CRASH) for rule, broken in tpc.RULES.items()},
+    "brokers that remember": (replication.cluster(2, min_in_sync=2, remembers=True), ONE_SILENT),
+    "votes": (voting.register(alice=(1,), bob=("read",)), LIKE_ONE_COPY),
+}
+
+
+@pytest.mark.parametrize("name", BOOK)
+def test_what_the_book_claims_is_as_true_if_only_a_part_is_tried(name: str) -> None:
+    nodes, options = BOOK[name]
+    whole = explore(nodes, **options)
+    assert whole.bound is None
+    part = explore(nodes, **options, max_states=max(1, whole.states - 1))
+    assert part.is_covered or part.violations
+    assert part.verdict is whole.verdict
+    assert {*part.violations} == {*whole.violations}
+    assert {*part.stuck} == {*whole.stuck}
+
+
+def test_three_banks_are_safe_though_few_states_may_be_tried() -> None:
+    found = explore(tpc.banks(3), **ONE_CRASH, max_states=10_000)
+    assert found.verdict is Verdict.HOLDS
+    assert " ".join(str(found).split()).endswith(
+        f"Tried: {found.states:,} states that cover all of customer, coordinator, p1, p2 and p3, with 1 crash of any "
+        "of them, and messages late, twice or never. In any other state the nodes stand as in one of these, and less "
+        "is on its way."
+    )
+
+
+def quiet(world: World) -> bool:
+    return len(world.in_flight) < 100
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"always": {"quiet": quiet}},
+        {"timers": 1, "eventually_possible": {"all free": tpc.all_free}},
+        {"messages": "multiset", "timers": 1},
+        {"max_depth": 100},
+    ],
+)
+def test_what_more_messages_can_change_is_not_covered(options: dict[str, Any]) -> None:
+    assert not explore(tpc.banks(2), **options, max_states=150).is_covered
+    assert explore(tpc.banks(2), max_states=150).is_covered

@@ -1,0 +1,51 @@
+"""A node that begins in the middle has behind it what it has whenever it is so."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import Any
+
+import pytest
+
+from distlib.node import Map, Node, Save, SetTimer
+from distlib.runtimes.explorer.exploration import explore
+from distlib.runtimes.explorer.start_states import begun
+from distlib.transactions import two_phase_commit as tpc
+from distlib.transactions.two_phase_commit.protocol import IN_DOUBT, Entry
+
+
+def test_a_bank_in_doubt_has_its_promise_on_disk_and_asks_again() -> None:
+    nodes = tpc.banks(2)
+    log = Map(t1=Entry(IN_DOUBT, 1))
+    start = begun(nodes, {"p2": replace(nodes["p2"], log=log)})
+    assert start["p2"][1] == (Save(log), SetTimer("t1", nodes["p2"].patience))
+    free = {"eventually_possible": {"all free": tpc.all_free}}
+    explore(nodes, start=start, **free).require_holds()
+
+
+@dataclass(frozen=True)
+class Guest(Node[Any, Any]):
+    """Comes, and may then fall asleep without a sign."""
+
+    is_there: bool = False
+
+    def on_start(self, saved: Any) -> Any:
+        return self, (SetTimer("come", (0, 1)),)
+
+    def on_timer(self, name: Any) -> Any:
+        return (replace(self, is_there=True), (SetTimer("sleep", (0, 1)),)) if name == "come" else (self, (Save("z"),))
+
+
+@pytest.mark.parametrize(
+    ("guest", "why"),
+    [
+        (
+            Guest(is_there=True),
+            "was seen with None on its disk and sleep set; and with 'z' on its disk and no timer set",
+        ),
+        (Guest(is_there=2), "was never seen so"),  # type: ignore[arg-type]
+    ],
+)
+def test_what_does_not_follow_from_a_node_is_asked_for(guest: Guest, why: str) -> None:
+    with pytest.raises(ValueError, match=f"'guest' {why}: say in `start` what it has done"):
+        begun({"guest": Guest()}, {"guest": guest})

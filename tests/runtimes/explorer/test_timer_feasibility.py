@@ -1,0 +1,50 @@
+"""A run that no clock allows is told: an exploration ignores how long timers take."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import Any, Self
+
+import pytest
+
+from distlib.node import CancelTimer, Node, Send, SetTimer, Step
+from distlib.runtimes.explorer.exploration import explore
+
+
+@dataclass(frozen=True)
+class Alarms(Node[Any, Any]):
+    """It sets two timers, and notes which fire."""
+
+    first: tuple[float, float]
+    second: tuple[float, float]
+    rang: tuple[str, ...] = ()
+
+    def on_start(self, saved: Any) -> Step[Self]:
+        return self, (SetTimer("first", self.first), SetTimer("second", self.second))
+
+    def on_timer(self, name: Any) -> Step[Self]:
+        return replace(self, rang=(*self.rang, name)), ()
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "fits"),
+    [((1, 1), (2, 2), False), ((1, 3), (2, 2), True), ((1, 2), (2, 3), True), ((0, 1), (1.5, 9), False)],
+)
+def test_a_refutation_in_which_a_shorter_timer_comes_later_says_so(first: Any, second: Any, fits: bool) -> None:
+    claim = {"first is first": lambda world: world.nodes["it"].rang[:1] != ("second",)}
+    told = str(explore({"it": Alarms(first, second)}, always=claim))
+    assert told.startswith('"first is first" fails after 1 step.')
+    assert ("No clock lets the timers fire in that order" in told) is not fits
+
+
+def test_what_a_timer_was_cancelled_for_does_not_bind() -> None:
+    @dataclass(frozen=True)
+    class Calm(Alarms):
+        def on_start(self, saved: Any) -> Step[Self]:
+            return self, (SetTimer("first", (1, 1)), CancelTimer("first"), SetTimer("second", (2, 2)), Send("it", "x"))
+
+        def on_message(self, source: str, message: str) -> Step[Self]:
+            return self, ()
+
+    claim = {"quiet": lambda world: not world.nodes["it"].rang}
+    assert f"{explore({'it': Calm((1, 1), (1, 1))}, always=claim)}" == '"quiet" fails after 1 step.'

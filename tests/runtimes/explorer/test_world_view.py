@@ -1,0 +1,119 @@
+"""A claim that looks at nothing is told so: it never just holds."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import Any, Self
+
+import pytest
+
+from distlib.node import Complete, Invoke, Node, Send, Step, World
+from distlib.runtimes.explorer.exploration import Verdict, explore
+from tests.runtimes.explorer.example_nodes import Bystanding, Customer, Keeper, keeping
+from tests.runtimes.explorer.specifications import registers
+
+
+def told(**claims: Any) -> str:
+    return " ".join(str(explore(keeping(True), **claims)).split())
+
+
+def test_a_claim_that_reads_the_history_gets_it_recorded() -> None:
+    def one_writes(world: World) -> bool:
+        return sum(isinstance(event, Invoke) for _, event in world.history) < 2
+
+    def careful(world: World) -> bool:
+        try:
+            return one_writes(world)
+        except Exception:
+            return True
+
+    for claim in (one_writes, careful):
+        asked = explore(registers(1), messages="multiset", record_history=True, always={"one writes": claim})
+        found = explore(registers(1), messages="multiset", always={"one writes": claim})
+        assert found.verdict is Verdict.VIOLATED
+        assert found.states == asked.states
+        assert list(found.violations["one writes"]) == list(asked.violations["one writes"])
+
+
+def test_who_copies_the_world_does_not_read_its_history() -> None:
+    plain = explore(registers(1), messages="multiset")
+    copied = explore(registers(1), messages="multiset", always={"so": lambda world: not replace(world, saved={}).saved})
+    assert copied.states == plain.states < explore(registers(1), messages="multiset", record_history=True).states
+
+
+def test_a_history_in_which_nobody_writes_is_told() -> None:
+    assert told(always={"quiet": lambda world: not world.history}).endswith(
+        'But "quiet" looks at what clients did, and no node ever returned `Invoke`.'
+    )
+
+
+def make_worker(*, busy: bool) -> Any:
+    """Run the cell that defines a class."""
+
+    @dataclass(frozen=True)
+    class Worker(Bystanding):
+        is_busy: bool = busy
+
+    return Worker
+
+
+def test_a_class_whose_cell_was_run_again_is_told_with_the_nodes_that_are_of_the_old_one() -> None:
+    old, new = make_worker(busy=True), make_worker(busy=True)
+    idle = {"idle": lambda world: not any(worker.is_busy for worker in world.of(new))}
+    with pytest.raises(TypeError, match="`Worker` is a new class, and a and b are of the old one: the cell") as caught:
+        explore({"a": old(), "b": old()}, always=idle)
+    assert "always['idle']" in caught.value.__notes__[0]
+    assert explore({"a": new(), "b": old()}, always=idle).violations
+
+
+def test_a_claim_about_nobody_is_told() -> None:
+    nobody = told(always={"calm": lambda world: not world.of(Bystanding)}, sometimes={"up": lambda world: True})
+    assert nobody.startswith('"calm" always holds, and "up" can happen.')
+    assert nobody.endswith('But "calm" looks at each Bystanding, and no node ever was one.')
+    assert "But" not in told(always={"there": lambda world: bool(world.of(Keeper) and world.of(Customer))})
+
+
+def test_who_is_down_is_not_nobody() -> None:
+    found = explore(keeping(True), crashes={"keeper": 1}, sometimes={"down": lambda world: not world.of(Keeper)})
+    assert found.in_vain == ()
+
+
+def test_whom_a_node_becomes_is_not_nobody() -> None:
+    @dataclass(frozen=True)
+    class Caterpillar(Bystanding):
+        def on_start(self, saved: None) -> Step[Any]:
+            return self, (Send("it", "spring"),)
+
+        def on_message(self, source: str, message: str) -> Step[Any]:
+            return Butterfly(), ()
+
+    @dataclass(frozen=True)
+    class Butterfly(Bystanding):
+        pass
+
+    found = explore({"it": Caterpillar()}, sometimes={"it flies": lambda world: bool(world.of(Butterfly))})
+    assert found.require_holds().in_vain == ()
+
+
+def test_a_name_that_no_node_has_is_told() -> None:
+    missing = told(always={"calm": lambda world: world.nodes.get("keper") is None})
+    assert missing.endswith("But \"calm\" looks at 'keper', and no node is named so.")
+    assert "But" not in told(always={"calm": lambda world: world.nodes.get("", 1) == 1})
+    with pytest.raises(KeyError) as caught:
+        explore(keeping(True), always={"calm": lambda world: world.saved["keper"] is None})
+    assert caught.value.__notes__[0] == "no node is named 'keper': there are keeper and customer"
+
+
+def test_a_claim_may_see_what_clients_do_though_they_do_it_again() -> None:
+    @dataclass(frozen=True)
+    class Client(Node[str, None]):
+        done: bool = False
+
+        def on_start(self, saved: None) -> Step[Self]:
+            return self, (Invoke("x"), Send("c", "x"))
+
+        def on_message(self, source: str, message: str) -> Step[Self]:
+            return (self, ()) if self.done else (replace(self, done=True), (Complete(),))
+
+    found = explore({"c": Client()}, sometimes={"done": lambda world: len(world.history) == 2})
+    assert found.require_holds().states == 2

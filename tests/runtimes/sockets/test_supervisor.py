@@ -1,0 +1,247 @@
+"""Nodes as processes: nothing that was promised is lost by ``kill -9``, and nothing is left when they are gone."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import pickle
+import random
+import signal
+import subprocess
+import sys
+import time
+from dataclasses import dataclass, replace
+from pathlib import Path
+from unittest.mock import Mock
+
+import psutil
+import pytest
+
+from distlib import deploy, explore
+from distlib.node import Map, Node, Outcome, Send
+from distlib.runtimes.faults import Crash, CrashAfterEffect, Partition
+from distlib.runtimes.sockets.host import Host, load, save
+from distlib.runtimes.sockets.supervisor import in_order
+from distlib.runtimes.trace import Event, Kind, Trace
+from distlib.transactions import two_phase_commit as tpc
+
+
+@dataclass(frozen=True)
+class Busy(tpc.Coordinator):
+    """Begins the next transfer itself as soon as one is decided, however slow the machine is."""
+
+    def on_start(self, saved):
+        return self.go_on(*super().on_start(saved))
+
+    def decide(self, transfer, state):
+        return self.go_on(*super().decide(transfer, state))
+
+    def go_on(self, node, effects):
+        begin = tpc.Begin(f"t{len(node.log) + 1}", Map(p1=-1, p2=1))
+        return node, (*effects, Send("coordinator", begin)) if len(node.log) < 50 else effects
+
+
+def test_no_transfer_is_half_booked_though_every_node_is_killed_again_and_again():
+    nodes = tpc.banks(2, patience=0.03) | {"coordinator": Busy(("p1", "p2"), patience=(0.1, 0.1))}
+    del nodes["customer"]
+    dice = random.Random(1)
+    last_effects = [10 * number + dice.randrange(10) for number in range(1, 18)]
+    faults = [CrashAfterEffect(name, number, restart_after_seconds=0.0) for name in nodes for number in last_effects]
+    run = deploy(nodes, faults=faults, until_seconds=60)
+    ends = [{*tpc.ends(run, f"t{number}").values()} for number in range(1, 51)]
+    assert {"committed"} in ends
+    assert {"aborted"} in ends
+    crashes = run.trace.of(Kind.CRASH)
+    assert len(crashes) == 51
+    for last in (*crashes, run.trace[-1]):
+        assert tpc.all_or_nothing(Trace(run.trace[: last.number + 1], run.names).world)
+
+
+NOTEBOOK = """
+from dataclasses import dataclass, replace
+from typing import NamedTuple
+from distlib import deploy
+from distlib.node import Complete, Invoke, Map, Message, Node, ReadClock, Save, Send, SetTimer
+
+class Seen(NamedTuple):
+    numbers: Map
+
+@dataclass(frozen=True)
+class Ping(Message):
+    number: int
+
+@dataclass(frozen=True)
+class Player(Node):
+    other: str
+    seen: Seen = Seen(Map())
+    woke: tuple = ()
+
+    def on_start(self, saved):
+        return self, (Invoke("play"), SetTimer("serve", (0.01, 0.02)))
+
+    def on_timer(self, name):
+        return self, (Send(self.other, Ping(0)), ReadClock(name))
+
+    def on_clock(self, name, seconds):
+        return replace(self, woke=(name, seconds)), (Complete("played"),)
+
+    def on_ping(self, source, number):
+        seen = Seen(self.seen.numbers | {number: source})
+        return replace(self, seen=seen), (Save(seen), *((Send(source, Ping(number + 1)),) if number < 3 else ()))
+
+run = deploy({"a": Player("b"), "b": Player("a")})
+for name, other in ("a", "b"), ("b", "a"):
+    assert run.nodes[name].seen == run.saved[name] == Seen(Map({number: other for number in range(4)}))
+    assert run.nodes[name].woke[0] == "serve" and 0.01 <= run.nodes[name].woke[1] < run.time_seconds
+assert (run.ended, run.sent, len(run.history), run.world.in_flight) == ("quiet", {"Ping": 8}, 4, ())
+for event in run.trace:
+    assert event.cause is None or event.cause < event.number
+"""
+
+
+def test_classes_from_the_cells_of_a_notebook_run_as_processes():
+    subprocess.run([sys.executable, "-c", NOTEBOOK], check=True, timeout=60)
+
+
+def test_a_handler_that_fails_ends_the_run_and_says_where():
+    with pytest.raises(RuntimeError, match=r"coordinator failed(.|\n)*on_begin(.|\n)*KeyError: 'nobody'"):
+        deploy(tpc.banks(2) | {"coordinator": tpc.Coordinator(("p1", "nobody"))})
+
+
+@dataclass(frozen=True)
+class Misspelling(Node):
+    """Sends to a node that is not there."""
+
+    def on_start(self, saved):
+        return self, (Send("nobdy", "hello"),)
+
+
+@dataclass(frozen=True)
+class Changing(Node):
+    """Gets a list into a field."""
+
+    log: tuple = ()
+
+    def on_start(self, saved):
+        return replace(self, log=["hello"]), ()
+
+
+@pytest.mark.parametrize("node", [Misspelling(), Changing()])
+def test_what_breaks_the_contract_of_nodes_is_told_as_an_exploration_tells_it(node):
+    with pytest.raises((TypeError, ValueError)) as explored:
+        explore({"a": node})
+    with pytest.raises(explored.type) as deployed:
+        deploy({"a": node})
+    assert str(deployed.value) == str(explored.value)
+
+
+@pytest.mark.parametrize(
+    ("arguments", "told"),
+    [
+        ({"nodes": [tpc.Bank()]}, "`nodes` must map names to what they stand for"),
+        ({"faults": Crash("p1", 0.1)}, "`faults` must be a list"),
+        ({"until_seconds": "3"}, "`until_seconds` must be finite"),
+    ],
+)
+def test_an_argument_of_another_kind_is_refused_by_name(arguments, told):
+    with pytest.raises((TypeError, ValueError), match=told):
+        deploy(**({"nodes": tpc.banks(1)} | arguments))
+
+
+def test_only_crashes_are_real():
+    with pytest.raises(ValueError, match="must be Crash or CrashAfterEffect"):
+        deploy(tpc.banks(2), faults=[Partition(0.1, groups=({"p1"}, {"p2"}))])
+
+
+ENDLESS = """
+import signal
+from distlib import deploy
+from distlib.transactions import two_phase_commit as tpc
+
+class Endless(tpc.Bank):
+    def on_start(self, saved):
+        while True:
+            pass
+
+signal.signal(signal.SIGINT, signal.default_int_handler)  # a shell lets its background jobs ignore Ctrl-C
+deploy(tpc.banks(2) | {"p2": Endless(0, (1, 1), ())}, until_seconds=60)
+"""
+
+
+@pytest.mark.parametrize(("victims", "number"), [
+    (["Python"], signal.SIGKILL),
+    (["Python"], signal.SIGINT),
+    (["Python", "supervisor"], signal.SIGKILL),
+])  # fmt: skip
+def test_nothing_is_left_behind(victims, number, tmp_path):
+    environment = os.environ | {"TMPDIR": str(tmp_path)}
+    with subprocess.Popen([sys.executable, "-c", ENDLESS], env=environment, stderr=subprocess.DEVNULL) as python:
+        family = []
+        wait_until(lambda: family.extend(psutil.Process(python.pid).children(True)) or len({*family}) == 5)
+        wait_until(lambda: len([*tmp_path.glob("*/*")]) >= 2)  # the coordinator and p1 have saved
+        pids = {"Python": python.pid, "supervisor": family[0].pid}
+        for victim in victims:
+            os.kill(pids[victim], number)
+        python.wait(10)
+        wait_until(lambda: not any(map(is_alive, family)) and not [*tmp_path.iterdir()])
+
+
+def wait_until(holds, seconds=20):
+    deadline = time.monotonic() + seconds
+    while not holds():
+        assert time.monotonic() < deadline
+        time.sleep(0.01)
+
+
+def is_alive(process):
+    return process.is_running() and process.status() != psutil.STATUS_ZOMBIE
+
+
+def test_what_a_crash_cut_short_has_an_end():
+    events = [
+        Event(5, 0.1, Kind.SEND, "client", "hello", "server"),
+        Event(3, 0.4, Kind.CRASH, "client"),
+        Event(7, 0.2, Kind.INVOKE, "client", "read"),
+        Event(8, 0.3, Kind.CRASH, "server"),
+    ]
+    trace = in_order(events, ("client", "server"))
+    (lost,), (ended,) = trace.of(Kind.LOSE), trace.of(Kind.COMPLETE)
+    assert (lost.node, lost.peer, lost.value, trace[lost.cause].kind) == ("server", "client", "hello", Kind.SEND)
+    assert (ended.node, ended.value, trace[ended.cause].kind) == ("client", (None, Outcome.UNKNOWN), Kind.INVOKE)
+
+
+@pytest.mark.parametrize(("secret", "is_heard"), [(b"ours", True), (b"theirs", False)])
+def test_a_stranger_is_not_heard(secret, is_heard, monkeypatch):
+    heard = []
+    monkeypatch.setattr(Host, "__init__", lambda host, secret: setattr(host, "supervisor", Mock(secret=secret)))
+    monkeypatch.setattr(Host, "step", lambda host, *told: heard.append(told))
+    data = pickle.dumps(("a", "hello", 7))
+
+    async def connect():
+        reader = asyncio.StreamReader()
+        reader.feed_data(len(data).to_bytes(3) + Host(secret).seal(data) + data)
+        reader.feed_eof()
+        await Host(b"ours").take_messages(reader, Mock())
+
+    asyncio.run(connect())
+    assert heard == [(Kind.DELIVER, "hello", 7, "a")] * is_heard
+
+
+def test_a_value_is_on_the_disk_before_its_name_and_both_before_anybody_relies_on_them(tmp_path, monkeypatch):
+    steps = []
+    sync, rename = os.fsync, os.replace
+    monkeypatch.setattr(os, "fsync", lambda file: (steps.append(Path(f"/dev/fd/{file}").is_dir()), sync(file)))
+    monkeypatch.setattr(os, "replace", lambda old, new: (steps.append("rename"), rename(old, new)))
+    save(tmp_path / "log", "promised")
+    assert steps == [False, "rename", True]
+    assert load(tmp_path / "log") == "promised"
+    assert steps[3:] == steps[:3], "whoever saved it may have died between rename and sync"
+
+
+def test_a_sync_that_fails_leaves_the_old_value(tmp_path, monkeypatch):
+    save(tmp_path / "log", "old")
+    with monkeypatch.context() as patch:
+        patch.setattr(os, "fsync", Mock(side_effect=OSError("the disk is broken")))
+        with pytest.raises(OSError, match="broken"):
+            save(tmp_path / "log", "new")
+    assert load(tmp_path / "log") == "old"

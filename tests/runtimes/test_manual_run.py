@@ -1,0 +1,275 @@
+"""A run is its nodes and what was chosen: played again, it comes to the same end."""
+
+from __future__ import annotations
+
+import random
+import subprocess
+import sys
+from collections import Counter
+from dataclasses import dataclass, replace
+from typing import Any
+
+import pytest
+
+from distlib.mathematics.latency import Exponential
+from distlib.node import CancelTimer, Complete, Invoke, Node, ReadClock, Save, Send, SetTimer
+from distlib.runtimes.choices import Choice, choices_of
+from distlib.runtimes.explorer.exploration import explore
+from distlib.runtimes.faults import (
+    Clock,
+    CrashAfterEffect,
+    CrashRandomly,
+    Link,
+    Network,
+    PartitionRandomly,
+    PauseRandomly,
+)
+from distlib.runtimes.manual_run import Play
+from distlib.runtimes.simulator.simulation import simulate
+from distlib.runtimes.trace import Kind
+from tests.runtimes.explorer.example_nodes import SOON, keeping, kept_if_answered
+
+NAMES = ("a", "b", "c")
+KEEP = Choice(Kind.DELIVER, "keeper", "keep", "customer")
+KEPT = Choice(Kind.DELIVER, "customer", "kept", "keeper")
+
+
+@dataclass(frozen=True)
+class Busy(Node[Any, Any]):
+    """It does a bit of everything, as its seed and all that it has got so far say."""
+
+    seed: int
+    got: tuple[Any, ...] = ()
+    asks: bool = False
+
+    def on_start(self, saved):
+        return replace(self, got=saved or ()).react(("start", saved))
+
+    def on_message(self, source, message):
+        return self.react((source, message))
+
+    def on_timer(self, name):
+        return self.react(name)
+
+    def on_clock(self, name, reading_seconds):
+        return self.react((name, reading_seconds))
+
+    def react(self, stimulus):
+        node = replace(self, got=(*self.got, str(stimulus)))
+        chance = random.Random(f"{self.seed} {len(node.got)} {stimulus}")
+        effects = []
+        for _ in range(chance.randrange(5)):
+            ways = [
+                Send(chance.choice(NAMES), chance.randrange(100)),
+                Save(node.got[-3:], forced=chance.random() < 0.6),
+                SetTimer(chance.choice("st"), (0.0, 0.1)),
+                CancelTimer(chance.choice("st")),
+                Complete(1) if node.asks else Invoke("add"),
+            ]
+            # A reading asks for no other, or there might be no end to it.
+            ways += [ReadClock("now")] * (not str(stimulus).startswith("('now'"))
+            effects.append(chance.choice(ways))
+            if isinstance(effects[-1], Invoke | Complete):
+                node = replace(node, asks=not node.asks)
+        return node, tuple(effects)
+
+
+def a_bad_day(seed: int) -> Any:
+    faults = [
+        CrashRandomly(NAMES, Exponential(0.5), Exponential(0.02)),
+        PauseRandomly(NAMES, Exponential(0.2), Exponential(0.02)),
+        PartitionRandomly(NAMES, Exponential(0.3), Exponential(0.05)),
+        *(CrashAfterEffect("a", number, 0.01) for number in (seed % 3, 7, 12, 20)),
+    ]
+    return simulate(
+        {name: Busy(number + 10 * seed) for number, name in enumerate(NAMES)},
+        seed=seed,
+        network=Network(Link(Exponential(0.01), loss_probability=0.1, duplicate_probability=0.1)),
+        save_latency=Exponential(0.003),
+        clocks={"b": Clock(skew_seconds=0.5, drift=0.1)},
+        faults=faults,
+        until_seconds=1.0,
+        max_events=400,
+    )
+
+
+OWN = {
+    Kind.START,
+    Kind.DELIVER,
+    Kind.TIMER,
+    Kind.SEND,
+    Kind.SAVE,
+    Kind.SET_TIMER,
+    Kind.INVOKE,
+    Kind.COMPLETE,
+    Kind.CRASH,
+}
+
+
+def story(trace, node):
+    """What a node got and did. That it cancelled a timer or read its clock before it crashed makes no difference."""
+    return [(event.kind, event.value, event.peer) for event in trace.of(*OWN, node=node)]
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_a_simulated_run_with_every_fault_can_be_played_again(seed):
+    run = a_bad_day(seed)
+    boots, choices = choices_of(run.trace)
+    play = Play(run.initial, boots=boots)
+    impossible = [choice for choice in choices if not play.take(choice)]
+    # A crash that cut a handler short came with that handler.
+    assert {choice.event for choice in impossible} <= {Kind.CRASH}
+    assert play.world.nodes == run.nodes
+    for name in NAMES:
+        told = story(run.trace, name)
+        # At the end of the run a node may still have waited for its disk. Here it does not wait.
+        assert story(play.trace, name)[: len(told)] == told
+
+
+def test_the_bad_days_had_every_fault():
+    """Or the test above would hold less than it says."""
+    runs = [a_bad_day(seed) for seed in range(20)]
+    seen = {event.kind for run in runs for event in run.trace}
+    assert seen == set(Kind)
+    cut_short = [choice for run in runs for choice in choices_of(run.trace)[1] if choice.effects == 1]
+    assert cut_short
+    assert any(event.note == "unforced" for run in runs for event in run.trace.of(Kind.SAVE))
+
+
+@pytest.mark.parametrize("messages", ["set", "multiset", "fifo"])
+def test_what_an_exploration_finds_can_be_played_again(messages):
+    nodes = keeping(saves_first=False, patience=1)
+    found = explore(nodes, crashes=1, always={"kept": kept_if_answered}, messages=messages)
+    boots, choices = choices_of(found.violations["kept"])
+    play = Play(nodes, messages=messages, boots=boots)
+    for choice in choices:
+        assert kept_if_answered(play.world)
+        play.take(choice)
+    assert not kept_if_answered(play.world)
+
+
+def test_whoever_always_takes_what_is_offered_can_always_go_on():
+    for seed in range(20):
+        chance = random.Random(seed)
+        play = Play({name: Busy(number + 10 * seed) for number, name in enumerate(NAMES)})
+        for _ in range(50):
+            assert play.take(chance.choice(play.choices()))
+
+
+def test_what_cannot_happen_changes_nothing():
+    play = Play(keeping(saves_first=True))
+    before = play.trace
+    for choice in (
+        KEPT,
+        Choice(Kind.START, "keeper"),
+        Choice(Kind.TIMER, "customer", "again"),
+        KEEP._replace(node="customer"),
+    ):
+        assert not play.take(choice)
+    assert play.trace == before
+    assert play.taken == []
+
+
+def test_a_message_arrives_once_unless_the_network_copies_it():
+    play = Play(keeping(saves_first=True))
+    assert play.take(KEEP)
+    assert not play.take(KEEP)
+    play = Play(keeping(saves_first=True))
+    assert play.take(KEEP._replace(event=Kind.DUPLICATE))
+    assert play.take(KEEP)
+    assert play.take(KEEP)
+    assert [event.cause for event in play.trace.of(Kind.DELIVER)] == [play.trace.of(Kind.SEND)[0].number] * 2
+
+
+def test_in_a_set_a_message_may_arrive_again_and_again_and_the_trace_says_that_it_was_copied():
+    play = Play(keeping(saves_first=True), messages="set")
+    assert all(play.take(KEEP) for _ in range(3))
+    assert len(play.trace.of(Kind.DUPLICATE)) == 2
+    assert Counter(play.world.in_flight) == {("customer", "keeper", "keep"): 1, ("keeper", "customer", "kept"): 1}
+
+
+def test_a_link_can_keep_its_order():
+    sender = Once((Send("b", 1), Send("b", 2)))
+    play = Play({"a": sender, "b": Once()}, messages="fifo")
+    assert Choice(Kind.DELIVER, "b", 2, "a") not in play.choices()
+    assert play.take(Choice(Kind.DELIVER, "b", 1, "a"))
+    assert play.take(Choice(Kind.DELIVER, "b", 2, "a"))
+
+
+@dataclass(frozen=True)
+class Once(Node[Any, Any]):
+    """It does something when it is switched on for the first time, and remembers with what it came back."""
+
+    effects: tuple[Any, ...] = ()
+    found: Any = None
+
+    def on_start(self, saved):
+        return replace(self, found=saved), () if saved else self.effects
+
+    def on_message(self, source, message):
+        return self, ()
+
+
+def test_an_unforced_save_may_be_on_the_disk_after_a_crash_or_not():
+    for value in ("old", "new"):
+        play = Play({"a": Once((Save("old"), Save("new", forced=False)))})
+        assert play.take(Choice(Kind.CRASH, "a"))
+        assert [choice.subject for choice in play.choices()] == ["old", "new"]
+        assert play.take(Choice(Kind.START, "a", value))
+        assert play.world.nodes["a"].found == play.world.saved["a"] == value
+
+
+def test_a_crash_between_any_two_effects_can_be_chosen():
+    for effects, saved, sent in ((0, None, 0), (1, 1, 0), (2, 1, 1)):
+        play = Play(keeping(saves_first=True))
+        assert play.take(KEEP._replace(effects=effects))
+        assert play.world.saved["keeper"] == saved
+        assert len(play.world.in_flight) == sent
+        assert (play.world.nodes["keeper"] is None) == (effects < 2)
+
+
+def test_a_page_can_play():
+    """It has the standard library and no more."""
+    code = "import sys, distlib.runtimes.explorer.novelty_search, distlib.runtimes.shrinking\n"
+    code += "print({'numpy', 'scipy'} & {*sys.modules})"
+    assert subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True).stdout == "set()\n"
+
+
+def test_a_message_to_nobody_is_refused():
+    with pytest.raises(ValueError, match=r"'x'.*but the nodes are"):
+        Play({"a": Once((Send("x", 1),))})
+
+
+def test_equal_is_not_the_same():
+    """1 and True are equal, and two messages, two timers and two values on a disk."""
+    effects = (
+        Send("b", 1),
+        Send("b", True),
+        SetTimer(1, SOON),
+        SetTimer(True, SOON),
+        Save(1),
+        Save(True, forced=False),
+    )
+    for messages in ("set", "multiset"):
+        play = Play({"a": Once(effects), "b": Once()}, messages=messages)
+        assert [message for _, _, message in play.world.in_flight] == [1, True]
+        assert [repr(choice.subject) for choice in play.choices() if choice.event is Kind.TIMER] == ["1", "True"]
+        assert play.take(Choice(Kind.DELIVER, "b", True, "a"))
+        assert play.trace[-1].value is True
+        assert play.take(Choice(Kind.CRASH, "a"))
+        assert play.take(Choice(Kind.START, "a", True))
+        assert play.world.saved["a"] is True
+
+
+def test_a_node_that_reads_its_clock_for_ever_is_refused():
+    with pytest.raises(RuntimeError, match="'a' read its clock 100 times"):
+        Play({"a": Curious()})
+
+
+@dataclass(frozen=True)
+class Curious(Node[Any, Any]):
+    def on_start(self, saved):
+        return self, (ReadClock("now"),)
+
+    def on_clock(self, name, reading_seconds):
+        return self, (ReadClock("now"),)

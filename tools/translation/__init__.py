@@ -1,0 +1,5 @@
+"""Build the Chinese edition. The command that translators use is `tools.translate`.
+
+`segments` splits a page into translatable segments, `catalogue` reads, writes and checks the `.po` files, `build`
+produces the translated pages, and `kernel` translates the output of a JupyterLab kernel.
+"""

@@ -1,0 +1,246 @@
+"""The Chinese pages, beside the English ones: ``python -m tools.translation.build build/_build/html``.
+
+Theory of operation
+-------------------
+The translated book is made of sources like the English one, in `build/zh`: pages, notebooks, settings. So Jupyter Book
+makes pages of them, JupyterLab opens them, and readers download them. They come to lie in the folder `zh` of the
+English pages.
+
+A page is offered in Chinese if nearly all of it (:data:`ENOUGH`) can be shown in Chinese. Where it is not, its Chinese
+address leads to the English page. A sentence that has changed in English since it was translated is shown as it was,
+as long as its links, numbers and names are those of today. So no page changes its language in the middle, and none is
+lost by a comma.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterable
+from html import escape, unescape
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from distlib.browser.translation import HAN, Say, Words, in_html, spaced
+from tools import bundle_python
+from tools.translate import (
+    CATALOGUES,
+    ROOT,
+    SCRIPTS,
+    SETTINGS,
+    SITE,
+    in_settings,
+    in_style,
+    pages_of_book,
+    path_of,
+    table_of,
+    text_of,
+)  # fmt: skip
+from tools.translation.catalogue import read
+from tools.translation.segments import in_markdown, in_notebook, in_script, prints
+
+SOURCES = ROOT / "build" / "zh"
+PAGES = ROOT / "build" / "zh_pages"
+ENOUGH = 0.97
+"""How much of a page must be shown in Chinese, by length, before it is offered."""
+CODE = re.compile(r"(\{[\w:-]+\}`[^`]*`)|(`+)[^`].*?\2(?!`)")
+UNIT = re.compile(r"(?<=\d) (?=(?:ns|µs|ms|s|min|h|kB|KB|MB|GB|TB|km|m)\b)")
+HIDDEN = "\ue000"
+IN_BETS = {"(your bet: )": "(猜[^：]*： ?)", "/^of ": r"/^\/ ", "^times .*/": "^倍.*/"}
+"""How a script finds the bet in what a cell printed, and the number in "20 of 100"."""
+ELSEWHERE = """<!doctype html><html lang="zh"><meta charset="utf-8"><title>{page}</title>
+<script>location.replace("{target}" + location.search + location.hash)</script>
+<meta http-equiv="refresh" content="0;url={target}"><article><h1><a href="{target}">English</a></h1></article></html>
+"""
+FORM = re.compile(r'(<form class="bet" data-bet=")([^"]*)(">.*?</form>)', re.DOTALL)
+
+
+def is_offered(name: str) -> bool:
+    """Return whether a page is shown in Chinese."""
+    entries = read(path_of(name))
+    shown = sum(len(entry.text) for entry in entries if entry.fits)
+    return bool(entries) and shown >= ENOUGH * sum(len(entry.text) for entry in entries)
+
+
+def typeset(text: str) -> str:
+    r"""Set a text as Chinese is set: a space before and behind other words, and none that a number's unit can lose.
+
+    >>> typeset("等2 ms，再调用`settle`，有47 %的把握。").replace("\u00a0", "~").replace("\u200b", "")
+    '等 2~ms，再调用 `settle`，有 47% 的把握。'
+    """
+    codes: list[str] = []
+
+    def hide(found: re.Match[str]) -> str:
+        if found[1]:  # what a role says is text
+            return found[0]
+        codes.append(found[0])
+        return HIDDEN
+
+    text = CODE.sub(hide, text)
+    text = UNIT.sub("\u00a0", re.sub(r"(?<=\d) %", "%", spaced(text)))
+    text = re.sub(rf"(?<={HAN})(?={HIDDEN})|(?<={HIDDEN})(?={HAN})", " ", spaced(text))
+    text = re.sub(f"(?<=[，。：；、？！）”])(?={HIDDEN})", "\u200b", text)  # else browsers break no line there
+    return re.sub(HIDDEN, lambda _: codes.pop(0), text)
+
+
+# ---- Sources ---------------------------------------------------------------------------------------------------------
+
+
+def write_sources() -> None:
+    """Write the translated book. What has not changed keeps its time, for Sphinx reads again what is newer."""
+    site, shared = table_of(SITE), table_of("program")
+    for folder in ("book/_ext", "book/_static"):
+        for path in (path for path in (ROOT / folder).rglob("*") if path.is_file() and path.suffix != ".pyc"):
+            write(path.relative_to(ROOT).as_posix(), path.read_bytes())
+    for name in SCRIPTS:
+        text = (in_style if name.endswith(".css") else in_script)(text_of(name), site.get)
+        for english, chinese in IN_BETS.items() if name.endswith("/bet.js") else ():
+            text = text.replace(english, chinese)
+        write(name, text)
+    write("distlib/figures/figure.css", text_of("distlib/figures/figure.css"))
+    write("book/_static/edition.css", (CATALOGUES / "edition.css").read_text(encoding="utf-8"))
+    config, toc = (in_settings(yaml.safe_load(text_of(name)), site.get) for name in SETTINGS)
+    config["sphinx"]["local_extensions"]["translated"] = "book/_ext"
+    settings = config["sphinx"]["config"]
+    settings["extensions"].append("translated")
+    settings["html_css_files"].append("edition.css")
+    settings |= {"language": "zh_CN", "nb_code_prompt_show": "展开", "nb_code_prompt_hide": "收起"}
+    for name, content in zip(SETTINGS, (config, toc), strict=True):
+        write(name, yaml.safe_dump(content, allow_unicode=True, sort_keys=False))
+
+    tools = [*(ROOT / "tools").rglob("*.py"), ROOT / "distlib/browser/translation.py", path_of("program")]
+    for name in pages_of_book():
+        said = said_in(name)
+        if not is_newer(said, [*tools, ROOT / name, path_of(name)]):
+            write_page(name, shared)
+            said.touch()
+
+
+def write_page(name: str, shared: dict[str, str]) -> None:
+    """Write a page, in Chinese if it can be; and in a file of its own what else is to be known of it."""
+    own = table_of(name) if is_offered(name) else {}
+    try:
+        page, said = translated(name, own, shared)
+    except ValueError as error:  # no fault of a translation may keep anybody from the book
+        print(f"{name} stays English. {error}")
+        page, said = translated(name, {}, shared)
+    write(name, page)
+    write(said_in(name).relative_to(SOURCES).as_posix(), json.dumps(said, ensure_ascii=False))
+
+
+def translated(name: str, own: dict[str, str], shared: dict[str, str]) -> tuple[str, dict[str, Any]]:
+    """Return a page with what its own table and the shared one say, the addresses of its headings, and its words."""
+    headings: list[str] = []
+    text = {english: typeset(chinese) for english, chinese in own.items()}
+    program = (shared | own) if own else {}
+    if name.endswith(".md"):
+        shown = without_names(program, shared)
+        page = in_markdown(text_of(name), text.get, headings, program.get, Words(shown).say)
+    else:
+        notebook = json.loads(text_of(name))
+        if own:
+            program = shared | dict(prints(notebook, program.get)) | own
+        shown = without_names(program, shared)
+        in_notebook(notebook, text.get, program.get, Words(shown).say, headings)
+        page = json.dumps(notebook, ensure_ascii=False, indent=1) + "\n"
+    return page, {"headings": headings, "words": shown, "is_offered": bool(own)}
+
+
+def without_names(program: dict[str, str], shared: dict[str, str]) -> dict[str, str]:
+    """Return a table without the names that only code must have in English: figures say them in Chinese."""
+    known = Words(shared)
+    return {text: said for text, said in program.items() if said != text or known.say(text) in (None, text)}
+
+
+def said_in(name: str) -> Path:
+    """Return the file with what else is known of a translated page."""
+    return SOURCES / "said" / Path(name).with_suffix(".json")
+
+
+def is_newer(path: Path, others: Iterable[Path]) -> bool:
+    """Return whether a file was written after all the others."""
+    return path.exists() and path.stat().st_mtime_ns > max(
+        other.stat().st_mtime_ns for other in others if other.exists()
+    )
+
+
+def write(name: str, content: str | bytes) -> None:
+    """Write a file of the translated book, unless it is the same already."""
+    path, content = SOURCES / name, content.encode() if isinstance(content, str) else content
+    if not path.exists() or path.read_bytes() != content:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(content)
+
+
+# ---- Pages -----------------------------------------------------------------------------------------------------------
+
+
+def make_pages() -> None:
+    """Let Jupyter Book make the pages, if a source is newer than they are. A warning fails, as in English."""
+    made = PAGES / ".made"
+    if is_newer(made, (path for path in SOURCES.rglob("*.*") if not {"__pycache__", "said"} & set(path.parts))):
+        return
+    if not is_newer(made, [*(SOURCES / "book" / "_ext").glob("*.py"), *(SOURCES / name for name in SETTINGS)]):
+        shutil.rmtree(PAGES / "_build" / ".doctrees", ignore_errors=True)  # Sphinx follows the pages, and not these
+    book = [str(Path(sys.executable).with_name("jupyter-book")), "build", str(SOURCES), "--path-output", str(PAGES)]
+    if subprocess.run([*book, "-W", "--keep-going", "-n"], check=False).returncode:
+        print("The Chinese pages have faults: see the warnings above. The English ones do not need them.")
+        shutil.rmtree(PAGES / "_build" / ".doctrees", ignore_errors=True)  # else the next attempt would be silent
+        return
+    made.touch()
+
+
+def publish(html: Path) -> None:
+    """Put the pages beside the English ones, and let them lead to one another."""
+    target, site = html / "zh", Words(table_of("program") | table_of(SITE))
+    shutil.rmtree(target, ignore_errors=True)
+    shutil.copytree(PAGES / "_build" / "html", target)
+    known = {
+        Path(name).with_suffix("").as_posix(): json.loads(said_in(name).read_text("utf-8")) for name in pages_of_book()
+    }
+    for page, said in known.items():
+        path = target / f"{page}.html"
+        if said["is_offered"]:
+            english = (html / f"{page}.html").read_text(encoding="utf-8")
+            path.write_text(with_bets(path.read_text(encoding="utf-8"), english, site.say), encoding="utf-8")
+        else:
+            up = "../" * (page.count("/") + 1)
+            path.write_text(ELSEWHERE.format(page=page, target=f"{up}{page}.html"), encoding="utf-8")
+    script = html / "_static" / "language.js"
+    offered = json.dumps([page for page, said in known.items() if said["is_offered"]])
+    text = re.sub(r"CHINESE = \[.*?\]", f"CHINESE = {offered}", script.read_text(encoding="utf-8"))
+    script.write_text(text, encoding="utf-8")
+    for path in (html / "_static" / "live").rglob("*"):  # Python, and what else was fetched
+        copy = target / path.relative_to(html)
+        if path.is_file() and not copy.exists() and path.name not in ("cells.json", "distlib.zip", "sums.json"):
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            os.link(path, copy)
+    words = {page.removeprefix("chapters/"): said["words"] for page, said in known.items()}
+    bundle_python.main(target / "_static" / "live", SOURCES, words)
+
+
+def with_bets(page: str, english: str, say: Say) -> str:
+    """Let the forms of a page know what the English ones know, and say it in Chinese."""
+    known = iter(FORM.findall(english))
+
+    def form(found: re.Match[str]) -> str:
+        _, data, rest = next(known)
+        about = json.loads(unescape(data))
+        before = re.sub("<[^>]*>", "", page[: found.start()])
+        about["question"] = re.findall(r"[^。！？\n]*？", before)[-1].strip()
+        about["unit"] = say(about["unit"]) or about["unit"]
+        return found[1] + escape(json.dumps(about, ensure_ascii=False)) + in_html(rest, say)
+
+    return FORM.sub(form, page)
+
+
+if __name__ == "__main__":
+    write_sources()
+    make_pages()
+    publish(Path(sys.argv[1]))

@@ -1,0 +1,199 @@
+r"""Catalogues of translations, and what would be broken in one.
+
+Theory of operation
+-------------------
+A catalogue is a `.po` file, which programs for translators open, too. Of that format it has what is needed here::
+
+    #. program
+    #, fuzzy
+    #| msgid "The text as it was when it was translated."
+    msgid "The text."
+    msgstr "译文。"
+
+The first line says what kind of text it is: `code` stands in code, between quotation marks; `program` was printed or
+drawn. With the second, the text has changed since. Where both languages say the same, the translation repeats it. An
+empty one is still to do.
+
+>>> print(*faults("Wait 5 ms, then call `settle`.", "等 50 ms,然后调用它。"), sep="\n")
+`settle` is missing
+the number 5 is missing
+“,” after Chinese is half as wide as it should be: 等 50 ms,然后调用
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from markdown_it import MarkdownIt
+
+from distlib.browser.translation import FIELD, HAN
+
+HEADER = 'msgid ""\nmsgstr "Language: zh_CN\\nContent-Type: text/plain; charset=UTF-8\\n"\n'
+LINE = re.compile(r'(#\| msgid|msgid|msgstr) (".*")|(".*")')
+
+CODE = re.compile(r"(`+)(.+?)\1")
+ROLE = re.compile(r"(\{[\w:-]+\})`([^`]*)`")
+MATHEMATICS = re.compile(r"(?<![\\$])\$[^$]+\$")
+LINK = re.compile(r"\]\(([^)]*)\)")
+NUMBER = re.compile(r"(?<![\w.])(\d[\d,]*(?:\.\d+)?)(?: ?(thousand|million|billion|[千万亿]))?")
+SCALES = {"": 1, "thousand": 1e3, "million": 1e6, "billion": 1e9, "千": 1e3, "万": 1e4, "亿": 1e8}
+BLOCK = re.compile(r"\s|#+ |[-*+] |\d+\. |>|\||`{3}|:{3}")
+HALF_WIDTH = re.compile(
+    "|".join(
+        (
+            rf"(?:(?<={HAN})|(?<={HAN}[`*)\]])|(?<={HAN}\*\*)) ?[,;:!?]",  # after Chinese
+            rf"(?<={HAN})\.(?![\w.])|(?<=[\w%`)*]),(?= ?{HAN})",  # a full stop; a comma before Chinese
+            rf"(?<={HAN}) ?\((?!=)|(?<!\])\((?={HAN})|\"(?={HAN})|(?<={HAN})\"",
+        )
+    )
+)
+"""Punctuation that belongs to Chinese, and is not as wide."""
+
+
+class CatalogueError(Exception):
+    """A catalogue cannot be read."""
+
+
+@dataclass
+class Entry:
+    """A text and its translation."""
+
+    text: str
+    translation: str = ""
+    kind: str = ""
+    was: str = ""
+    """What the text said when it was translated, if that has changed since."""
+
+    @property
+    def fits(self) -> bool:
+        """Whether there is a translation that can stand in the page, be it a little old."""
+        return bool(self.translation) and not (self.was and any(faults(self.text, self.translation, self.kind)))
+
+
+def read(path: Path) -> list[Entry]:
+    """Return what a catalogue holds, in order, or nothing if there is none. An error names the line."""
+    entries: list[Entry] = []
+    lines = path.read_text(encoding="utf-8").splitlines() if path.exists() else []
+    comments: dict[str, str] = {}
+    field = ""
+    for number, line in enumerate(lines, 1):
+        place = f"{path}:{number}"
+        if line.startswith("#. "):
+            comments["kind"] = line[3:]
+        elif not line.strip() or (line.startswith("#") and not line.startswith("#|")):
+            continue
+        elif not (found := LINE.fullmatch(line.rstrip())):
+            raise CatalogueError(f'{place}: this must be msgid "…" or msgstr "…", in one line: {line[:60]}')
+        else:
+            try:
+                words = json.loads(found[2] or found[3])
+            except ValueError:
+                raise CatalogueError(rf"{place}: write \" for a quotation mark in the text, and \\ for \ ") from None
+            field = found[1] or field
+            if found[1] == "msgid":
+                entries.append(Entry("", **comments))
+                comments = {}
+            if field == "#| msgid":
+                comments["was"] = comments.get("was", "") + words
+            elif not entries:
+                raise CatalogueError(f"{place}: msgid comes first")
+            else:
+                name = "text" if field == "msgid" else "translation"
+                setattr(entries[-1], name, getattr(entries[-1], name) + words)
+    return [entry for entry in entries if entry.text]
+
+
+def write(path: Path, entries: Iterable[Entry]) -> None:
+    """Write a catalogue, if that changes it."""
+    parts = [HEADER]
+    for entry in entries:
+        lines = [f"#. {entry.kind}"] if entry.kind else []
+        if entry.was:
+            lines += ["#, fuzzy", f"#| msgid {_quoted(entry.was)}"]
+        parts.append("\n".join([*lines, f"msgid {_quoted(entry.text)}", f"msgstr {_quoted(entry.translation)}", ""]))
+    content = "\n".join(parts)
+    if not path.exists() or path.read_text(encoding="utf-8") != content:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(content, encoding="utf-8")
+
+
+def _quoted(text: str) -> str:
+    return json.dumps(text, ensure_ascii=False)
+
+
+# ---- What would be broken ------------------------------------------------------------------------------------------
+
+
+def faults(text: str, translation: str, kind: str = "") -> Iterator[str]:
+    """Yield what a translation has lost, and what would look wrong in the page."""
+    if not translation or translation == text:
+        if translation and len(re.findall(r"\b[a-z]{2,}\b", plain(text))) > 7:
+            yield "this is still English"
+        return
+    if "\n" in translation or translation != translation.strip():
+        yield "it must be one line, without spaces around it"
+    if kind:
+        # Of a script, what chooses between words may change with them.
+        fields = [[field for field in FIELD.findall(one) if '"' not in field] for one in (text, translation)]
+        yield from _lost(*fields, "{{{}}}")
+        if kind != "program" and '"' not in text and re.search(r'["\\]', translation):
+            yield r'it stands between quotation marks in code, so it can have no " and no \ '
+    else:
+        yield from _in_markdown(text, translation)
+    if not kind or kind == "program":
+        yield from _lost_numbers(plain(text), plain(translation))
+    shown = re.sub(r"\]\([^)]*\)", "]", CODE.sub("`-`", translation))
+    if kind.endswith(".js"):
+        shown = re.sub('"[^"]*"', "", shown)
+    for found in HALF_WIDTH.finditer(shown):
+        around = found.string[max(found.start() - 8, 0) : found.end() + 4]
+        yield f"“{found[0].strip()}” after Chinese is half as wide as it should be: {around}"
+
+
+def _in_markdown(text: str, translation: str) -> Iterator[str]:
+    roles = [[f"{role}`…<{target(words)}>`" for role, words in ROLE.findall(one)] for one in (text, translation)]
+    yield from _lost(*roles, "{}")
+    codes = [{code for _, code in CODE.findall(ROLE.sub("", one))} for one in (text, translation)]
+    yield from (f"`{code}` is missing" for code in sorted(codes[0] - codes[1]))
+    yield from _lost(LINK.findall(text), LINK.findall(translation), "the link ({})")
+    yield from _lost(MATHEMATICS.findall(CODE.sub("", text)), MATHEMATICS.findall(CODE.sub("", translation)), "{}")
+    if "**" in re.sub("<code>.*?</code>", "", MarkdownIt().renderInline(translation)):
+        yield "a ** neither begins nor ends anything: inside of it, next to it, must be no punctuation and no space"
+    if bool(BLOCK.match(text)) != bool(BLOCK.match(translation)):
+        yield f"“{translation[:3]}” at the beginning would make a heading, an item or a quotation of it"
+
+
+def target(words: str) -> str:
+    """Return where a role leads to, without what it says."""
+    found = re.search(r"<([^<>]+)>$", words)
+    return found[1] if found else words
+
+
+def _lost(wanted: list[str], found: list[str], form: str) -> Iterator[str]:
+    """Compare what must be the same in both languages, in any order."""
+    yield from (f"{form.format(one)} is missing" for one in Counter(wanted) - Counter(found))
+    yield from (f"{form.format(one)} is not in the English" for one in Counter(found) - Counter(wanted))
+
+
+def _lost_numbers(text: str, translation: str) -> Iterator[str]:
+    """Find digits that are gone. What is a word in one language may have digits in the other."""
+    kept = {value for found in NUMBER.finditer(translation) for value in _values(found)}
+    for found in NUMBER.finditer(text):
+        if not kept & _values(found):
+            yield f"the number {found[0]} is missing"
+
+
+def _values(found: re.Match[str]) -> set[float]:
+    number = float(found[1].replace(",", ""))
+    return {number, round(number * SCALES[found[2] or ""], 6)}
+
+
+def plain(text: str) -> str:
+    """Return a text without code, links and mathematics."""
+    text = ROLE.sub(lambda role: re.sub("<[^<>]*>$", "", role[2]), text)
+    return MATHEMATICS.sub("", LINK.sub("]", FIELD.sub("", CODE.sub("", text))))

@@ -1,0 +1,364 @@
+r"""What there is to read in a page, piece by piece: paragraphs, comments, captions, and what the program said.
+
+Theory of operation
+-------------------
+Each function goes through something and hands every piece to `say`, which returns it in another language, or None. With
+a `say` that only takes notes, the same function finds what there is to translate. So nothing is found that is not
+replaced later, and nothing is replaced that was not found.
+
+>>> print(in_markdown("## How it works\n\nIt waits,\nand asks.", {"It waits, and asks.": "它等，也问。"}.get))
+## How it works
+<BLANKLINE>
+它等，也问。
+"""
+
+from __future__ import annotations
+
+import ast
+import io
+import re
+import tokenize
+from bisect import insort
+from collections.abc import Iterator
+from html import escape, unescape
+from pathlib import Path
+from typing import Any
+
+from docutils.nodes import make_id
+
+from distlib.browser.translation import FIELD, HAN, Pattern, Say, Words, general, in_html, in_lines
+
+EVIDENCE = "application/vnd.distlib.evidence+json"
+FENCE = re.compile(r"(\s*)(`{3,}|~{3,}|:{3,}|\$\$)(?:(\{[\w:-]+\})\s*)?(.*)")
+AS_IT_IS = re.compile(r"\s*>?$|</?details>$|\s*:[\w-]+:|<a id=|\{[.#].*\}$|\|[-|: ]+\|$|---$|\+\+\+")
+HEADING = re.compile(r"(#+ )(.*)")
+ITEM = re.compile(r"(\s*(?:> +[-*]|[-*]|\d+\.|>) +)(.*)")
+FOLD = re.compile(r"(<summary>)(.*)(</summary>)")
+COMMENT = re.compile(r"(?<!\S)(# |-- )(.+)")
+"""In code that is shown and not run, be it for a shell, a database or a server."""
+LITERAL = re.compile(r'(f?(?:"""|"))([^"\\\n]*)("""|")(\s*)')
+LISTING = re.compile(r'<div class="highlight.*?</pre>', re.DOTALL)
+REMARK = re.compile(r'(?<=<span class="c1">)(# *)([^<]+)()|(?<=<span class="sd">)(""")([^<]+?)("""|)(?=</span>)')
+ROW = re.compile(r"\s*\|(.*)\|\s*$")
+HALF = re.compile(r"(or|then|and|but|of|at|who|nor|the|a|to|for) ")
+"""How the second half of a sentence begins."""
+
+
+def in_markdown(
+    text: str,
+    say: Say,
+    headings: list[str] | None = None,
+    say_in_code: Say = lambda _: None,
+    say_program: Say = lambda _: None,
+) -> str:
+    """Replace each paragraph, heading, item and cell of a table, and in code what is read. Note where headings are."""
+    lines = iter(text.split("\n"))
+    ahead: list[str] = []
+    written: list[str] = []
+    fences: list[tuple[str, str]] = []
+    if text.startswith("---\n"):  # the settings of the page
+        written += [next(lines), *iter(lambda: next(lines), "---"), "---"]
+    while (line := ahead.pop() if ahead else next(lines, None)) is not None:
+        if found := FENCE.match(line):
+            indent, mark, directive, title = found.groups()
+            if fences and not directive and not title and mark == fences[-1][0]:
+                fences.pop()
+                written.append(line)
+            elif directive == "{live}":  # see `book/_ext/page_scripts.py`
+                written.append(line)
+                code, _, printed = "\n".join(iter(lambda: next(lines), mark)).partition("\n===\n")
+                if code.startswith(":"):
+                    options, _, code = code.partition("\n\n")
+                    written += [options, ""]
+                written += [in_code(code, say_in_code, printed)]
+                written += ["===", in_lines(printed, say_program)] if printed else []
+                written.append(mark)
+            elif directive:
+                fences.append((mark, directive))
+                written.append(f"{indent}{mark}{directive} {title and (say(title) or title)}".rstrip())
+            else:  # code or mathematics
+                written.append(line)
+                while not (mark == "$$" and "$$" in title):
+                    line = next(lines)
+                    written.append(COMMENT.sub(lambda found: found[1] + (say_in_code(found[2]) or found[2]), line))
+                    if line.strip().startswith(mark):
+                        break
+        elif AS_IT_IS.match(line):
+            written.append(line)
+        elif found := HEADING.fullmatch(line):
+            written.append(found[1] + (say(found[2]) or found[2]))
+            if headings is not None:
+                headings.append(make_id(found[2]))
+        elif found := FOLD.fullmatch(line):
+            written.append(found[1] + (say(found[2]) or found[2]) + found[3])
+        elif found := ROW.match(line):
+            cells = [cell.strip() for cell in found[1].split("|")]
+            written.append(f"| {' | '.join(cell and (say(cell) or cell) for cell in cells)} |")
+        else:
+            before, words = (ITEM.match(line) or re.match(r"(\s*)(.*)", line)).groups()  # type: ignore[union-attr]
+            paragraph = [words]
+            alone = bool(fences) and fences[-1][1] == "{glossary}"
+            if alone and not before:  # a word, which stands there in both languages
+                written.append(words)
+                continue
+            while (line := next(lines, None)) is not None:
+                if alone or any(kind.match(line) for kind in (FENCE, AS_IT_IS, HEADING, ROW, ITEM)):
+                    ahead.append(line)
+                    break
+                paragraph.append(line.strip())
+            written.append(before + (say(" ".join(paragraph)) or "\n".join(paragraph)))
+    return "\n".join(written)
+
+
+def in_code(source: str, say: Say, shown: str) -> str:
+    """Replace comments, the names of what must hold, and strings that come again in what the notebook shows.
+
+    A translation with which the code would do something else is a ValueError.
+    """
+    lines = source.splitlines(keepends=True)
+    starts = [sum(map(len, lines[:number])) for number in range(len(lines))]
+    changes: list[tuple[int, int, str]] = []
+    for token in tokenize.generate_tokens(io.StringIO(source).readline):
+        if token.type == tokenize.COMMENT and (said := say(token.string.lstrip("# "))) is not None:
+            begin = starts[token.start[0] - 1] + token.start[1]
+            changes.append((begin, begin + len(token.string), f"# {said}"))
+    for node, is_read in _strings(ast.parse(source)):
+        segment = ast.get_source_segment(source, node) or ""
+        text = "".join(part[2] for part in LITERAL.finditer(segment))
+        is_plain = re.fullmatch(f"(?:{LITERAL.pattern})+", segment)
+        if is_plain and (is_read or _is_seen(text, shown)) and (said := say(text)) is not None:
+            row = node.lineno - 1
+            begin = starts[row] + len(lines[row].encode()[: node.col_offset].decode())
+            changes.append((begin, begin + len(segment), _as_literals(said, segment)))
+    translated = source
+    for begin, end, new in sorted(changes, reverse=True):
+        translated = translated[:begin] + new + translated[end:]
+    if _shape(translated) != _shape(source):
+        raise ValueError(f"a translation changes what this code does:\n{translated}")
+    return translated
+
+
+def _as_literals(text: str, segment: str) -> str:
+    """Write a string as the other one is written: in as many pieces, and none of them ends within a field."""
+    pieces, wanted = [""], len(LITERAL.findall(segment))
+    for part in re.findall(rf"\{{[^{{}}]*\}}|[^\W{HAN[1:-1]}]+|.", text):
+        if len(pieces[-1]) >= len(text) / wanted:
+            pieces.append("")
+        pieces[-1] += part
+    found = [*LITERAL.finditer(segment)]
+    start = max((one[1] for one in found), key=len)  # an f, if one of them has it
+    return found[0][4].join(f"{start}{piece}{found[0][3]}" for piece in pieces)
+
+
+def _strings(tree: ast.Module) -> Iterator[tuple[ast.expr, bool]]:
+    """Yield the strings of some code, and whether each is read: a docstring, or a key of words, which names a claim."""
+    joined = [node for node in ast.walk(tree) if isinstance(node, ast.JoinedStr)]
+    within = {id(part) for node in joined for part in ast.walk(node) if part is not node}
+    told = {id(key) for node in ast.walk(tree) if isinstance(node, ast.Dict) for key in node.keys}
+    told |= docstrings(tree)
+    for node in ast.walk(tree):
+        if id(node) not in within and isinstance(node, ast.JoinedStr):
+            yield node, False
+        elif id(node) not in within and isinstance(node, ast.Constant) and isinstance(node.value, str):
+            yield node, id(node) in told and " " in node.value
+
+
+def docstrings(tree: ast.Module) -> set[int]:
+    """Return the `id` of each string that only explains."""
+    return {id(node.value) for node in ast.walk(tree) if isinstance(node, ast.Expr)}
+
+
+def _is_seen(text: str, shown: str) -> bool:
+    """Return whether a string of several words, or one with a colon, is in what a notebook shows."""
+    is_read = re.search(r"[A-Za-z]{2}.* |  *[A-Za-z]{2}|^[a-z ]+:$", FIELD.sub("", text))
+    return bool(is_read) and all(part in shown for part in FIELD.split(text)[::2])
+
+
+def _shape(source: str) -> str:
+    """Return what code does, but for the words in its strings."""
+    tree = ast.parse(source)
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Constant) and isinstance(node.value, str):
+            node.value = ""
+        if isinstance(node, ast.JoinedStr):
+            node.values = sorted((part for part in node.values if isinstance(part, ast.FormattedValue)), key=ast.dump)
+    return ast.dump(tree)
+
+
+def in_notebook(
+    notebook: dict[str, Any], say: Say, say_in_code: Say, say_program: Say, headings: list[str] | None = None
+) -> None:
+    """Replace what is read in a notebook: its text, the words in its code, and what the program said."""
+    shown = "\n".join(_shown(notebook))
+    for cell in notebook["cells"]:
+        source = "".join(cell["source"])
+        if cell["cell_type"] == "markdown":
+            cell["source"] = in_markdown(source, say, headings, say_in_code)
+            continue
+        cell["source"] = in_code(source, say_in_code, shown)
+        for output in cell["outputs"]:
+            data = output.get("data", {})
+            if "text" in output:
+                output["text"] = in_lines("".join(output["text"]), say_program)
+            if "text/html" in data:
+                data["text/html"] = in_output("".join(data["text/html"]), say_program)
+            elif "text/plain" in data:
+                data["text/plain"] = in_lines("".join(data["text/plain"]), say_program)
+            if record := data.get(EVIDENCE):
+                record["claim"] = say_program(record["claim"]) or record["claim"]
+                record["values"] = {way: say_program(value) or value for way, value in record["values"].items()}
+
+
+def in_output(html: str, say: Say) -> str:
+    """Replace what is read in some HTML. Of a listing of code, that is the comments."""
+
+    def remark(found: re.Match[str]) -> str:
+        words = unescape(found[2] or found[5])
+        return (found[1] or found[4]) + escape(say(words) or words, quote=False) + (found[6] or "")
+
+    parts, done = [], 0
+    for listing in LISTING.finditer(html):
+        parts += [in_html(html[done : listing.start()], say), REMARK.sub(remark, listing[0])]
+        done = listing.end()
+    return "".join([*parts, in_html(html[done:], say)])
+
+
+def _shown(notebook: dict[str, Any]) -> Iterator[str]:
+    for cell in notebook["cells"]:
+        for output in cell.get("outputs", []):
+            data = output.get("data", {})
+            found: list[str] = []
+            in_output("".join(data.get("text/html", "")), found.append)  # type: ignore[arg-type]
+            yield from (
+                *found,
+                *(" ".join("".join(text).split()) for text in (output.get("text", ""), data.get("text/plain", ""))),
+            )
+
+
+def prints(notebook: dict[str, Any], say: Say) -> Iterator[tuple[str, str]]:
+    """Yield a pattern for what each `print` of several things says, and the same with its strings translated."""
+    for cell in notebook["cells"]:
+        for node in ast.walk(ast.parse("".join(cell["source"]))) if cell["cell_type"] == "code" else ():
+            match node:
+                case ast.Call(func=ast.Name(id="print"), args=[_, _, *_] as parts):
+                    told = [
+                        str(part.value) if isinstance(part, ast.Constant) else f"{{part{part.col_offset}}}"
+                        for part in parts
+                    ]
+                    if re.search("[A-Za-z]", FIELD.sub("", " ".join(told))):
+                        yield " ".join(told), " ".join(say(part) or part for part in told)
+
+
+class Finder(Words):
+    """A table that grows while it is found out what is missing in it."""
+
+    def add(self, text: str) -> None:
+        """Put a text or a pattern into the table."""
+        self.table[text] = text
+        self.found = {asked: said for asked, said in self.found.items() if said is not None}
+        if re.search(r"\{(?!\d+\})", text):
+            insort(self.patterns, Pattern(text, text), key=lambda pattern: -pattern.length)
+
+    def missing(self, text: str, inner: bool = False) -> list[str]:
+        """Return what is missing to say a text: itself, or what stands in the fields of its pattern."""
+        if self.say(text, inner) is not None:
+            return []
+        ways = [[general(text)[0]]]
+        for pattern in self.patterns:
+            parts = [
+                part for name, part in pattern.parts(text) if self._part(name, part, inner or pattern.tells) is None
+            ]
+            is_list = len(parts) < len(pattern.names) and not any(map(HALF.match, parts))
+            if parts and (pattern.tells or is_list):
+                ways.append([missing for part in parts for missing in self.missing(part, inner or pattern.tells)])
+        return min(ways, key=lambda missing: len("".join(missing)))
+
+
+def hints(module: Path) -> Iterator[str]:
+    """Yield what a module can say to readers, such as the exercises of a chapter, line by line."""
+    tree = ast.parse(module.read_text(encoding="utf-8") if module.exists() else "")
+    skipped = docstrings(tree)
+    for node in ast.walk(tree):
+        if isinstance(node, ast.keyword) and node.arg == "wrong":  # parts of hints, for the tests
+            skipped |= {id(part) for part in ast.walk(node)}
+    for node in ast.walk(tree):
+        match node:
+            case ast.Dict(keys=keys):  # the names of what must hold
+                yield from (key.value for key in keys if isinstance(key, ast.Constant) and isinstance(key.value, str))
+                continue
+            case ast.JoinedStr(values=parts):
+                skipped |= {id(part) for part in parts}
+                text = "".join(_field(part) for part in parts)
+                if not re.search("[A-Za-z]{2}", FIELD.sub("", text)):
+                    continue
+            case ast.Constant(value=str(text)) if id(node) not in skipped:
+                pass
+            case _:
+                continue
+        found: list[str] = []
+        in_lines(text, found.append)  # type: ignore[arg-type]
+        yield from (line for line in found if " " in line)
+
+
+def _field(part: ast.expr) -> str:
+    """Return a part of an f-string as a field. What has a format is a number: any will do."""
+    if isinstance(part, ast.FormattedValue):
+        code = re.sub(r"\[-?\d+\]", "", ast.unparse(part.value))  # a number would be taken for one that is said
+        return "1" if part.format_spec else "s" if code.startswith("'s' * ") else f"{{{code}}}"
+    return str(part.value) if isinstance(part, ast.Constant) else ""
+
+
+# ---- Scripts and style sheets ----------------------------------------------------------------------------------------
+
+IN_SCRIPT = re.compile(
+    r"//[^\n]*|/\*.*?\*/|(?<=[(,=:\[!&|?{};+]) *(/(?:[^/\\\n\[]|\\.|\[(?:[^\]\\]|\\.)*\])+/)|[\"'`]", re.DOTALL
+)
+KEYS = re.compile(r"/.*|Python|English|Enter|Tab|Escape|Control|Event|GET|Traceback|Content-Type|DOMContentLoaded")
+SPOKEN = re.compile(r"(?<![\w#.<-])[A-Z][a-z]*(?: [^\s=]|[.:,…?!]|$|[a-z]*$)|[a-z]{2} [a-z]+ [a-z]+ [a-z]+.* ")
+
+
+def in_script(source: str, say: Say) -> str:
+    """Replace the words that a script puts into the page. A template is one piece, with all that it has in braces."""
+    written, done = [], 0
+    while found := IN_SCRIPT.search(source, done):
+        start = end = found.end()
+        if found[0] in "\"'`":
+            end = _end_of_string(source, found.end(), found[0])
+        words = source[start:end]
+        written += [source[done:start], in_words(words, say)]
+        done = end + (found[0] in "\"'`")
+        written += source[end:done]
+    return "".join([*written, source[done:]])
+
+
+def in_style(source: str, say: Say) -> str:
+    """Replace the words that a style sheet puts into the page."""
+    return re.sub(
+        r'(?<=content: ")(?! )[^"]*[a-z]{2}[^"]*(?=")|(?<=✓ )solved(?=")',
+        lambda found: say(found[0]) or found[0],
+        source,
+    )
+
+
+def in_words(words: str, say: Say) -> str:
+    """Replace a string of a script, if somebody reads it."""
+    plain = re.sub(r"<[^>]*>|\$\{[^{}\"]*\}", "", words)
+    is_spoken = words == "points" or (
+        SPOKEN.search(plain) and not KEYS.fullmatch(plain) and not re.search(r"^\(| (br|cy|assert) ", plain)
+    )
+    return (say(" ".join(words.split())) or words) if is_spoken else words
+
+
+def _end_of_string(source: str, place: int, quote: str) -> int:
+    """Return where a string ends, which may have others within its braces."""
+    while source[place] != quote:
+        if quote == "`" and source.startswith("${", place):
+            place, depth = place + 2, 1
+            while depth:
+                if source[place] in "\"'`":
+                    place = _end_of_string(source, place + 1, source[place])
+                depth += {"{": 1, "}": -1}.get(source[place], 0)
+                place += 1
+        else:
+            place += 2 if source[place] == "\\" else 1
+    return place
