@@ -1,0 +1,146 @@
+"""The public API of distlib: every name that the reference lists, under the module that users import it from.
+
+This is the only definition of what is public. The reference pages are generated from it, and so is the record of a
+release. It doesn't import Sphinx, so tools and tests can use it too.
+
+A chapter's package needs no entry here: any ``distlib/<topic>/<chapter>`` folder with an ``exercises.py`` is found
+automatically, together with the names that its ``__init__.py`` exports and its exercises.
+"""
+
+from __future__ import annotations
+
+from importlib import import_module
+from inspect import isclass, ismodule, isroutine
+from pathlib import Path
+from typing import Final, TypeAlias
+
+import distlib
+from distlib.exercise import exercises_of
+from distlib.project.store import PROJECT
+
+Names: TypeAlias = dict[str, list[str]]
+"""Maps the name of a module to names that can be imported from it."""
+
+MAIN_PAGE: Final[dict[str, Names]] = {
+    "running": {
+        "distlib": ["explore", "simulate", "deploy"],
+        "distlib.runtimes.simulator.many_seeds": ["replicate"],
+        "distlib.runtimes.explorer.start_states": ["begun"],
+        "distlib.runtimes.manual_run": ["Play", "Choice"],
+    },
+    "analysing": {"distlib": ["shorten", "leave_out", "explain", "claim"]},
+    "drawing": {"distlib": ["spacetime", "operations", "plot", "dial", "source"]},
+    "nodes": {
+        "distlib.node": ["Node", "Message", "Map", "World"],
+        "distlib.client": ["Client", "Request", "Answer"],
+    },
+    "effects": {
+        "distlib.node": ["Send", "Save", "SetTimer", "CancelTimer", "ReadClock", "Invoke", "Complete", "Outcome"],
+    },
+    "network": {"distlib.runtimes.faults": ["Network", "Link", "Clock"]},
+    "faults": {
+        "distlib.runtimes.faults": [
+            "Crash", "CrashAfterEffect", "Pause", "Partition", "CrashRandomly", "PauseRandomly", "PartitionRandomly",
+        ],
+    },
+    "latency": {"distlib.mathematics.latency": ["Constant", "Uniform", "Exponential", "LogNormal", "Law"]},
+    "results": {
+        "distlib.runtimes.explorer.exploration": ["Exploration", "Verdict"],
+        "distlib.runtimes.run": ["Run", "InvariantViolated"],
+        "distlib.runtimes.trace": ["Trace", "Event", "Kind"],
+        "distlib.analysis.mutation_testing": ["Omissions"],
+        "distlib.analysis.induction": ["Explanation"],
+        "distlib.figures.figure": ["Figure"],
+    },
+    "judge": {
+        "distlib.judge": [
+            "judge", "Judged", "check_linearizable", "Verdict", "History", "Operation", "UNSEEN",
+            "check_serializability", "IsolationVerdict", "Transaction",
+        ],
+        "distlib.judge.linearizability": ["linearizable", "check_linearizable", "Operation", "register"],
+    },
+    "models": {
+        "distlib.judge": [
+            "register", "counter", "queue", "lock", "list_append", "unordered_set", "by_key", "Model", "ANYTHING",
+        ],
+    },
+    "exercises": {"distlib.exercise": ["Exercise"]},
+}  # fmt: skip
+"""The sections of the main page. These docstrings must describe every parameter and the result, and give an example."""
+
+OTHER_PAGES: Final[dict[str, Names]] = {
+    "shared": {
+        "distlib.mathematics.estimates": ["Estimate"],
+        "distlib.mathematics.queueing": ["queueing_probability"],
+        "distlib.puzzles": ["puzzle"],
+    },
+    "labs": {
+        "distlib.systems.etcd": ["EtcdCluster", "Etcd", "Status", "what_clients_see"],
+        "distlib.systems.postgres": ["Postgres"],
+        "distlib.systems.seaweedfs": ["SeaweedFS"],
+        "distlib.systems.juicefs": ["on_two_computers"],
+        "distlib.systems.valkey": ["Valkey", "Sentinel"],
+        "distlib.systems.dask": ["cluster", "kill_worker", "plot_tasks"],
+        "distlib.systems.proxy": ["Proxy"],
+        "distlib.systems.server": ["Server", "wait_until"],
+    },
+    "project": {
+        "distlib.project": ["Server", *(f"step_{number}" for number in range(1, len(PROJECT.steps) + 1))],
+        "distlib.project.messages": ["Request", "Answer", "RequestVote", "Vote", "Entry", "AppendEntries", "Appended"],
+        "distlib.project.grader.scenarios": ["one_leads", "true"],
+        "distlib.project.job": ["Run", "Done", "Create", "Written", "Rename", "Ready", "Copy"],
+    },
+}
+
+CHAPTER_EXTRAS: Final[Names] = {
+    "distlib.fault_tolerance.failover": ["Send"],
+    "distlib.file_systems.sharding": ["Send"],
+    "distlib.fault_tolerance.recovery_points.exercises": ["restore"],
+    "distlib.transactions.log_based.exercises": ["recover"],
+    "distlib.transactions.log_based.log": ["OPENING", "apply"],
+}
+"""Names that a notebook uses although they are defined outside its chapter's package, or not exported by it."""
+
+
+def public_names() -> dict[str, list[str]]:
+    """Return every name that the reference lists, by the module that users import it from."""
+    names: Names = {}
+    for section in sections().values():
+        for module, listed in section.items():
+            names.setdefault(module, []).extend(listed)
+    return names
+
+
+def sections() -> dict[str, Names]:
+    """Return the sections of the reference. A topic's section is named after its package: ``distlib.caching``."""
+    topics: dict[str, Names] = {}
+    for package in chapter_packages():
+        topics.setdefault(package.rpartition(".")[0], {}).update(_chapter_names(package))
+    return MAIN_PAGE | OTHER_PAGES | topics
+
+
+def chapter_packages() -> list[str]:
+    """Return the names of the chapters' packages."""
+    folders = sorted(path.parent for path in Path(distlib.__file__).parent.glob("*/*/exercises.py"))
+    return [f"distlib.{folder.parent.name}.{folder.name}" for folder in folders]
+
+
+def _chapter_names(package: str) -> Names:
+    exercises = f"{package}.exercises"
+    names = {package: _exported(package), exercises: list(exercises_of(import_module(exercises)))}
+    for module, extras in CHAPTER_EXTRAS.items():
+        if f"{module}.".startswith(f"{package}."):
+            names.setdefault(module, []).extend(extras)
+    return names
+
+
+def _exported(package: str) -> list[str]:
+    """Return what a package exports, without its modules and without what a star import brought from elsewhere."""
+    module = import_module(package)
+    return [name for name in dir(module) if not name.startswith("_") and _belongs_to(package, getattr(module, name))]
+
+
+def _belongs_to(package: str, value: object) -> bool:
+    if isclass(value) or isroutine(value):
+        return value.__module__.startswith(f"{package}.")
+    return not ismodule(value) and value is not annotations
