@@ -45,11 +45,16 @@ class Hook:
         @wraps(function)
         def hooked(*arguments: Arguments.args, **options: Arguments.kwargs) -> Result:
             replacements = self._replacements()
-            if not replacements:
-                return function(*arguments, **options)
-            with self._using(replacements[:-1]):
-                result: Result = replacements[-1](*arguments, **options)
-                return result
+            try:
+                if not replacements:
+                    return function(*arguments, **options)
+                with self._using(replacements[:-1]):
+                    result: Result = replacements[-1](*arguments, **options)
+                    return result
+            except Exception as error:
+                # Drop this frame, so that a reader's traceback shows the function they called and their own code.
+                error.__traceback__ = error.__traceback__ and error.__traceback__.tb_next
+                raise
 
         return hooked
 

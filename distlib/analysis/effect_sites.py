@@ -14,10 +14,11 @@ from itertools import islice
 from types import FrameType
 from typing import Any, NamedTuple
 
-from distlib.node import CancelTimer, Effect, Save, Send, SetTimer, Step
+from distlib.node import Effect, Step
+from distlib.runtimes._effects import MEANINGS
 
-OPTIONAL = (Send, Save, SetTimer, CancelTimer)
-"""What can be left out. What clients record is for the claims, and a clock that is read is part of a handler."""
+OPTIONAL: tuple[Any, ...] = tuple(effect for effect, meaning in MEANINGS.items() if meaning.is_optional)
+"""The classes of effects that mutation testing may remove."""
 MAKERS: Mapping[Any, str] = {kind.__init__.__code__: kind.__name__ for kind in OPTIONAL}
 
 

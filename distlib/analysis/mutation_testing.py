@@ -23,6 +23,7 @@ from distlib import _hooks
 from distlib.analysis.effect_sites import OPTIONAL, Place, Places
 from distlib.analysis.mutants import LEFT_OUT, USELESS, AnyNode, altered, leaving_out, named
 from distlib.node import Effect, World, handler_of
+from distlib.runtimes.explorer._limits import Limit
 from distlib.runtimes.explorer.breadth_first import Bounds, Search
 from distlib.runtimes.explorer.exploration import Exploration, explore
 from distlib.runtimes.explorer.options import Rules
@@ -42,14 +43,18 @@ class Omission(NamedTuple):
 
 @dataclass(frozen=True, repr=False)
 class Omissions:
-    """All that is left out, one at a time, when somebody wants to know. Printed, it says what nobody missed."""
+    """The result of `leave_out`. Printing it lists the mutations that no claim detects.
+
+    The mutants are model-checked when the result is first read. Pass it to `source` as `left_out` to mark the lines
+    that the claims depend on.
+    """
 
     nodes: Mapping[str, AnyNode]
     options: Mapping[str, Any]
 
     @cached_property
     def changes(self) -> Sequence[tuple[str, Mapping[type[AnyNode], type[AnyNode]]]]:
-        """What can be left out, in words, each with the classes that lack it, by those that do not."""
+        """Every mutation, as its description and a mapping from each original node class to its mutant."""
         changes = [
             (f"{kind.__name__}.{handler}: {thing}", {kind: altered(kind, leaving_out(partial(_is, handler, thing)))})
             for kind, things in _what_is_done(self.nodes, self.options).items()
@@ -61,12 +66,12 @@ class Omissions:
         return changes
 
     def without(self, what: str) -> dict[str, Any]:
-        """Return what to explore where this is left out."""
+        """Return the keyword arguments with which `explore` checks the mutant that `what` describes."""
         return _instead(dict(self.changes)[what], self.nodes, **self.options)
 
     @cached_property
     def tried(self) -> tuple[Omission, ...]:
-        """What was left out, and whether a claim fails without it."""
+        """The mutations that change some run, each with whether a claim detects it."""
         answers = [
             Omission(what, _is_noticed(_explore(others, self.nodes, **self.options))) for what, others in self.changes
         ]
@@ -74,12 +79,12 @@ class Omissions:
 
     @property
     def unnoticed(self) -> list[str]:
-        """What nobody missed, in words."""
+        """The descriptions of the mutations that no claim detects."""
         return [omission.what for omission in self.tried if not omission.is_noticed]
 
     @cached_property
     def places(self) -> Mapping[Place, bool]:
-        """For each place in the source where something is done, whether a claim fails without it."""
+        """For each source location that creates an effect, whether a claim fails when that effect is removed."""
         return needed_places(self.nodes, **self.options) or {}
 
     def __str__(self) -> str:
@@ -93,12 +98,31 @@ class Omissions:
 
 
 def leave_out(nodes: Mapping[str, AnyNode], **options: Any) -> Omissions:
-    """Leave out what the nodes do, one thing at a time, and ask the claims again.
+    """Test the claims by mutation: remove one effect at a time, and report the removals that no claim detects.
 
-    They must hold for the nodes as they are. Nodes and options are those of
-    :func:`~distlib.runtimes.explorer.exploration.explore`. What is returned can be printed, or given to
-    :func:`~distlib.figures.source.source`, which marks the lines that a claim needs.
+    It also tries five broken versions of each node class, such as one that does nothing and one that never saves.
+    A mutation that goes undetected means either that the claims are too weak or that the protocol doesn't need the
+    effect.
 
+    Parameters
+    ----------
+    nodes
+        The initial nodes, by name.
+    **options
+        The claims and the fault model, as for `explore`.
+
+    Returns
+    -------
+    Omissions
+        The mutations, and which of them went undetected.
+
+    Raises
+    ------
+    AssertionError
+        If the claims can't be proved for the unchanged nodes.
+
+    Examples
+    --------
     >>> from dataclasses import dataclass, replace
     >>> from distlib.node import Message, Node, Save, Send
     >>> @dataclass(frozen=True)
@@ -134,14 +158,14 @@ def leave_out(nodes: Mapping[str, AnyNode], **options: Any) -> Omissions:
       a Lock that is dead after its first crash
     Either the claims ask too little, or the protocol does not need them.
 
-    Nobody has asked that anybody ever gets the lock:
+    Mutual exclusion also holds if no client ever gets the lock. A `sometimes` claim rules that out:
 
     >>> served = {"somebody is served": lambda world: any(client.holds for client in world.of(Client))}
     >>> leave_out(nodes, crashes={"lock": 1}, always=exclusive, sometimes=served).unnoticed
     ['a Lock that is dead after its first crash']
     """
     whole = explore(nodes, **options)
-    if whole.bound != "within" or whole.violations or whole.stuck:
+    if whole.stopped_by is not Limit.WITHIN or whole.violations or whole.stuck:
         whole.require_holds()
     return Omissions(nodes, _bounded(options, whole.states))
 
@@ -184,7 +208,7 @@ def needed_places(
         found = _explore({kind: altered(kind, left_out, places.run) for kind in kinds}, nodes, **options)
         if most_states is not None and found is not None:
             most_states -= found.states
-            if most_states < 1 or (found.bound or "").startswith("max_states"):
+            if most_states < 1 or found.stopped_by is Limit.MAX_STATES:
                 return None
         answers[place] = _is_noticed(found) is not False
     return answers
@@ -231,7 +255,7 @@ def _is_noticed(found: Exploration | None) -> bool | None:
     """Return whether a claim fails in what was explored instead; None if what was left out is never done there."""
     if found is None:
         return True
-    unwitnessed = found.unwitnessed if found.bound in (None, "within") else ()
+    unwitnessed = found.unwitnessed if found.stopped_by in (None, Limit.WITHIN) else ()
     if LEFT_OUT in unwitnessed:
         return None
     return bool(found.violations or found.stuck or unwitnessed)

@@ -177,8 +177,10 @@ def answer(code: str, page: str, number: int) -> str:
     for found in last if drawn else ():
         said = said.replace(str(found), f"{found}")  # without a hint how to draw it
     text = shortened(said.rstrip())
-    explored = '<span class="ds-explored"></span>' * bool(last)  # so it can be played
-    return "".join([note, f"<pre>{escape(text)}</pre>" * bool(text), *parts, drawn, explored])
+    if text:
+        parts.insert(0, f"<pre>{escape(text)}</pre>")
+    explored = '<span class="ds-explored"></span>' if last else ""  # tells the page to offer the game
+    return "".join([note, *parts, drawn, explored])
 
 
 @in_its_language
@@ -219,7 +221,7 @@ def look_ahead() -> str:
 def look_back() -> str:
     """Return what the claims of the last exploration do not need of the reader's protocol, as HTML."""
     spare = last[0].spare if last and isinstance(last[0], unneeded_lines.OwnExploration) else ""
-    return f"<pre>{escape(spare)}</pre>" * bool(spare)
+    return f"<pre>{escape(spare)}</pre>" if spare else ""
 
 
 def shortened(text: str, longest: int = LONGEST_OUTPUT) -> str:
@@ -269,7 +271,7 @@ def told(error: Exception) -> str:
         said = "".join(format_exception_only(error)).rstrip()  # with a mark below the place
     fold = f"<details><summary>The steps that led there</summary><pre>{escape(shortened(steps))}</pre></details>"
     text = shortened("\n".join(filter(None, (line, said))))
-    return f"<pre>{escape(text)}</pre>" + fold * bool(steps)
+    return f"<pre>{escape(text)}</pre>" + (fold if steps else "")
 
 
 def report(error: Exception) -> TracebackException:

@@ -6,24 +6,39 @@ from collections import Counter
 from typing import Any, NamedTuple
 
 from distlib.node import words
+from distlib.runtimes._effects import MEANINGS
 from distlib.runtimes.trace import Kind, Trace
 
 __all__ = ["Choice", "choices_of"]
 
-EFFECTS = (Kind.SEND, Kind.SAVE, Kind.SET_TIMER, Kind.INVOKE, Kind.COMPLETE)
-"""What is counted where a crash falls between two effects. Nobody can tell whether a node that crashed had cancelled a
-timer or read its clock before."""
+EFFECTS = tuple(meaning.counted_as for meaning in MEANINGS.values() if meaning.counted_as)
+"""The events that count towards a crash point within a handler."""
 
 
 class Choice(NamedTuple):
-    """One thing that can happen, named so that it can happen again in another run.
+    """One scheduling decision, described so that it can be replayed in another run.
 
-    To a node comes a START, DELIVER, TIMER or CRASH; or the network does a LOSE or DUPLICATE to a message for it. The
-    `subject` is the message, the timer's name, or what a START finds on the disk, where that is not certain.
+    Attributes
+    ----------
+    event
+        START, DELIVER, TIMER or CRASH for something that happens to a node, and LOSE or DUPLICATE for something that
+        the network does to a message addressed to it.
+    node
+        The name of the node.
+    subject
+        The message, the name of the timer, or the value that a restart finds on the disk.
+    source
+        The sender of the message.
+    effects
+        If given, the node crashes after this many of the handler's effects, provided that there are more. Cancelling
+        a timer and reading the clock don't count.
+    readings
+        What the clock shows, in seconds, each time the handler reads it. By default it repeats its last reading.
 
-    With `effects`, the node crashes after so many effects of its handler, if it has more. Cancelled timers and readings
-    of the clock do not count. `readings` are what its clock shows, in seconds, each time that the handler reads it;
-    without any, what it showed last.
+    Examples
+    --------
+    >>> print(Choice(Kind.DELIVER, "server", "lock", "client", effects=1))
+    server gets lock from client, and crashes after effect 1
     """
 
     event: Kind

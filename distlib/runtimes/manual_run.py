@@ -53,38 +53,48 @@ from collections.abc import Hashable, Iterable, Mapping
 from typing import Any
 
 from distlib.node import (
-    CancelTimer,
     Complete,
     Effects,
     Invoke,
     Map,
     Node,
-    Outcome,
-    ReadClock,
-    Save,
-    Send,
     SetTimer,
     Step,
     World,
 )
+from distlib.runtimes._effects import READINGS_AT_ONE_INSTANT, UNCOUNTED, Interpreter
 from distlib.runtimes.choices import Choice
 from distlib.runtimes.equality import Exactly, exactly, same
-from distlib.runtimes.explorer.options import Network
-from distlib.runtimes.explorer.transitions import READINGS_LIMIT
 from distlib.runtimes.run import Record
 from distlib.runtimes.trace import Event, Kind, Trace
+from distlib.runtimes.validation import Network
 
 __all__ = ["Choice", "Play"]
 
 
 class Play:
-    """Nodes that have booted, in this order, and all that was chosen since.
+    """A run that you schedule by hand: list the `choices`, `take` one, and look at the `world` or the `trace`.
 
-    Messages are as in :func:`~distlib.runtimes.explorer.exploration.explore`. "multiset": each arrives once, in any
-    order. "fifo": each once, and each link keeps its order. "set": each as often as it is chosen.
+    Parameters
+    ----------
+    nodes
+        The initial nodes, by name. They boot in this order.
+    messages
+        The network model. With ``"multiset"`` each message arrives once, in any order, with ``"fifo"`` every link
+        preserves its order, and with ``"set"`` a message can be delivered any number of times.
+    start
+        Steps, by node name, that replace the first boot, as for `explore`.
+    boots
+        START choices for nodes that crash or read their clock while they boot.
 
-    In `start` are steps with which nodes begin instead of booting, by name; in `boots`, choices of the kind START, for
-    nodes whose boot a crash cuts short, or that read their clock as they boot.
+    Examples
+    --------
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> play = Play(tpc.banks(2))
+    >>> play.take(Choice(Kind.CRASH, "coordinator"))
+    True
+    >>> play.world.nodes["coordinator"] is None
+    True
     """
 
     def __init__(
@@ -100,16 +110,11 @@ class Play:
         self._initial = dict(nodes)
         self._messages = messages
         self._nodes: dict[str, Node[Any, Any] | None] = dict.fromkeys(nodes)
-        self._disks: dict[str, tuple[Any, ...]] = dict.fromkeys(nodes, (None,))
-        """What may be found after a crash: the durable value, and all that was saved unforced since."""
-        self._timers: dict[str, dict[Hashable, tuple[Hashable, int]]] = {name: {} for name in nodes}
-        """Those that are set: the name, and the number of the event that set it."""
-        self._clocks: dict[str, float] = dict.fromkeys(nodes, 0.0)
+        self._machines = {name: _Machine(name, self) for name in nodes}
         self._flying: dict[int, tuple[str, str, Any]] = {}
         """By the number of the event that sent or copied it."""
         self._heard: set[int] = set()
         """Where messages are a set: those that have arrived, and may again."""
-        self._invocations: dict[str, int] = {}
         self._history: list[tuple[str, Invoke | Complete]] = []
         self._records: list[Record] = []
         self._durations: dict[int, tuple[float, float]] = {}
@@ -120,8 +125,8 @@ class Play:
 
     @property
     def world(self) -> World:
-        """What a claim sees."""
-        saved = {name: disk[0] for name, disk in self._disks.items()}
+        """The current global state, as a claim would see it."""
+        saved = {name: machine.disk[0] for name, machine in self._machines.items()}
         in_flight = [*self._flying.values()]
         if self._messages == "set":
             in_flight = [*{Exactly(message): message for message in in_flight}.values()]
@@ -129,16 +134,16 @@ class Play:
 
     @property
     def trace(self) -> Trace:
-        """What happened, as in any other run. The time of an event is the number of its step."""
+        """The events so far. The time of an event is the number of its step."""
         events = (Event(number, *record) for number, record in enumerate(self._records))
         return Trace(tuple(events), tuple(self._initial), dict(self._durations))
 
     def choices(self) -> list[Choice]:
-        """Return all that can happen next. With `effects`, a crash may cut short whatever a node does."""
+        """Return every possible next step. To crash a node in the middle of one, set the choice's `effects`."""
         found: list[Choice] = []
         for name, node in self._nodes.items():
             if node is None:
-                found += [Choice(Kind.START, name, value) for value in self._disks[name]]
+                found += [Choice(Kind.START, name, value) for value in self._machines[name].disk]
                 continue
             busy = set()
             for source, target, message in self._flying.values():
@@ -146,24 +151,24 @@ class Play:
                     found.append(Choice(Kind.DELIVER, name, message, source))
                     if self._messages == "fifo":
                         busy.add(source)
-            found += [Choice(Kind.TIMER, name, timer) for timer, _ in self._timers[name].values()]
+            found += [Choice(Kind.TIMER, name, timer) for timer, _ in self._machines[name].timers.values()]
             found.append(Choice(Kind.CRASH, name))
         return [*{Exactly(choice): choice for choice in found}.values()]
 
     def take(self, choice: Choice) -> bool:
-        """Let something happen, and return whether it could.
+        """Take a step if it is possible, and return whether it was.
 
-        A message that is not on its way is replaced by another of its class between the same two: if something before
-        it went otherwise, it may carry another number.
+        If the chosen message isn't in flight, the latest message of the same class between the same two nodes is used
+        instead. This lets a run be replayed after an earlier change has altered, say, a term number.
         """
         name = choice.node
-        node = self._nodes[name]
+        node, machine = self._nodes[name], self._machines[name]
         if choice.event is Kind.START:
             if node is not None:
                 return False
-            disk = self._disks[name]
+            disk = machine.disk
             value = next((value for value in disk if same(value, choice.subject)), disk[0])
-            self._disks[name] = (value,)
+            machine.disk = (value,)
             self.taken.append(choice)
             self._handle(choice, self._initial[name].on_start(value), value, None)
         elif choice.event is Kind.CRASH:
@@ -172,10 +177,10 @@ class Play:
             self.taken.append(choice)
             self.crash(name)
         elif choice.event is Kind.TIMER:
-            if node is None or exactly(choice.subject) not in self._timers[name]:
+            if node is None or exactly(choice.subject) not in machine.timers:
                 return False
             self.taken.append(choice)
-            timer, cause = self._timers[name].pop(exactly(choice.subject))
+            timer, cause = machine.timers.pop(exactly(choice.subject))
             self._handle(choice, node.on_timer(timer), timer, cause)
         else:
             return self._carry(choice, node)
@@ -224,7 +229,7 @@ class Play:
         return True
 
     def lose_all(self) -> None:
-        """Lose what has not arrived yet. Where messages are a set, what has arrived does not come again either."""
+        """Lose every message in flight, including possible duplicates of messages that were already delivered."""
         for number, (source, target, message) in self._flying.items():
             if number not in self._heard:
                 self._record(Kind.LOSE, target, message, source, number, "loss")
@@ -240,79 +245,83 @@ class Play:
         return len(self._records) - 1
 
     def _handle(self, choice: Choice, step: Step[Any], value: Any, cause: int | None) -> None:
-        """Take over what a handler returned, then hand over the readings of the clock that it asked for."""
-        name = choice.node
-        readings, left = deque(choice.readings), choice.effects
-        asked: deque[tuple[Hashable, int]] = deque()
+        """Apply the step that a handler returned, then pass the node each clock reading that it asked for."""
+        name, machine = choice.node, self._machines[choice.node]
+        machine.chosen_readings, machine.effects_until_crash = deque(choice.readings), choice.effects
         kind, (node, effects) = choice.event, step
-        for _ in range(READINGS_LIMIT):
+        for _ in range(READINGS_AT_ONE_INSTANT):
             self._nodes[name] = node
             number = self._record(kind, name, value, choice.source if kind is Kind.DELIVER else None, cause, "", node)
-            asked += [(effect.name, number) for effect in effects if isinstance(effect, ReadClock)]
-            left = self._apply(name, effects, number, left)
-            if left == -1:
+            if not machine.survives(effects, number):
                 self.crash(name)
                 return
-            if not asked:
-                if left is not None and self.taken:  # It had no more effects than these.
+            if not machine.readings:
+                if choice.effects is not None and self.taken:  # the handler ended before its crash point
                     self.taken[-1] = self.taken[-1]._replace(effects=None)
                 return
-            reading, cause = asked.popleft()
-            seconds = self._clocks[name] = readings.popleft() if readings else self._clocks[name]
+            reading, seconds, cause = machine.readings.popleft()
             kind, value = Kind.CLOCK, (reading, seconds)
             node, effects = node.on_clock(reading, seconds)
-        raise RuntimeError(f"{name!r} read its clock {READINGS_LIMIT} times in one step")
-
-    def _apply(self, name: str, effects: Effects, cause: int, left: int | None) -> int | None:
-        """Carry out effects, and return how many more may follow; -1: the node crashed before one of these."""
-        for effect in effects:
-            if isinstance(effect, CancelTimer):
-                self._cancel(name, effect.name, cause)
-                continue
-            if isinstance(effect, ReadClock):
-                continue
-            if left is not None:
-                left -= 1
-                if left < 0:
-                    return -1
-            match effect:
-                case Send(target, message):
-                    if target not in self._nodes:
-                        raise ValueError(f"{name!r} sent {message!r} to {target!r}, but the nodes are {[*self._nodes]}")
-                    number = self._record(Kind.SEND, name, message, target, cause)
-                    self._flying[number] = (name, target, message)
-                case Save(value, forced):
-                    self._disks[name] = (value,) if forced else (*self._disks[name], value)
-                    self._record(Kind.SAVE, name, value, None, cause, "" if forced else "unforced")
-                case SetTimer(timer, range_seconds):
-                    self._cancel(name, timer, cause)
-                    number = self._record(Kind.SET_TIMER, name, timer, None, cause)
-                    self._durations[number] = range_seconds
-                    self._timers[name][exactly(timer)] = timer, number
-                case Invoke(operation):
-                    self._history.append((name, effect))
-                    self._invocations[name] = self._record(Kind.INVOKE, name, operation, None, cause)
-                case Complete():
-                    self._complete(name, effect)
-                case _:
-                    raise TypeError(f"node {name!r}: a handler returned {effect!r}, which is not an effect")
-        return left
-
-    def _complete(self, name: str, effect: Complete, note: str = "") -> None:
-        self._history.append((name, effect))
-        result = (effect.result, effect.outcome)
-        self._record(Kind.COMPLETE, name, result, None, self._invocations.pop(name, None), note)
-
-    def _cancel(self, name: str, timer: Hashable, cause: int) -> None:
-        if self._timers[name].pop(exactly(timer), None) is not None:
-            self._record(Kind.CANCEL_TIMER, name, timer, None, cause)
+        raise machine._endless_readings()
 
     def crash(self, name: str) -> None:
-        """Let a node crash as a part of the latest step, if it is still up."""
-        if self._nodes[name] is None:
-            return
-        if name in self._invocations:
-            self._complete(name, Complete(None, Outcome.UNKNOWN), "crash")
-        self._record(Kind.CRASH, name)
-        self._nodes[name] = None
-        self._timers[name].clear()
+        """Crash a node as part of the latest step, unless it is already down."""
+        if self._nodes[name] is not None:
+            self._machines[name]._lose_volatile_state()
+            self._nodes[name] = None
+
+
+class _Machine(Interpreter):
+    """The disk, timers and clock of one node in a manual run. A timer's handle is (name, number of its SET_TIMER)."""
+
+    # A manual run replays whatever the model checker finds, and that checks operations only if it records a history.
+    _rejects_overlapping_operations = False
+
+    def __init__(self, name: str, play: Play) -> None:
+        super().__init__(name)
+        self.play = play
+        self.disk: tuple[Any, ...] = (None,)
+        """The values that a restart may find: the durable one, followed by every unforced save since."""
+        self.chosen_readings: deque[float] = deque()
+        """What the clock will show during the current step. Once these run out, it repeats its last reading."""
+        self.last_reading_seconds = 0.0
+        self.effects_until_crash: int | None = None
+
+    def survives(self, effects: Effects, cause: int) -> bool:
+        """Apply effects up to the chosen crash point, and return whether all of them were applied."""
+        for effect in effects:
+            if self.effects_until_crash is not None and not isinstance(effect, UNCOUNTED):
+                if self.effects_until_crash <= 0:
+                    return False
+                self.effects_until_crash -= 1
+            self.perform(effect, cause)
+        return True
+
+    def _record(self, kind: Kind, value: Any, cause: int | None, note: str = "") -> int:
+        return self.play._record(kind, self.name, value, None, cause, note)
+
+    def _transmit(self, target: str, message: Any, cause: int | None) -> None:
+        play = self.play
+        if target not in play._nodes:
+            raise ValueError(f"{self.name!r} sent {message!r} to {target!r}, but the nodes are {[*play._nodes]}")
+        number = play._record(Kind.SEND, self.name, message, target, cause)
+        play._flying[number] = (self.name, target, message)
+
+    def _write(self, value: Hashable, *, forced: bool) -> None:
+        self.disk = (value,) if forced else (*self.disk, value)
+
+    def _start_timer(self, effect: SetTimer, number: int | None) -> tuple[Hashable, int]:
+        assert number is not None  # a manual run always has a trace
+        self.play._durations[number] = effect.range_seconds
+        return effect.name, number
+
+    def _stop_timer(self, handle: tuple[Hashable, int]) -> None:
+        """Do nothing, because only the timers in `self.timers` can be chosen."""
+
+    def _clock_seconds(self) -> float:
+        if self.chosen_readings:
+            self.last_reading_seconds = self.chosen_readings.popleft()
+        return self.last_reading_seconds
+
+    def _add_to_history(self, effect: Invoke | Complete) -> None:
+        self.play._history.append((self.name, effect))

@@ -17,10 +17,10 @@ import random
 import sys
 import time
 import uuid
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from dataclasses import is_dataclass
+from dataclasses import FrozenInstanceError, is_dataclass
 from datetime import date, datetime
 from enum import Enum
 from functools import lru_cache, partial
@@ -30,7 +30,8 @@ from os import urandom
 from types import BuiltinFunctionType, CodeType, FrameType, FunctionType, ModuleType
 from typing import Any, TypeAlias
 
-from distlib.node import Map, Node
+from distlib.node import NEVER_CHANGES, Effects, Map, Node, handler_of
+from distlib.runtimes.validation import require_step
 
 CLOCKS = "time", "monotonic", "perf_counter", "process_time", "thread_time"
 SOURCES = {getattr(time, name + unit) for name in CLOCKS for unit in ("", "_ns") if hasattr(time, name + unit)}
@@ -47,6 +48,45 @@ LARGEST_BYTES = 10_000
 
 Variable: TypeAlias = tuple[str, Callable[[], Any]]
 """The name of a variable that outlives a handler, and how to look at it."""
+
+
+def ask(node: Node[Any, Any], handler: str, *stimulus: Any) -> tuple[Node[Any, Any], Effects]:
+    """Return the step that a handler takes, if it is one, and the same each time."""
+    own = handler_of(stimulus[1].__class__) if handler == "on_message" else handler
+    where = f"{type(node).__name__}.{own if hasattr(node, own) else handler}"
+    try:
+        step = require_step(where, getattr(node, handler)(*stimulus))
+        require_pure(where, node, handler, stimulus, step)
+    except FrozenInstanceError as error:
+        error.add_note(f"in {where}: {NEVER_CHANGES}")
+        raise
+    return step
+
+
+def require_pure(where: str, node: Node[Any, Any], handler: str, stimulus: tuple[Any, ...], step: Any) -> None:
+    """Refuse a handler that need not take the same step again."""
+    variables = outside(type(node))
+    before = [content(look()) for _, look in variables]
+    again, source = watched(getattr(reverse_sets(node), handler), *map(reverse_sets, stimulus))
+    if source:
+        raise TypeError(
+            f"{where} uses {source}, so it need not do the same again, and nobody can try all that it may do. Let it "
+            "ask by `ReadClock`, and say in `clock_readings` what it may get"
+        )
+    node_again, effects_again = require_step(where, again)
+    # In whatever order the members of a set are written to, they are written to.
+    if step[0] != node_again or Counter(step[1]) != Counter(effects_again):
+        raise TypeError(
+            f"{where} must always do the same, but did {step!r} and then {again!r}: it may use nothing that changes, "
+            "such as a global variable, nor the order of a set (take `sorted(…)`), and what it sends must be frozen "
+            "dataclasses"
+        )
+    for (name, look), old in zip(variables, before, strict=True):
+        if content(look()) != old:
+            raise TypeError(
+                f"{where} changes `{name}`, which is no part of its node, so it need not do the same again: keep that "
+                "in a field, and return `replace(self, …)`"
+            )
 
 
 class Watch:

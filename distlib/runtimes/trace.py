@@ -19,54 +19,68 @@ __all__ = ["Event", "Kind", "Trace"]
 
 
 class Kind(Enum):
-    """What an event is. In brackets: what `Event.value` holds, and whom `Event.peer` names."""
+    """The kinds of events in a trace. Each determines what the event's `value`, `peer` and `cause` mean."""
 
     START = "start"
-    """A node booted for the first time or recovered [the durable value it got, or None]."""
+    """A node booted or recovered. The value is what it found on its disk, or None."""
     SEND = "send"
-    """A message was handed to the network [the message; peer: the target]."""
+    """A node sent a message. The value is the message, and the peer is its target."""
     DELIVER = "deliver"
-    """A message reached its node [the message; peer: the source; cause: its SEND]."""
+    """A node received a message. The value is the message, the peer is its sender, and the cause is the SEND."""
     LOSE = "lose"
-    """A message will never arrive [the message; peer: the source; node: the target; cause: its SEND; `note` says why:
-    "loss", "partition" or "down"]."""
+    """A message was lost. The fields are as for DELIVER, and the note is "loss", "partition" or "down"."""
     DUPLICATE = "duplicate"
-    """The network made one more copy of a message [it; peer: the target; node: the source; cause: its SEND]."""
+    """The network duplicated a message. The fields are as for SEND, and the cause is the original SEND."""
     SET_TIMER = "set timer"
-    """[the timer's name]"""
+    """A node set a timer. The value is the timer's name."""
     CANCEL_TIMER = "cancel timer"
-    """A timer that was set will not fire, because it was cancelled or set again [the timer's name]."""
+    """A pending timer was cancelled or replaced. The value is its name."""
     TIMER = "timer"
-    """A timer fired [its name; cause: its SET_TIMER]."""
+    """A timer fired. The value is its name, and the cause is the SET_TIMER."""
     SAVE = "save"
-    """A value became durable, or, where `note` is "unforced", was handed to the disk's cache [the value].
-    Its time is when the write was complete."""
+    """A write finished. The value is now durable, unless the note is "unforced"."""
     CLOCK = "clock"
-    """A node read its clock [the pair (name, reading in seconds)]."""
+    """A node received a clock reading. The value is the pair (name, seconds)."""
     CRASH = "crash"
-    """A node lost its volatile state [None]. Until its next START it does nothing; what arrives is a LOSE."""
+    """A node lost its volatile state. It does nothing until its next START."""
     PAUSE = "pause"
-    """A node stopped handling stimuli, without losing state [None]."""
+    """A node stalled without losing any state."""
     RESUME = "resume"
-    """A paused node goes on [None]."""
+    """A paused node resumed."""
     PARTITION = "partition"
-    """The network stopped carrying messages between some nodes [a frozenset of (source, target) pairs; node: ""]."""
+    """A network partition began. The value is the frozenset of (source, target) links that it cuts."""
     HEAL = "heal"
-    """A partition ended [the pairs that carry again; node: ""]."""
+    """A network partition ended. The value is the frozenset of links that work again."""
     INVOKE = "invoke"
-    """A client began an operation [the operation]."""
+    """A client began an operation. The value is the operation."""
     COMPLETE = "complete"
-    """A client's operation ended [the pair (result, outcome); cause: its INVOKE]."""
+    """A client's operation ended. The value is the pair (result, outcome), and the cause is the INVOKE."""
 
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """One thing that happened. Its `number` is its place in the trace; :class:`Kind` says what the other fields hold.
+    """One entry in a trace.
 
-    In an exploration, `time_seconds` is the number of the step; else it is true time, not any node's clock. `cause` is
-    the number of the event that led to this one: for an effect, the stimulus whose handler returned it; for a stimulus,
-    the effect that caused it; None for what comes from outside (boots and faults). `state` is the node after a START,
-    DELIVER, TIMER or CLOCK.
+    Attributes
+    ----------
+    number
+        The event's index in the trace.
+    time_seconds
+        The true time, which may differ from any node's clock. In a counterexample it is the number of the step.
+    kind
+        What happened.
+    node
+        The name of the node at which it happened. It is empty for the start and the end of a partition.
+    value
+        The message, timer name or saved value. :class:`Kind` says which.
+    peer
+        The node at the other end of a message.
+    cause
+        The number of the event that led to this one, or None for boots and faults.
+    note
+        A detail, such as the reason why a message was lost.
+    state
+        The node after the handler for a START, DELIVER, TIMER or CLOCK event has run.
     """
 
     number: int
@@ -82,11 +96,19 @@ class Event:
 
 @dataclass(frozen=True)
 class Trace(Sequence[Event]):
-    """The events of a run, in the order in which they happened, and the names of the nodes.
+    """The sequence of events in a run. Every runtime produces one, and `spacetime` draws it.
 
-    `durations` are those of an exploration, which ignores them: the shortest and longest of each timer, by the number
-    of its SET_TIMER.
+    Attributes
+    ----------
+    events
+        The events, in the order in which they happened.
+    names
+        The names of the nodes.
+    durations
+        In a counterexample, the range of durations of each timer, by the number of its SET_TIMER event.
 
+    Examples
+    --------
     >>> start = Event(0, 0.0, Kind.START, "a")
     >>> trace = Trace((start, Event(1, 0.0, Kind.SEND, "a", "hello", "b", cause=0)), ("a", "b"))
     >>> print(trace)
@@ -114,7 +136,7 @@ class Trace(Sequence[Event]):
         return iter(self.events)
 
     def of(self, *kinds: Kind, node: str | None = None, where: Callable[[Event], bool] | None = None) -> list[Event]:
-        """Return the events of these kinds (of any, if none is named), at `node` if given, for which `where` holds."""
+        """Return the events that have one of these kinds, happened at `node` and satisfy `where`, as far as given."""
         return [
             event
             for event in self.events
@@ -144,7 +166,7 @@ class Trace(Sequence[Event]):
 
     @property
     def world(self) -> World:
-        """The state at the end: nodes, durable values, messages on their way, and what the clients recorded."""
+        """The final state: the nodes, their saved values, the messages in flight and the clients' history."""
         nodes: dict[str, Node[Any, Any] | None] = dict.fromkeys(self.names)
         saved: dict[str, Any] = dict.fromkeys(self.names)
         in_flight: dict[int | None, tuple[str, str, Any]] = {}

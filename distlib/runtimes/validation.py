@@ -1,12 +1,18 @@
-"""Wrong calls are answered in the caller's words: what all ways to run nodes refuse, and whose line went wrong."""
+"""Argument checks that all runtimes share, and helpers that point an error at the caller's own code."""
 
 from __future__ import annotations
 
 import traceback
 from collections.abc import Iterable, Mapping
+from numbers import Integral
 from pathlib import Path
 from types import TracebackType
-from typing import Any
+from typing import Any, Literal, TypeAlias
+
+from distlib.node import Effect, Effects, Node, require_value
+
+Network: TypeAlias = Literal["set", "multiset", "fifo"]
+"""The network models that the `messages` argument can name."""
 
 
 def require_by_name(argument: str, given: Any, example: str) -> None:
@@ -26,10 +32,34 @@ def require_several(argument: str, given: Any, example: str) -> None:
         raise TypeError(f"`{argument}` must be a list, such as {example}, got {given!r}")
 
 
+def require_step(where: str, step: Any) -> tuple[Node[Any, Any], Effects]:
+    """Return what was given for a step, if it is one, and made of values."""
+    node, effects = step if isinstance(step, tuple) and len(step) == 2 else (None, None)
+    if not isinstance(node, Node) or not isinstance(effects, tuple | list):
+        comma = ". One effect needs a comma to be a tuple: `(Send(…),)`" if isinstance(effects, Effect) else ""
+        raise TypeError(f"{where} must return (node, tuple of effects), got {step!r}{comma}")
+    for part in (node, *effects):
+        require_value(f"{where}: {type(part).__name__}", part)
+    return node, tuple(effects)
+
+
+def require_count(argument: str, count: object, *, at_least: int) -> None:
+    """Refuse what is no whole number, or too small."""
+    if not isinstance(count, Integral) or isinstance(count, bool) or count < at_least:
+        raise ValueError(f"`{argument}` must be a whole number of at least {at_least}, got {count!r}")
+
+
+def join(names: Iterable[object]) -> str:
+    """Return names as in a sentence: "a, b and c"."""
+    *others, last = map(str, names)
+    return f"{', '.join(others)} and {last}" if others else last
+
+
 def from_the_reader_on(error: Exception) -> Exception:
     """Return an error whose traceback begins with the reader's own code, and not with what called it."""
     frames: TracebackType | None = error.__traceback__
-    while frames and frames.tb_frame.f_globals.get("__name__", "").startswith(("distlib.runtimes", "distlib.node")):
+    machinery = "distlib.runtimes", "distlib.analysis", "distlib.node"
+    while frames and frames.tb_frame.f_globals.get("__name__", "").startswith(machinery):
         frames = frames.tb_next
     return error.with_traceback(frames or error.__traceback__)
 

@@ -262,7 +262,7 @@ def test_equal_is_not_the_same():
 
 
 def test_a_node_that_reads_its_clock_for_ever_is_refused():
-    with pytest.raises(RuntimeError, match="'a' read its clock 100 times"):
+    with pytest.raises(RuntimeError, match="'a' read its clock 10000 times"):
         Play({"a": Curious()})
 
 

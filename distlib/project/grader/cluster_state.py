@@ -172,6 +172,8 @@ class Moment:
         except StoppedError as stopped:
             stopped.trace = self.play(self.choices()[:-1]).trace
             raise
+        # This loop repeats `runtimes._effects` for the effects that a student or a `Customer` may use. A check takes
+        # tens of thousands of steps on copied states, so it can't afford an interpreter object for each one.
         for effect in effects:
             what = effect.__class__
             if what is CancelTimer:

@@ -26,8 +26,9 @@ from types import ModuleType
 from typing import Any
 
 from distlib.node import CancelTimer, Save, Send, SetTimer, require_nodes, values_of
+from distlib.runtimes import purity
 from distlib.runtimes.equality import Exactly
-from distlib.runtimes.explorer import transitions
+from distlib.runtimes.validation import require_step
 
 EFFECTS = {kind.__name__: kind for kind in (Send, Save, SetTimer, CancelTimer)}
 MEMORY_BYTES = 300 << 20
@@ -265,9 +266,9 @@ class Answers:
         """Return the step that a handler takes. Whether it is pure is looked at for some time: that is slow."""
         self.asked[handler, type(stimulus[-1])] += 1
         if self.asked[handler, type(stimulus[-1])] <= WATCHED:
-            step = transitions.ask(node, handler, *stimulus)
+            step = purity.ask(node, handler, *stimulus)
         else:
-            step = transitions.require_step(handler, getattr(node, handler)(*stimulus))
+            step = require_step(handler, getattr(node, handler)(*stimulus))
         for effect in step[1]:
             if type(effect).__name__ not in EFFECTS:
                 raise TypeError(f"{handler} returned {effect!r}, and a node here has {', '.join(EFFECTS)}")

@@ -14,11 +14,12 @@ from inspect import Parameter, signature
 from typing import TypeAlias
 
 from distlib.node import World
-from distlib.runtimes.explorer.options import require_count
+from distlib.runtimes.explorer._limits import Limit
 from distlib.runtimes.explorer.path_to_trace import replay
 from distlib.runtimes.explorer.state_space import Space
 from distlib.runtimes.progress import Progress
 from distlib.runtimes.trace import Trace
+from distlib.runtimes.validation import require_count
 
 Predicate: TypeAlias = Callable[..., bool]
 """Takes a world; an `always` may take two, before and after a step."""
@@ -51,8 +52,10 @@ class Search:
         self.space, self.claims = space, claims
         self.states: list[int] = []
         self.generated = self.depth = 0
+        self.stopped_by: Limit | None = None
+        """The limit that cut the search short, if any."""
         self.bound: str | None = None
-        """What ended the search early, in words."""
+        """The same as text, such as "max_states=1,000"."""
         self.violated: dict[str, int] = {}
         self.witnessed: dict[str, int] = {}
         self.bounds = bounds
@@ -93,23 +96,28 @@ class Search:
         """Search level by level until nothing is new or a bound is met."""
         self.begin()
         with Progress() as progress:
-            while self._expanded < len(self.states) and self.bound is None:
+            while self._expanded < len(self.states) and self.stopped_by is None:
                 self.depth += 1
                 if self.depth == self.bounds.max_depth:
-                    self.bound = f"max_depth={self.depth}"
+                    self._stop(Limit.MAX_DEPTH, self.depth)
                     break
                 level = self.states[self._expanded :]
                 for place in range(0, len(level), 256):
                     self._expand(level[place : place + 256])
                     progress.tell(f"explored {self._expanded:,} of {len(self.states):,} states so far")
-        if self._outside and self.bound is None:
-            self.bound = "within"
+        if self._outside and self.stopped_by is None:
+            self._stop(Limit.WITHIN)
+
+    def _stop(self, limit: Limit, value: object = None) -> None:
+        """Record that a limit was reached, which ends the search."""
+        self.stopped_by = limit
+        self.bound = limit.value if value is None else f"{limit.value}={value}"
 
     def _expand(self, states: list[int]) -> None:
         """Meet the successors of states, until a bound is met."""
         numbers, successors = self._numbers, self.successors
         for state in states:
-            if self.bound is not None:
+            if self.stopped_by is not None:
                 return
             try:
                 ordinary, others = successors(state)
@@ -130,7 +138,7 @@ class Search:
 
     def _meet(self, state: int, parent: int) -> None:
         """Take in a state that may be new, and judge it."""
-        if self.bound is not None or state in self._numbers or state in self._outside:
+        if self.stopped_by is not None or state in self._numbers or state in self._outside:
             return
         if state & self.space.guards:
             self.space.require_countable(state)
@@ -138,7 +146,7 @@ class Search:
         if within is not None and not self._ask("within", "", within, self.space.world(state), parent):
             self._outside.add(state)
         elif number == self.bounds.max_states:
-            self.bound = f"max_states={self.bounds.max_states:,}"
+            self._stop(Limit.MAX_STATES, f"{self.bounds.max_states:,}")
         else:
             self._numbers[state] = number
             self.states.append(state)
@@ -165,7 +173,7 @@ class Search:
                 self.violated[name] = number
                 del self._always[name]
                 if self.bounds.stop_at_violation:
-                    self.bound = "stop_at_violation"
+                    self._stop(Limit.STOP_AT_VIOLATION)
         for name, predicate in tuple(self._sometimes.items()):
             if self._ask("sometimes", name, predicate, world, number):
                 self.witnessed[name] = number
@@ -182,7 +190,7 @@ class Search:
                     self.broken_by[name] = self._expanded, reached
                     del self._steps_always[name]
                     if self.bounds.stop_at_violation:
-                        self.bound = "stop_at_violation"
+                        self._stop(Limit.STOP_AT_VIOLATION)
                     break
 
     def unbroken(self) -> Mapping[str, Predicate]:

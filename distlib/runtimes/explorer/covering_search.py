@@ -23,6 +23,7 @@ from __future__ import annotations
 from dataclasses import replace
 from heapq import heappop, heappush
 
+from distlib.runtimes.explorer._limits import Limit
 from distlib.runtimes.explorer.breadth_first import Search
 from distlib.runtimes.explorer.options import Rules
 from distlib.runtimes.progress import Progress
@@ -43,16 +44,16 @@ class Cover(Search):
         """Search until all is covered, a claim breaks or a bound is met."""
         self.begin()
         with Progress() as progress:
-            while self._waiting and self.bound is None:
+            while self._waiting and self.stopped_by is None:
                 _, self._expanded = heappop(self._waiting)
                 state = self.states[self._expanded]
                 if state in self._most[self.space.without_messages(state)]:
                     self._expand([state])
                 if self.generated > self._max_steps:
-                    self.bound = f"{self._max_steps:,} steps"
+                    self._stop(Limit.MAX_STEPS, f"{self._max_steps:,}")
                 progress.tell(f"covered what is left: {len(self._most):,} ways in which the nodes can stand")
-        if self._outside and self.bound is None:
-            self.bound = "within"
+        if self._outside and self.stopped_by is None:
+            self._stop(Limit.WITHIN)
 
     def _meet(self, state: int, parent: int) -> None:
         """Take in a state that none covers."""

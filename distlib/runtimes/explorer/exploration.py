@@ -33,38 +33,64 @@ from typing import Any
 
 from distlib import _hooks
 from distlib.node import Map, Node, Step, require_nodes
+from distlib.runtimes.explorer._limits import Limit as Limit
 from distlib.runtimes.explorer.breadth_first import Bounds, Predicate, Search, SearchAfterLoss
 from distlib.runtimes.explorer.covering_search import Cover, can_cover
 from distlib.runtimes.explorer.novelty_search import dive, shortest
-from distlib.runtimes.explorer.options import Network, Rules, TimerLimits, join
+from distlib.runtimes.explorer.options import Rules, TimerLimits
 from distlib.runtimes.explorer.state_explosion import what_is_many
 from distlib.runtimes.explorer.state_space import Space
 from distlib.runtimes.explorer.timer_feasibility import fits_clocks
 from distlib.runtimes.explorer.world_view import HistoryIsReadError
 from distlib.runtimes.trace import Trace
-from distlib.runtimes.validation import from_the_reader_on, require_by_name
+from distlib.runtimes.validation import Network, from_the_reader_on, join, require_by_name
 
 NONE = Map()
 CUT_SHORT = "cut short"
 
 
 class Verdict(Enum):
-    """What an exploration found."""
+    """The overall outcome of an exploration."""
 
     HOLDS = "holds"
-    """Every state was explored and every claim holds."""
+    """Every reachable state was visited, and every claim holds."""
     VIOLATED = "violated"
-    """A claim is refuted; a bound does not change that."""
+    """At least one claim is false, whether or not the search was complete."""
     BOUNDS_REACHED = "bounds reached"
-    """No claim is refuted, but not every state was explored."""
+    """No claim was refuted, but the search stopped before it had visited every state, so nothing is proved."""
 
 
 @dataclass(frozen=True, repr=False)
 class Exploration:
-    """What was explored and what was found. Printed, it says so in a sentence or two.
+    """The result of `explore`. Printing it gives the verdict and the size of the search.
 
-    `violations`, `witnesses` and `stuck` have shortest runs by name: to where an `always` breaks, to where a
-    `sometimes` comes true, and to where an `eventually_possible` is out of reach.
+    Attributes
+    ----------
+    verdict
+        Whether the claims hold, are violated, or remain undecided.
+    violations
+        A counterexample for each `always` claim that fails, by name.
+    witnesses
+        A run that satisfies each `sometimes` claim, by name.
+    unwitnessed
+        The names of the `sometimes` claims that no visited state satisfies.
+    stuck
+        For each `eventually_possible` claim that fails, a run to a state from which it can no longer be reached.
+    states
+        The number of distinct states visited.
+    generated
+        The number of initial states and transitions, including transitions that lead to a known state.
+    depth
+        The number of levels of the breadth-first search.
+    bound
+        The limit that cut the search short, such as ``"max_states=1,000"``, or None.
+
+    Examples
+    --------
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> found = explore(tpc.banks(2), crashes=1, always={"atomic": tpc.all_or_nothing})
+    >>> found.verdict, found.states, found.violations
+    (<Verdict.HOLDS: 'holds'>, 1796, {})
     """
 
     verdict: Verdict
@@ -87,14 +113,20 @@ class Exploration:
     is_covered: bool = False  # these states stand for others, too; runs may not be the shortest, and `depth` is 0
 
     @property
+    def stopped_by(self) -> Limit | None:
+        """The limit that cut the search short, or None if every reachable state was visited."""
+        # Results saved by earlier releases have only `bound`, which always begins with the name of the argument.
+        return None if self.bound is None else Limit(self.bound.partition("=")[0])
+
+    @property
     def tried(self) -> str:
         """How many states of what instance were tried, in words."""
         if self.is_covered:
-            all_of = "all that `within` lets in," * (self.bound == "within") or "all"
+            all_of = "all that `within` lets in," if self.stopped_by is Limit.WITHIN else "all"
             return f"{self.states:,} states that cover {all_of} of {self.instance}"
         if self.bound is None or self.after_loss == CUT_SHORT:
             return f"all {self.states:,} states of {self.instance}"
-        if self.bound == "within":
+        if self.stopped_by is Limit.WITHIN:
             return f"the {self.states:,} states that `within` lets in, of {self.instance}"
         return f"the first {self.states:,} states of {self.instance}"
 
@@ -124,7 +156,7 @@ class Exploration:
             if self.deeper:
                 yield self.deeper
             for name, trace in self.stuck.items():
-                loss = ", if what is on its way gets lost" * (name in self.stuck_by_loss)
+                loss = ", if what is on its way gets lost" if name in self.stuck_by_loss else ""
                 yield f'"{name}" is out of reach after {_steps(trace)}{loss}.'
             yield from (f'"{name}" never happens.' for name in self.unwitnessed if self.bound is None)
             return
@@ -146,9 +178,9 @@ class Exploration:
             yield "In any other state the nodes stand as in one of these, and less is on its way."
 
     def require_holds(self) -> Exploration:
-        """Return the exploration itself if every claim holds in every state.
+        """Return this result if every claim was proved, and raise an AssertionError otherwise.
 
-        Otherwise raise an AssertionError, with a shortest counterexample. A bound that was met proves nothing, either.
+        The error includes the counterexamples. A search that was cut short also raises, because it proves nothing.
         """
         if self.verdict is Verdict.HOLDS:
             return self
@@ -158,14 +190,14 @@ class Exploration:
 
 def _steps(trace: Trace) -> str:
     count = round(trace[-1].time_seconds)
-    return f"{count} step{'s' * (count != 1)}"
+    return "1 step" if count == 1 else f"{count} steps"
 
 
 def _holding(kind: str, names: tuple[str, ...]) -> str:
     """Return that these claims are true."""
     one = len(names) == 1
     says = {
-        "always": f"always hold{'s' * one}",
+        "always": "always holds" if one else "always hold",
         "sometimes": "can happen",
         "eventually_possible": f"{'is' if one else 'are'} never out of reach",
     }
@@ -194,29 +226,68 @@ def explore(
     crash_between_effects: bool = True,
     stop_at_violation: bool = False,
 ) -> Exploration:
-    """Explore every state that the nodes can reach, and judge the claims about them.
+    """Model-check a protocol: visit every state that the nodes can reach, and test the claims in each.
 
-    Claims have names, and are functions of a :class:`~distlib.node.World` that return a bool and depend on nothing
-    else. An `always` holds in every state, a `sometimes` in one at least, and from every state there is a way to an
-    `eventually_possible`. An `always` with two parameters, `(before, after)`, is asked about every step: "a commit
-    index never falls".
+    The search covers every interleaving of messages, timers, crashes and restarts. It ignores the durations of timers,
+    so a timer that is set may fire at any moment. A claim is a function that takes a :class:`~distlib.node.World`,
+    returns a bool, and depends on nothing else.
 
-    - `crashes`, `restarts`: how many the whole run may have; or crashes by node. `None` restarts: as many as crashes.
-    - `messages`: in a "set", one may come late, again and again, or never, so a protocol that resends for ever has
-      finitely many states. In a "multiset" each arrives once, in any order; with "fifo" each link keeps its order.
-      `losses` says how many may get lost nevertheless; None: any number.
-    - `timers`: how often each may fire: a number for all, by node, or by (node, timer). Who is not named has no limit.
-    - `clock_readings`: what a clock may show, in seconds, each time a node reads it.
-    - `start`: steps with which nodes begin instead of booting, by name: the node as it is then, and what it has done.
-      What it saved is on its disk, what it sent is on its way, its timers are set. After a crash it recovers as in
-      `nodes`.
-    - `repair`: whether `eventually_possible` may wait for a crash, and restarts are no faults.
-    - `record_history`: whether states include what clients invoked and completed, in one order with the run's real-time
-      order. A claim that reads `World.history` has it recorded.
-    - `within`, `max_states`, `max_depth`: bounds. Where `within` does not hold, a state is left out, with all after it.
-    - `crash_between_effects`: whether a crash may fall between two effects of one handler. Real ones do.
+    Parameters
+    ----------
+    nodes
+        The initial nodes, by name. A node that restarts begins again from this value and its saved state.
+    crashes
+        How many crashes a run may contain, either in total or by node.
+    always
+        Invariants, by name: each must hold in every state. A claim with two parameters, ``(before, after)``, must
+        hold for every step, as in "the commit index never decreases".
+    sometimes
+        Claims that must hold in at least one state, by name. They show that the protocol does something at all.
+    eventually_possible
+        Goals, by name, that must stay reachable from every state without a further fault. Where messages can be lost,
+        a goal must also be reachable after everything in flight is lost. This doesn't prove that it will be reached.
+    repair
+        Whether a restart may be used to reach an `eventually_possible` goal. By default it counts as a fault.
+    messages
+        The network model. With ``"set"``, a message may be delayed, reordered, duplicated or lost, so a protocol that
+        retries forever still has finitely many states. With ``"multiset"``, each message arrives once, in any order.
+        With ``"fifo"``, each arrives once and every link preserves its order.
+    losses
+        How many messages a ``"multiset"`` or ``"fifo"`` network may lose. None means any number.
+    restarts
+        How many restarts a run may contain. None means that every crashed node may restart.
+    timers
+        How often each timer may fire: one number for all timers, or a mapping whose keys are node names or
+        ``(node, timer)`` pairs. Timers that aren't listed have no limit.
+    start
+        Steps, by node name, that replace the first boot. Each is a pair of the node's state and the effects it has
+        already had. `begun` builds this argument.
+    clock_readings
+        The values, in seconds, that a clock may show each time a node reads it.
+    record_history
+        Whether states include the clients' operations. This is turned on automatically if a claim reads
+        ``world.history``.
+    within
+        A predicate that bounds the search. States that don't satisfy it are skipped, along with their successors.
+    max_states
+        How many distinct states the breadth-first search may visit. Beyond that, `explore` tries a covering search,
+        which can still prove the claims, and then deep runs, which can only refute them.
+    max_depth
+        How many levels the search may visit, counting the initial states as the first.
+    crash_between_effects
+        Whether a node may crash between two effects of one handler, as a real process can.
+    stop_at_violation
+        Whether to stop at the first violated invariant instead of checking the remaining claims.
 
-    Two clients take a lock from a server that forgets, when it crashes, to whom it gave it:
+    Returns
+    -------
+    Exploration
+        The verdict, with a counterexample for each claim that fails. Counterexamples found within `max_states` are
+        as short as possible.
+
+    Examples
+    --------
+    Two clients ask for a lock. The server keeps the lock's state in memory, so a crash makes it grant the lock twice:
 
     >>> from dataclasses import dataclass, replace
     >>> from distlib.node import Node, Send
@@ -278,7 +349,7 @@ def _explore(nodes: Any, rules: Rules, claims: Mapping[str, Mapping[str, Predica
     search = Search(Space(nodes, rules), claims, bounds)
     search.run()
     first_states = len(search.states)
-    gave_up = bool(search.bound and search.bound.startswith("max_states"))
+    gave_up = search.stopped_by is Limit.MAX_STATES
     search, found = _cover(search, nodes, rules) if gave_up else (search, {})
     is_covered = isinstance(search, Cover)
     bound = search.bound
@@ -289,7 +360,7 @@ def _explore(nodes: Any, rules: Rules, claims: Mapping[str, Mapping[str, Predica
     after_loss = ""
     # Where no timer may fire, nobody can say anything again.
     may_repeat = rules.messages == "set" and search.space.messages and rules.timers != 0
-    if goals and may_repeat and bound != "stop_at_violation":
+    if goals and may_repeat and search.stopped_by is not Limit.STOP_AT_VIOLATION:
         later = SearchAfterLoss(search, goals)
         later.run()
         stuck_by_loss = later.stuck_runs()
@@ -344,10 +415,10 @@ def _cover(search: Search, nodes: Any, rules: Rules) -> tuple[Search, dict[str, 
     if cover.violated:
         within, broken = search.bounds.within, cover.violations()
         return search, {name: shortest(nodes, rules, run, always[name], within) for name, run in broken.items()}
-    return (cover if cover.bound in (None, "within") and can_cover(cover, rules) else search), {}
+    return (cover if cover.stopped_by in (None, Limit.WITHIN) and can_cover(cover, rules) else search), {}
 
 
 def _advise(search: Search) -> tuple[str, str]:
     """Return what made the states many, and which field grows, if the search gave up."""
-    gave_up = search.bound not in (None, "within", "stop_at_violation")
+    gave_up = search.stopped_by not in (None, Limit.WITHIN, Limit.STOP_AT_VIOLATION)
     return what_is_many(search.space) if gave_up else ("", "")

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Mapping
+from collections.abc import Hashable, Mapping
 from dataclasses import dataclass
-from numbers import Integral
-from typing import Any, Literal, TypeAlias
+from typing import Any, TypeAlias
 
 from distlib.node import Map, Step
+from distlib.runtimes.validation import Network as Network
+from distlib.runtimes.validation import join as join
+from distlib.runtimes.validation import require_count as require_count
 
-Network: TypeAlias = Literal["set", "multiset", "fifo"]
 TimerLimits: TypeAlias = int | Mapping[str | tuple[str, Hashable], int] | None
 
 MESSAGES = {
@@ -68,11 +69,11 @@ class Rules:
         is_alone = len(self.names) == 1
         whoever = self.names[0] if is_alone else "any of them"
         crashes = self.crashes if isinstance(self.crashes, Mapping) else {whoever: self.crashes}
-        told = [f"{count} crash{'es' * (count != 1)} of {name}" for name, count in crashes.items() if count]
+        told = [f"{count} {'crash' if count == 1 else 'crashes'} of {name}" for name, count in crashes.items() if count]
         if told and not self.crash_between_effects:
             told[-1] += " but none within a step"
         if told and self.restarts is not None:
-            told += [f"{self.restarts or 'no'} restart{'s' * (self.restarts != 1)}"]
+            told += [f"{self.restarts or 'no'} {'restart' if self.restarts == 1 else 'restarts'}"]
         if not is_alone:
             told += [MESSAGES[self.messages]]
         if self.losses != 0:
@@ -86,21 +87,11 @@ class Rules:
             count = len(self.clock_readings)
             shown = " or ".join(f"{seconds:g} s" for seconds in self.clock_readings)
             told += [f"clocks that show {shown if count <= 3 else f'one of {count} times'}"]
-        who = "all" if len(self.start) == len(self.names) else join(self.start or ["nobody"])
-        begun = f" ({who} begun by hand)" * bool(self.start)
-        return join(self.names) + begun + ", with " * bool(told) + ", and ".join(told)
-
-
-def require_count(argument: str, count: object, *, at_least: int) -> None:
-    """Refuse what is no whole number, or too small."""
-    if not isinstance(count, Integral) or isinstance(count, bool) or count < at_least:
-        raise ValueError(f"`{argument}` must be a whole number of at least {at_least}, got {count!r}")
-
-
-def join(names: Iterable[object]) -> str:
-    """Return names as in a sentence: "a, b and c"."""
-    *others, last = map(str, names)
-    return f"{', '.join(others)} and {last}" if others else last
+        instance = join(self.names)
+        if self.start:
+            started = "all" if len(self.start) == len(self.names) else join(self.start)
+            instance += f" ({started} begun by hand)"
+        return f"{instance}, with {', and '.join(told)}" if told else instance
 
 
 def _times(count: int) -> str:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import pairwise
 
-from distlib.node import CancelTimer, ReadClock
+from distlib.runtimes._effects import UNCOUNTED
 from distlib.runtimes.choices import Choice
 from distlib.runtimes.explorer.state_space import Move, Space
 from distlib.runtimes.explorer.transitions import Reading
@@ -50,7 +50,7 @@ def choice_of(space: Space, state: int, move: Move) -> Choice:
         readings = tuple(each.reading_seconds for each in happenings if isinstance(each, Reading))
         if move.reaction.crashed:
             done = happenings[: move.reaction.applied]
-            effects = sum(not isinstance(each, CancelTimer | ReadClock | Reading) for each in done)
+            effects = sum(not isinstance(each, (*UNCOUNTED, Reading)) for each in done)
     return Choice(move.event, space.names[move.node], subject, source, effects, readings)
 
 

@@ -1,23 +1,7 @@
-"""A run that begins in the middle, without saying what follows from it: what is on the disk, and which timers are set.
+"""Start an exploration in the middle of a run.
 
-Whoever puts a node into a state by hand forgets a timer easily, and then explores a run that never was. So the nodes
-are watched from their boot, and the state is looked up among those that they come to.
-
->>> from dataclasses import dataclass, replace
->>> from distlib.node import Node, Save, Send, SetTimer
->>> @dataclass(frozen=True)
-... class Sleeper(Node):
-...     asleep: bool = False
-...     def on_start(self, saved):
-...         return self, (Send("bed", "good night"),)
-...     def on_message(self, source, message):
-...         return replace(self, asleep=True), (Save("asleep"), SetTimer("wake", (1, 9)))
-...     def on_timer(self, name):
-...         return replace(self, asleep=False), ()
->>> nodes = {"bed": Sleeper()}
->>> step = begun(nodes, {"bed": Sleeper(asleep=True)})["bed"]
->>> print(*step[1], sep=", ")
-save asleep, set timer wake (1 to 9 s)
+It is easy to forget a timer when putting a node into a state by hand, and the search then covers runs that can't
+happen. This module instead runs the nodes from their boot and looks the state up among those that they reach.
 """
 
 from __future__ import annotations
@@ -28,8 +12,9 @@ from typing import Any
 from distlib.node import Effect, Node, Save, SetTimer, Step, words
 from distlib.runtimes.equality import Exactly, same
 from distlib.runtimes.explorer.novelty_search import NoveltySearch
-from distlib.runtimes.explorer.options import Rules, join
+from distlib.runtimes.explorer.options import Rules
 from distlib.runtimes.explorer.state_space import Space
+from distlib.runtimes.validation import join
 
 MOST_STEPS = 100_000
 
@@ -39,10 +24,47 @@ def begun(
     states: Mapping[str, Node[Any, Any]],
     clock_readings: Sequence[float] = (),
 ) -> dict[str, Step[Any]]:
-    """Return what `start` of an exploration takes, so that some nodes begin in other states than from their boot.
+    """Build the `start` argument of `explore`, so that some nodes begin in a later state instead of booting.
 
-    `states` says by name how each node is when the run begins. Nothing that it has sent is on its way. It must have
-    been seen like this, and with one thing on its disk and the same timers each time.
+    Each node is given the saved value and the pending timers that it has whenever it reaches that state in a real run.
+    None of its earlier messages are in flight.
+
+    Parameters
+    ----------
+    nodes
+        The initial nodes, by name.
+    states
+        The state in which each of the chosen nodes begins, by name.
+    clock_readings
+        The values, in seconds, that a clock may show, if the nodes read their clocks.
+
+    Returns
+    -------
+    dict
+        For each chosen node, its state and the effects that put its disk and timers in place.
+
+    Raises
+    ------
+    ValueError
+        If a short search doesn't reach the state, or reaches it with different saved values or timers.
+
+    Examples
+    --------
+    >>> from dataclasses import dataclass, replace
+    >>> from distlib.node import Node, Save, Send, SetTimer
+    >>> @dataclass(frozen=True)
+    ... class Sleeper(Node):
+    ...     asleep: bool = False
+    ...     def on_start(self, saved):
+    ...         return self, (Send("bed", "good night"),)
+    ...     def on_message(self, source, message):
+    ...         return replace(self, asleep=True), (Save("asleep"), SetTimer("wake", (1, 9)))
+    ...     def on_timer(self, name):
+    ...         return replace(self, asleep=False), ()
+    >>> nodes = {"bed": Sleeper()}
+    >>> step = begun(nodes, {"bed": Sleeper(asleep=True)})["bed"]
+    >>> print(*step[1], sep=", ")
+    save asleep, set timer wake (1 to 9 s)
     """
     space = Space(nodes, Rules(names=tuple(nodes), start={}, clock_readings=tuple(clock_readings)))
     NoveltySearch(space, {}, None, width=1).go(MOST_STEPS)
@@ -64,5 +86,6 @@ def _left_by(space: Space, number: int, node: Node[Any, Any]) -> tuple[Effect, .
     reactions = (move.reaction for moves in space.reacted[number].values() for move in moves)
     happened = (happening for reaction in reactions if reaction for happening in reaction.script.happenings)
     set_before = {Exactly(each.name): each for each in happened if isinstance(each, SetTimer)}
-    saves = [Save(local.saved)] * (local.saved is not None) + [Save(value, forced=False) for value in local.unforced]
+    saves = [] if local.saved is None else [Save(local.saved)]
+    saves += [Save(value, forced=False) for value in local.unforced]
     return (*saves, *(set_before[Exactly(timer)] for timer in local.timers))

@@ -6,9 +6,9 @@ from collections import Counter
 from dataclasses import fields, is_dataclass
 
 from distlib.node import words
-from distlib.runtimes.explorer.options import join
 from distlib.runtimes.explorer.state_space import Space
 from distlib.runtimes.trace import Kind
+from distlib.runtimes.validation import join
 
 
 def what_is_many(space: Space) -> tuple[str, str]:
@@ -23,7 +23,8 @@ def what_is_many(space: Space) -> tuple[str, str]:
     told = [largest] if largest else []
     told += [f"{count:,} different {name} messages are sent" for name, count in messages.most_common(1)]
     told += [f"the timer {timer} fires in {count:,} situations" for timer, count in timers.most_common(1)]
-    return join(told) + " (`timers` limits how often)" * bool(timers), largest if is_growing else ""
+    advice = f"{join(told)} (`timers` limits how often)" if timers else join(told)
+    return advice, largest if is_growing else ""
 
 
 def _largest_field(space: Space) -> tuple[str, bool]:

@@ -6,34 +6,32 @@ under watch: see :mod:`distlib.runtimes.purity`.
 
 from __future__ import annotations
 
-from collections import Counter
+import math
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import FrozenInstanceError, dataclass
+from dataclasses import dataclass
 from typing import Any, NamedTuple, TypeAlias
 
 from distlib.node import (
-    NEVER_CHANGES,
-    CancelTimer,
     Complete,
     Effect,
     Effects,
     Invoke,
     Node,
     ReadClock,
-    Save,
-    Send,
     SetTimer,
-    handler_of,
-    require_value,
 )
+from distlib.runtimes._effects import Interpreter
 from distlib.runtimes.equality import exactly, same
 from distlib.runtimes.explorer.history_order import Recorded
 from distlib.runtimes.explorer.options import Rules
-from distlib.runtimes.purity import content, outside, reverse_sets, watched
+from distlib.runtimes.purity import ask as ask
+from distlib.runtimes.purity import require_pure as require_pure
+from distlib.runtimes.trace import Kind
+from distlib.runtimes.validation import require_step as require_step
 
 AnyNode: TypeAlias = Node[Any, Any]
 READINGS_LIMIT = 100
-"""How often a node may read its clock in one step: more is a loop in its `on_clock`."""
+"""How many clock readings the model checker allows in one step. Each one multiplies the number of branches."""
 
 
 class Local(NamedTuple):
@@ -85,6 +83,45 @@ class Reaction(NamedTuple):
     local: Local
     sent: tuple[tuple[str, Any], ...] = ()
     recorded: tuple[Recorded, ...] = ()
+
+
+class _LocalEffects(Interpreter):
+    """Applies effects to a copy of one node's local state. It keeps no trace, and a timer's handle is its name."""
+
+    # A local state doesn't know whether an operation is open, so `history_order` checks that instead.
+    _rejects_overlapping_operations = False
+
+    def __init__(self, name: str, local: Local) -> None:
+        super().__init__(name)
+        self.timers = {exactly(timer): timer for timer in local.timers}
+        self.saved, self.unforced = local.saved, local.unforced
+        self.sent: list[tuple[str, Any]] = []
+        self.recorded: list[Recorded] = []
+
+    def _record(self, kind: Kind, value: Any, cause: int | None, note: str = "") -> None:
+        """Do nothing. A counterexample gets its events when `path_to_trace` replays it."""
+
+    def _transmit(self, target: str, message: Any, cause: int | None) -> None:
+        self.sent.append((target, message))
+
+    def _write(self, value: Hashable, *, forced: bool) -> None:
+        if forced:
+            self.saved, self.unforced = value, ()
+        elif not any(same(value, other) for other in (self.saved, *self.unforced)):
+            self.unforced = (*self.unforced, value)
+
+    def _start_timer(self, effect: SetTimer, number: int | None) -> Hashable:
+        return effect.name
+
+    def _stop_timer(self, handle: Hashable) -> None:
+        """Do nothing, because only the timers in `self.timers` can fire."""
+
+    def _clock_seconds(self) -> float:
+        """Return a placeholder. `scripts` has already branched on every possible reading."""
+        return math.nan
+
+    def _add_to_history(self, effect: Invoke | Complete) -> None:
+        self.recorded.append(effect)
 
 
 class Reactions:
@@ -153,86 +190,18 @@ class Reactions:
 
     def _apply(self, local: Local, script: Script, applied: int) -> Reaction:
         """Return what is left once the first `applied` happenings of a script took place."""
-        saved, unforced = local.saved, local.unforced
-        timers = {exactly(name): name for name in local.timers}
-        sent: list[tuple[str, Any]] = []
-        recorded: list[Recorded] = []
+        effects = _LocalEffects(self._name, local)
         for happening in script.happenings[:applied]:
-            match happening:
-                case Send(target, message):
-                    sent.append((target, message))
-                case Save(value, forced=True):
-                    saved, unforced = value, ()
-                case Save(value):
-                    is_known = any(same(value, other) for other in (saved, *unforced))
-                    unforced = unforced if is_known else (*unforced, value)
-                case SetTimer(name):
-                    timers[exactly(name)] = name
-                case CancelTimer(name):
-                    timers.pop(exactly(name), None)
-                case Invoke() | Complete():
-                    recorded.append(happening)
-                case ReadClock() | Reading():
-                    pass
-                case _:
-                    raise TypeError(f"{type(script.returned).__name__} returned {happening!r}, which is not an effect")
-        after = Local(script.node, saved, unforced, self._ordered(timers.values()), local.crashes, local.fired)
-        return Reaction(script, applied, False, after, tuple(sent), tuple(recorded))
+            if not isinstance(happening, Reading):
+                effects.perform(happening, None)
+        timers = self._ordered(effects.timers.values())
+        after = Local(script.node, effects.saved, effects.unforced, timers, local.crashes, local.fired)
+        return Reaction(script, applied, False, after, tuple(effects.sent), tuple(effects.recorded))
 
     def _ordered(self, timers: Iterable[Hashable]) -> tuple[Hashable, ...]:
         """Return timers in the order in which their names were first seen, which needs no order on names."""
         order = self._timer_order
         return tuple(sorted(timers, key=lambda name: order.setdefault(exactly(name), len(order))))
-
-
-def ask(node: AnyNode, handler: str, *stimulus: Any) -> tuple[AnyNode, Effects]:
-    """Return the step that a handler takes, if it is one, and the same each time."""
-    own = handler_of(stimulus[1].__class__) if handler == "on_message" else handler
-    where = f"{type(node).__name__}.{own if hasattr(node, own) else handler}"
-    try:
-        step = require_step(where, getattr(node, handler)(*stimulus))
-        require_pure(where, node, handler, stimulus, step)
-    except FrozenInstanceError as error:
-        error.add_note(f"in {where}: {NEVER_CHANGES}")
-        raise
-    return step
-
-
-def require_pure(where: str, node: AnyNode, handler: str, stimulus: tuple[Any, ...], step: Any) -> None:
-    """Refuse a handler that need not take the same step again."""
-    variables = outside(type(node))
-    before = [content(look()) for _, look in variables]
-    again, source = watched(getattr(reverse_sets(node), handler), *map(reverse_sets, stimulus))
-    if source:
-        raise TypeError(
-            f"{where} uses {source}, so it need not do the same again, and nobody can try all that it may do. Let it "
-            "ask by `ReadClock`, and say in `clock_readings` what it may get"
-        )
-    node_again, effects_again = require_step(where, again)
-    # In whatever order the members of a set are written to, they are written to.
-    if step[0] != node_again or Counter(step[1]) != Counter(effects_again):
-        raise TypeError(
-            f"{where} must always do the same, but did {step!r} and then {again!r}: it may use nothing that changes, "
-            "such as a global variable, nor the order of a set (take `sorted(…)`), and what it sends must be frozen "
-            "dataclasses"
-        )
-    for (name, look), old in zip(variables, before, strict=True):
-        if content(look()) != old:
-            raise TypeError(
-                f"{where} changes `{name}`, which is no part of its node, so it need not do the same again: keep that "
-                "in a field, and return `replace(self, …)`"
-            )
-
-
-def require_step(where: str, step: Any) -> tuple[AnyNode, Effects]:
-    """Return what was given for a step, if it is one, and made of values."""
-    node, effects = step if isinstance(step, tuple) and len(step) == 2 else (None, None)
-    if not isinstance(node, Node) or not isinstance(effects, tuple | list):
-        comma = ". One effect needs a comma to be a tuple: `(Send(…),)`" * isinstance(effects, Effect)
-        raise TypeError(f"{where} must return (node, tuple of effects), got {step!r}{comma}")
-    for part in (node, *effects):
-        require_value(f"{where}: {type(part).__name__}", part)
-    return node, tuple(effects)
 
 
 def scripts(returned: AnyNode, effects: Effects, clock_readings: Sequence[float]) -> Iterator[Script]:

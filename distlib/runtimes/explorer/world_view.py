@@ -12,7 +12,7 @@ from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from distlib.node import NodeT, World
-from distlib.runtimes.explorer.options import join
+from distlib.runtimes.validation import join
 
 if TYPE_CHECKING:
     from distlib.runtimes.explorer.state_space import Space

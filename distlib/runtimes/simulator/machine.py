@@ -11,19 +11,17 @@ from typing import Any
 from distlib.mathematics.latency import Law
 from distlib.node import (
     NEVER_CHANGES,
-    CancelTimer,
     Complete,
     Effect,
     Effects,
     Invoke,
     Node,
-    Outcome,
-    ReadClock,
     Save,
     Send,
     SetTimer,
     require_value,
 )
+from distlib.runtimes._effects import MEANINGS, READINGS_AT_ONE_INSTANT, Interpreter
 from distlib.runtimes.equality import exactly
 from distlib.runtimes.faults import Clock, Link
 from distlib.runtimes.simulator import random_streams
@@ -36,14 +34,14 @@ CHECKED = 100
 """How many messages of each class, and how many states and saves of each node, are tried for hashability. A field that
 cannot be hashed shows at once, while to hash every state with a growing log would make the time of a run quadratic."""
 
-READINGS_AT_ONE_INSTANT = 10_000
-"""How many readings of its clock a node may take before another stimulus. More can only be an endless loop."""
+APPLIERS = {effect: meaning.apply for effect, meaning in MEANINGS.items()}
+"""The method for each class of effects. Looking it up here saves a call per effect."""
 
 # To look a member up in its class costs more than the rest of a record.
 SEND, DELIVER = Kind.SEND, Kind.DELIVER
 
 
-class Machine:
+class Machine(Interpreter):
     """Where a node lives: everything about it that the node itself does not know."""
 
     def __init__(
@@ -57,7 +55,7 @@ class Machine:
         timeline: Timeline,
         connect: Callable[[Machine, str], Channel],
     ) -> None:
-        self.name = name
+        super().__init__(name)
         self.initial = initial
         self.node: Node[Any, Any] | None = None
         """None while it is down."""
@@ -76,13 +74,6 @@ class Machine:
 
         self.life = Span()
         """Ends with each crash."""
-        self.timers: dict[Hashable, Span] = {}
-        """Those that are set."""
-        self.readings: deque[tuple[Hashable, float, int | None]] = deque()
-        """Readings of the clock that wait for the current step's effects: name, seconds, number of the stimulus."""
-        self.is_operating = False
-        self.invocation: int | None = None
-        """Whether a client's operation is open, and the number of its INVOKE event."""
 
         self.is_busy = False
         """Whether stimuli queue: it is paused, waits for its disk, or has a queue to work off."""
@@ -166,16 +157,14 @@ class Machine:
         """Apply effects in order, then hand over the readings of the clock, until the node has to wait or crashes."""
         for _ in range(READINGS_AT_ONE_INSTANT):
             for effect in remaining:
-                if type(effect) is Send:
+                if type(effect) is Send:  # the same as `_transmit`, inlined because it is the hot path
                     channel = self.channels.get(effect.target) or self.connect(self, effect.target)
                     channel.send(effect.message, cause)
-                elif type(effect) is Save and effect.forced and (seconds := self.draw_save_seconds()) > 0:
+                elif isinstance(effect, Save) and effect.forced and (seconds := self.draw_save_seconds()) > 0:
                     self.begin_save(effect, seconds, remaining, cause)
                     return
-                elif type(effect) in APPLIERS:
-                    APPLIERS[type(effect)](self, effect, cause)
                 else:
-                    raise TypeError(f"node {self.name!r}: a handler returned {effect!r}, which is not an effect")
+                    APPLIERS.get(type(effect), Interpreter.perform)(self, effect, cause)
                 self.effect_count += 1
                 if self.crash_points and self.dies_here():
                     return
@@ -185,18 +174,7 @@ class Machine:
             reading = (name, seconds)
             effects, cause = self.stimulate("on_clock", reading, Kind.CLOCK, reading, None, asked)
             remaining = iter(effects)
-        raise RuntimeError(
-            f"node {self.name!r} read its clock {READINGS_AT_ONE_INSTANT} times in a row without letting time pass"
-        )
-
-    def save(self, effect: Save, cause: int | None) -> None:
-        """Carry out a save that takes no time, or has taken it."""
-        if self.saves < CHECKED:
-            require_value(f"what node {self.name!r} saves", effect.value)
-        self.saves += 1
-        if effect.forced:
-            self.saved = effect.value
-        self.timeline.record(Kind.SAVE, self.name, effect.value, None, cause, "" if effect.forced else "unforced")
+        raise self._endless_readings()
 
     def begin_save(self, effect: Save, seconds: float, remaining: Iterator[Effect], cause: int | None) -> None:
         """Let the disk work. The effects behind wait, and so does what arrives."""
@@ -212,42 +190,39 @@ class Machine:
         if not self.dies_here() and not self.pauses:
             self.go_on()
 
-    def set_timer(self, effect: SetTimer, cause: int | None) -> None:
-        """Set a timer; one of the same name is forgotten."""
-        self.cancel_timer(effect, cause)
-        number = self.timeline.record(Kind.SET_TIMER, self.name, effect.name, None, cause)
+    def _record(self, kind: Kind, value: Any, cause: int | None, note: str = "") -> int | None:
+        records = self.timeline.records
+        if records is None:
+            return None
+        records.append((self.timeline.now, kind, self.name, value, None, cause, note, None))
+        return len(records) - 1
+
+    def _transmit(self, target: str, message: Any, cause: int | None) -> None:
+        channel = self.channels.get(target) or self.connect(self, target)
+        channel.send(message, cause)
+
+    def _write(self, value: Hashable, *, forced: bool) -> None:
+        if self.saves < CHECKED:
+            require_value(f"what node {self.name!r} saves", value)
+        self.saves += 1
+        if forced:
+            self.saved = value
+
+    def _start_timer(self, effect: SetTimer, number: int | None) -> Span:
         shortest, longest = effect.range_seconds
-        # A duration that is certain takes no draw: heartbeats do not shift the draws of election timeouts.
+        # A fixed duration uses no random number, so heartbeats don't shift the samples of election timeouts.
         seconds = shortest if shortest == longest else shortest + self.draw_timer_fraction() * (longest - shortest)
-        timer = self.timers[exactly(effect.name)] = Span()
+        timer = Span()
         self.timeline.at(self.timeline.now + seconds / self.rate, self.expire, effect.name, number, span=timer)
+        return timer
 
-    def cancel_timer(self, effect: SetTimer | CancelTimer, cause: int | None) -> None:
-        """Forget a timer, if it is set."""
-        require_value(f"the name of a timer of node {self.name!r}", effect.name)
-        if timer := self.timers.pop(exactly(effect.name), None):
-            timer.is_over = True
-            self.timeline.record(Kind.CANCEL_TIMER, self.name, effect.name, None, cause)
+    def _stop_timer(self, handle: Span) -> None:
+        handle.is_over = True
 
-    def read_clock(self, effect: ReadClock, cause: int | None) -> None:
-        """Read the clock; the node gets the reading after the effects of its step."""
-        self.readings.append((effect.name, self.rate * self.timeline.now + self.clock.skew_seconds, cause))
+    def _clock_seconds(self) -> float:
+        return self.rate * self.timeline.now + self.clock.skew_seconds
 
-    def invoke(self, effect: Invoke, cause: int | None) -> None:
-        """Note that a client's operation begins."""
-        if self.is_operating:
-            raise ValueError(f"node {self.name!r} invoked {effect.operation!r} before its open operation was complete")
-        self.is_operating = True
-        self.invocation = self.timeline.record(Kind.INVOKE, self.name, effect.operation, None, cause)
-        self.timeline.history.append((self.name, effect))
-
-    def complete(self, effect: Complete, _: int | None, note: str = "") -> None:
-        """Note that a client's operation ends."""
-        if not self.is_operating:
-            raise ValueError(f"node {self.name!r} returned {effect!r}, but has no open operation")
-        self.is_operating = False
-        result = (effect.result, effect.outcome)
-        self.timeline.record(Kind.COMPLETE, self.name, result, None, self.invocation, note)
+    def _add_to_history(self, effect: Invoke | Complete) -> None:
         self.timeline.history.append((self.name, effect))
 
     # Waiting: a node that is paused or waits for its disk.
@@ -294,15 +269,10 @@ class Machine:
         """Lose everything that is not on disk. If it is down already, nothing happens."""
         if self.node is None:
             return
-        if self.is_operating:
-            self.complete(Complete(None, Outcome.UNKNOWN), None, "crash")
-        self.timeline.record(Kind.CRASH, self.name)
+        self._lose_volatile_state()
         self.node = None
-        for span in (self.life, *self.timers.values()):
-            span.is_over = True
+        self.life.is_over = True
         self.life = Span()
-        self.timers.clear()
-        self.readings.clear()
         self.is_busy = self.is_saving = False
         self.pauses = 0
         self.waiting = None
@@ -332,16 +302,6 @@ class Machine:
         self.timeline.record(Kind.RESUME, self.name)
         if not self.is_saving:
             self.go_on()
-
-
-APPLIERS: dict[type, Callable[[Machine, Any, int | None], None]] = {
-    Save: Machine.save,
-    SetTimer: Machine.set_timer,
-    CancelTimer: Machine.cancel_timer,
-    ReadClock: Machine.read_clock,
-    Invoke: Machine.invoke,
-    Complete: Machine.complete,
-}
 
 
 class Channel:

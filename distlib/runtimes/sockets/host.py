@@ -17,7 +17,7 @@ import socket
 import tempfile
 import threading
 import traceback
-from collections.abc import Callable
+from collections.abc import Callable, Hashable
 from contextlib import closing, suppress
 from itertools import count
 from multiprocessing import parent_process
@@ -27,10 +27,11 @@ from select import select
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
-from distlib.node import CancelTimer, Complete, Effect, Effects, Invoke, ReadClock, Save, Send, SetTimer
+from distlib.node import Complete, Effect, Effects, Invoke, SetTimer
+from distlib.runtimes._effects import READINGS_AT_ONE_INSTANT, Interpreter
 from distlib.runtimes.equality import exactly
-from distlib.runtimes.explorer.transitions import require_step
 from distlib.runtimes.trace import Event, Kind
+from distlib.runtimes.validation import require_step
 
 if TYPE_CHECKING:
     from distlib.runtimes.sockets.supervisor import Supervisor
@@ -43,11 +44,12 @@ SIZE_BYTES = 3
 SEAL_BYTES = 32
 
 
-class Host:
+class Host(Interpreter):
     """Runs one node, in a process of its own."""
 
     def __init__(self, name: str, supervisor: Supervisor, reporter: Connection[Any, Any]) -> None:
-        self.name, self.supervisor, self.reporter = name, supervisor, reporter
+        super().__init__(name)
+        self.supervisor, self.reporter = supervisor, reporter
         self.node: Any = supervisor.nodes[name]
         self.path = supervisor.folder / quote(name, safe="")
         """Where its durable value is."""
@@ -57,9 +59,7 @@ class Host:
         """Those of its events. No two of a run have the same."""
         self.events: list[Event] = []
         """What was not reported yet."""
-        self.timers: dict[Any, asyncio.TimerHandle] = {}
         self.links: dict[str, socket.socket] = {}
-        self.operation: int | None = None
 
     def run(self, listeners: dict[str, socket.socket]) -> None:
         """Live until killed."""
@@ -108,7 +108,17 @@ class Host:
             os._exit(1)
 
     def react(self, kind: Kind, value: Any, cause: int | None, peer: str | None = None) -> None:
-        """Hand a stimulus to the node, and carry out what it answers."""
+        """Run the node's handler for a stimulus, then pass it each clock reading that it asked for."""
+        self._run_handler(kind, value, cause, peer)
+        for _ in range(READINGS_AT_ONE_INSTANT):
+            if not self.readings:
+                return
+            name, seconds, cause = self.readings.popleft()
+            self._run_handler(Kind.CLOCK, (name, seconds), cause)
+        raise self._endless_readings()
+
+    def _run_handler(self, kind: Kind, value: Any, cause: int | None, peer: str | None = None) -> None:
+        """Call one handler and apply its effects, crashing between two of them if that was requested."""
         match kind:
             case Kind.START:
                 value = load(self.path)
@@ -120,17 +130,11 @@ class Host:
             case _:
                 self.node, effects = self.ask(self.node.on_clock, *value)
         cause = self.note(kind, value, cause, peer, state=self.node)
-        readings = []
         for effect in effects:
             self.die_if_due()
-            if isinstance(effect, ReadClock):
-                readings.append((effect.name, self.supervisor.now()))
-            else:
-                self.carry_out(effect, cause)
+            self.carry_out(effect, cause)
             self.effect_count += 1
         self.die_if_due()
-        for reading in readings:
-            self.react(Kind.CLOCK, reading, cause)
 
     def ask(self, handler: Callable[..., Any], *arguments: Any) -> tuple[Any, Effects]:
         """Return the step that a handler answers with, if it is one."""
@@ -147,32 +151,34 @@ class Host:
             os.kill(os.getpid(), signal.SIGKILL)
 
     def carry_out(self, effect: Effect, cause: int) -> None:
-        """Do what a handler asked for."""
-        match effect:
-            case Send(target, message):
-                self.send(target, message, self.note(Kind.SEND, message, cause, target))
-            case Save(value, forced):
-                if forced:
-                    self.report()
-                    save(self.path, value)
-                self.note(Kind.SAVE, value, cause, note="" if forced else "unforced")
-            case SetTimer(name, range_seconds):
-                self.carry_out(CancelTimer(name), cause)
-                number = self.note(Kind.SET_TIMER, name, cause)
-                seconds = random.uniform(*range_seconds)  # Python seeds anew after a fork, so no two nodes agree
-                self.timers[exactly(name)] = asyncio.get_running_loop().call_later(seconds, self.fire, name, number)
-            case CancelTimer(name):
-                if timer := self.timers.pop(exactly(name), None):
-                    timer.cancel()
-                    self.note(Kind.CANCEL_TIMER, name, cause)
-            case Invoke(operation):
-                self.operation = self.note(Kind.INVOKE, operation, cause)
-            case Complete(result, outcome):
-                self.note(Kind.COMPLETE, (result, outcome), self.operation)
-            case _:
-                raise TypeError(f"{type(self.node).__name__} returned {effect!r}, which is not an effect")
+        """Apply one effect."""
+        self.perform(effect, cause)
 
-    def fire(self, name: Any, cause: int) -> None:
+    def _record(self, kind: Kind, value: Any, cause: int | None, note: str = "") -> int:
+        return self.note(kind, value, cause, note=note)
+
+    def _transmit(self, target: str, message: Any, cause: int | None) -> None:
+        self.send(target, message, self.note(Kind.SEND, message, cause, target))
+
+    def _write(self, value: Hashable, *, forced: bool) -> None:
+        if forced:
+            self.report()
+            save(self.path, value)
+
+    def _start_timer(self, effect: SetTimer, number: int | None) -> asyncio.TimerHandle:
+        seconds = random.uniform(*effect.range_seconds)  # Python reseeds after a fork, so the nodes are independent
+        return asyncio.get_running_loop().call_later(seconds, self.fire, effect.name, number)
+
+    def _stop_timer(self, handle: asyncio.TimerHandle) -> None:
+        handle.cancel()
+
+    def _clock_seconds(self) -> float:
+        return self.supervisor.now()
+
+    def _add_to_history(self, effect: Invoke | Complete) -> None:
+        """Do nothing, because the supervisor rebuilds the history from the reported events."""
+
+    def fire(self, name: Any, cause: int | None) -> None:
         """Let a timer end."""
         del self.timers[exactly(name)]
         self.step(Kind.TIMER, name, cause)
