@@ -26,14 +26,33 @@ from distlib.runtimes.explorer.exploration import explore
 from distlib.runtimes.trace import Trace
 
 MOST_SECONDS = 120
-SUBJECTS: Mapping[str, tuple[str, Callable[[Any], Any], str, str]] = {
-    "two_phase_commit": (
-        "transactions", lambda tpc: tpc.banks(2), "all_or_nothing", "No bank books what another does not."
+
+
+class _Subject(NamedTuple):
+    """The protocol that an exam is about, and the invariant that students must find."""
+
+    topic: str
+    nodes: Callable[[Any], Any]
+    """Builds the nodes, given the chapter's package."""
+    invariant: str
+    """The invariant's name in the chapter's package."""
+    in_words: str
+
+
+SUBJECTS: Mapping[str, _Subject] = {
+    "two_phase_commit": _Subject(
+        topic="transactions",
+        nodes=lambda tpc: tpc.banks(2),
+        invariant="all_or_nothing",
+        in_words="No bank books what another does not.",
     ),
-    "failover": (
-        "fault_tolerance", lambda fo: fo.pair(ann=("x",)), "nothing_lost", "What was called written is not lost."
+    "failover": _Subject(
+        topic="fault_tolerance",
+        nodes=lambda fo: fo.pair(ann=("x",)),
+        invariant="nothing_lost",
+        in_words="What was called written is not lost.",
     ),
-}  # fmt: skip
+}
 """By chapter: its topic, its nodes, the name of what they promise, and the promise in words."""
 
 

@@ -178,13 +178,31 @@ def whole(world: World) -> bool:
 
 def works(student: Student) -> Iterator[int]:
     """Two workers have the same task, and then one has two; any may crash."""
-    for names, tasks in ((("w1", "w2"), TASKS[:1]), (("w1",), TASKS)):
-        workers = {name: Theirs(student.make("Worker", name)) for name in names}
-        yield from require(
-            workers | {"coordinator": Coordinator(tasks), "disk": Disk()}, explain_worker, messages="fifo", timers=1,
-            crashes=dict.fromkeys(workers, 1), repair=True, always={"whole": whole},
-            eventually_possible={"nothing left to do": lambda world: not world.of(Coordinator)[0].on_ready("")[1]},
-        )  # fmt: skip
+    yield from _check_workers(student, names=["w1", "w2"], tasks=TASKS[:1])
+    yield from _check_workers(student, names=["w1"], tasks=TASKS)
+
+
+def _check_workers(
+    student: Student, *, names: list[str], tasks: tuple[tuple[str, tuple[str, ...]], ...]
+) -> Iterator[int]:
+    """Explore the student's workers with a correct coordinator. Each worker may crash once and restart."""
+    workers = {name: Theirs(student.make("Worker", name)) for name in names}
+    return require(
+        workers | {"coordinator": Coordinator(tasks), "disk": Disk()},
+        explain_worker,
+        messages="fifo",
+        timers=1,
+        crashes=dict.fromkeys(workers, 1),
+        repair=True,
+        always={"whole": whole},
+        eventually_possible={"nothing left to do": _all_tasks_done},
+    )
+
+
+def _all_tasks_done(world: World) -> bool:
+    """Whether every task has been reported to the coordinator as done."""
+    (coordinator,) = world.of(Coordinator)
+    return all(task in coordinator.done for task, _ in coordinator.tasks)
 
 
 def explain_worker(trace: Trace) -> str:
@@ -222,9 +240,18 @@ def coordinates(student: Student) -> Iterator[int]:
     """Any message may be lost, and one worker may die for good."""
     nodes = {"coordinator": Theirs(student.make("Coordinator", PARTS)), "w1": Worker(), "w2": Worker()}
     yield from require(
-        nodes, explain_coordinator, crashes={"w1": 1}, restarts=0, always={"in order": in_order},
-        eventually_possible={"done": lambda world: any("week" in (made or ()) for made in world.saved.values())},
-    )  # fmt: skip
+        nodes,
+        explain_coordinator,
+        crashes={"w1": 1},
+        restarts=0,
+        always={"in order": in_order},
+        eventually_possible={"done": _last_task_done},
+    )
+
+
+def _last_task_done(world: World) -> bool:
+    """Whether a worker has completed "week", the task that depends on all the others."""
+    return any("week" in (made or ()) for made in world.saved.values())
 
 
 def explain_coordinator(trace: Trace) -> str:

@@ -7,14 +7,37 @@ has in its logs.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from distlib.judge.linearizability import linearizable
 from distlib.judge.objects import Model
 from distlib.node import Complete, Map, World
-from distlib.project.grader.cluster_state import Customer, Moment, reign, talk
-from distlib.project.grader.scenarios import TIMES, Judge, Reign, both, calm, histories, make_server, require_served
+from distlib.project._names import group_of
+from distlib.project.grader._leader_terms import (
+    MOVE,
+    MOVE_AT_LEADER_ONLY,
+    MOVER,
+    READ,
+    READ_AT_LEADER_ONLY,
+    WRITE,
+    LeaderTerm,
+    Reach,
+    RequestFrom,
+    any_term,
+)
+from distlib.project.grader.cluster_state import Customer, Moment, talk
+from distlib.project.grader.scenarios import (
+    TIMES,
+    Judge,
+    _alternatives,
+    _last_state,
+    _Stage,
+    both,
+    histories,
+    make_server,
+    require_served,
+)
 from distlib.project.grader.student_process import Student
 from distlib.project.messages import Answer
 from distlib.runtimes.trace import Kind
@@ -36,23 +59,27 @@ TWO_KEYS = {
 
 def in_place(world: World) -> bool:
     """Whether each key is where m has moved it: whoever asks for it afterwards is answered there, and nowhere else."""
-    home, moving, serials = dict.fromkeys("xy", "s"), "", Counter[str]()
+    home = {"x": "s", "y": "s"}  # the group that owns each key
+    moving: str | None = None
+    serials = Counter[str]()
     asked: dict[tuple[str, int], str] = {}  # whoever has asked for which key since it moved last
     operation: Any
     for client, event in world.history:
         if isinstance(event, Complete):
-            moving = "" if client == "m" else moving
+            if client == MOVER:
+                moving = None
             continue
         serials[client] += 1
         operation = event.operation
         name, key, *_ = operation
         if name == "move":
-            moving, home[key] = key, "s" if home[key] == "t" else "t"
+            moving = key
+            home[key] = "s" if home[key] == "t" else "t"
             asked = {request: other for request, other in asked.items() if other != key}
         elif key != moving:
             asked[client, serials[client]] = key
     return all(
-        source[0] == home[asked[target, message.serial]]
+        group_of(source) == home[asked[target, message.serial]]
         for source, target, message in world.in_flight
         if isinstance(message, Answer) and (target, message.serial) in asked
     )
@@ -82,85 +109,132 @@ def two_groups(
     student: Student,
     customers: Mapping[str, Any],
     count: int = 1,
-    keys: tuple[str, str] = ("xy", ""),
+    keys: tuple[Sequence[str], Sequence[str]] = ("xy", ""),
     longest: int = LONGEST,
 ) -> Moment:
     """Return the moment in which both groups have a leader. `keys` are those that s and t have."""
-    s, t = (tuple(f"{group}{number}" for number in range(1, count + 1)) for group in "st")
+    s, t = (tuple(f"{group}{number}" for number in range(1, count + 1)) for group in ("s", "t"))
     nodes: dict[str, Any] = {}
     for own, others, has in ((s, t, keys[0]), (t, s, keys[1])):
         for name in own:
             peers = tuple(peer for peer in own if peer != name)
             nodes[name] = make_server(student, name, peers, *TIMES, longest, others, tuple(has))
     moment = Moment(nodes | {name: Customer((*s, *t), asks) for name, asks in customers.items()})
-    for group in (s, t):
-        (moment,) = reign(moment, group[0], group[1:2], False, (), False)
+    for leader, *followers in (s, t):
+        (moment,) = LeaderTerm(leader, peers=followers[:1]).run(moment)
     return moment
 
 
-def go_on(begin: Moment, *reigns: Reign, judge: Judge = moved) -> Iterator[Moment]:
+def go_on(begin: Moment, *reigns: _Stage, judge: Judge = moved) -> Iterator[Moment]:
     """Yield every moment of these histories, once it is sure that everybody is served in the end."""
     for moment in histories(begin, reigns, judge):
         require_served(moment, judge)
         yield moment
 
 
+def _one_request_each(*clients: str) -> dict[str, Any]:
+    """Return these clients of `ONE_KEY`, each with its first operation only."""
+    return {name: ONE_KEY[name][:1] for name in clients}
+
+
 def moves(student: Student) -> Iterator[Moment]:
     """A key moves, and a message is lost or comes late; then, the same with crashes."""
-    begin = two_groups(student, {name: ONE_KEY[name][:1] for name in "abmr"})
+    begin = two_groups(student, _one_request_each("a", "b", "m", "r"))
     begin.faults = 1
-    for begin.crashes in (False, True):
-        yield from go_on(begin, calm("1A", "WM M"), calm("A 1", "W"), calm("1 A", "R"))
+    for crashes in (False, True):
+        begin.crashes = crashes
+        yield from go_on(
+            begin,
+            any_term(groups=[("s1", "t1")], requests=[[WRITE, MOVE], [MOVE]]),
+            any_term(groups=[("t1",), ("s1",)], requests=[[WRITE]]),
+            any_term(groups=[("s1",), ("t1",)], requests=[[READ]]),
+        )
 
 
 def comes_late(student: Student) -> Iterator[Moment]:
     """It moves back, or another follows it, and only then something comes that was sent long ago."""
-    for customers, *reigns in (
-        (
-            {name: ONE_KEY[name] for name in "abmr"},
-            calm("1A", "M"),
-            calm("A1", "WM"),
-            calm("1 A", "R W"),
-            calm("1 A", "R"),
-        ),
-        ({name: ONE_KEY[name] for name in "mr"}, calm("1A", "M"), calm("A1", "M"), calm("1", "m")),
-        (TWO_KEYS, calm("1A", "WM"), calm("A", "W"), calm("1A", "M"), calm("A", "R")),
-    ):
+
+    def with_one_fault(customers: Mapping[str, Any], *scenario: _Stage) -> Iterator[Moment]:
         begin = two_groups(student, customers)
         begin.faults, begin.crashes = 1, False
-        yield from go_on(begin, *reigns)
+        return go_on(begin, *scenario)
+
+    # The key moves to t, is written there, and moves back.
+    yield from with_one_fault(
+        {name: ONE_KEY[name] for name in ("a", "b", "m", "r")},
+        LeaderTerm("s1", peers=["t1"], requests=[MOVE]),
+        LeaderTerm("t1", peers=["s1"], requests=[WRITE, MOVE]),
+        any_term(groups=[("s1",), ("t1",)], requests=[[READ], [WRITE]]),
+        any_term(groups=[("s1",), ("t1",)], requests=[[READ]]),
+    )
+    # The key moves to t and back, and then starts a third move.
+    yield from with_one_fault(
+        {name: ONE_KEY[name] for name in ("m", "r")},
+        LeaderTerm("s1", peers=["t1"], requests=[MOVE]),
+        LeaderTerm("t1", peers=["s1"], requests=[MOVE]),
+        LeaderTerm("s1", requests=[MOVE_AT_LEADER_ONLY]),
+    )
+    # Two keys move to t, one after the other, and the same client writes to both.
+    yield from with_one_fault(
+        TWO_KEYS,
+        LeaderTerm("s1", peers=["t1"], requests=[WRITE, MOVE]),
+        LeaderTerm("t1", requests=[WRITE]),
+        LeaderTerm("s1", peers=["t1"], requests=[MOVE]),
+        LeaderTerm("t1", requests=[READ]),
+    )
+
+
+# s1 reaches a majority of both groups, of group t only, or of its own group only.
+_S1_WITH_EITHER_MAJORITY = [("s1", "s2", "t1", "t2"), ("s1", "t1", "t2"), ("s1", "s2")]
 
 
 def keeps_serving(student: Student) -> Iterator[Moment]:
     """Whoever leads a group may die once the others have heard of the move, or before."""
-    begin = two_groups(student, {name: ONE_KEY[name][:1] for name in "abmr"}, 3)
-    yield from go_on(begin, Reign("12AB 1AB 12", "M"), Reign("23AB", "W"), calm("AB BC", "W R"))
+    yield from go_on(
+        two_groups(student, _one_request_each("a", "b", "m", "r"), count=3),
+        any_term(groups=_S1_WITH_EITHER_MAJORITY, requests=[[MOVE]], may_crash=True),
+        any_term(groups=[("s2", "s3", "t1", "t2")], requests=[[WRITE]], may_crash=True),
+        any_term(groups=[("t1", "t2"), ("t2", "t3")], requests=[[WRITE], [READ]]),
+    )
     yield from overtakes(student)
     yield from moves_once(student)
 
 
 def moves_once(student: Student) -> Iterator[Moment]:
     """Whoever has taken a key over comes back from a crash, and is told to take it once more."""
-    begin = two_groups(student, {name: ONE_KEY[name][:1] for name in "amr"}, 3)
-    *_, begin = histories(begin, [calm("12AB", "M")], moved)
-    return returns(begin, calm("AB", "W"), calm("AB", "R"), moved)
+    begin = two_groups(student, _one_request_each("a", "m", "r"), count=3)
+    begin = _last_state(begin, [LeaderTerm("s1", peers=["s2", "t1", "t2"], requests=[MOVE])], moved)
+    return returns(
+        begin,
+        first=LeaderTerm("t1", peers=["t2"], requests=[WRITE]),
+        then=LeaderTerm("t1", peers=["t2"], requests=[READ]),
+        judge=moved,
+    )
 
 
-def returns(begin: Moment, first: Reign, then: Reign, judge: Judge) -> Iterator[Moment]:
-    """A leader crashes and leads again. Before it knows what is committed, it hears what the other group once said."""
+def returns(begin: Moment, first: _Stage, then: _Stage, judge: Judge) -> Iterator[Moment]:
+    """Check a restarted leader that gets an old message from the other group before it knows what is committed.
+
+    The term `first` runs before the crash, and names the first two servers of a group: the leader and its peer. The
+    term `then` runs after the old message has arrived.
+    """
     begin.faults = 0
-    *_, begin = histories(begin, [first._replace(falls=False)], judge)
-    name, peer = (f"{'s' if sign.isdecimal() else 't'}{number}" for number, sign in enumerate(first.groups, 1))
+    terms = [term for term in _alternatives(first, begin) if not term.crashes]
+    begin = _last_state(begin, [terms], judge)
+    name, peer = f"{group_of(terms[0].leader)}1", f"{group_of(terms[0].peers[0])}2"
+
+    # Restart the leader, and stop delivering messages as soon as it has been elected again.
     for kind in (Kind.CRASH, Kind.START):
         begin.take(kind, name)
     for timer in [*begin.timers[name]]:
         begin.take(Kind.TIMER, name, timer)
-    reigns = len(begin.leaders())
-    while len(begin.leaders()) == reigns and (message := begin.next({name, peer})):
+    elections_won = len(begin.leaders())
+    while len(begin.leaders()) == elections_won and (message := begin.next({name, peer})):
         begin.deliver(message)
+
     for late in [*begin.sent]:
         source, target, _ = late
-        if target == name and source[0] != name[0]:
+        if target == name and group_of(source) != group_of(name):
             moment = begin.copy()
             moment.deliver(late)
             for after in talk(moment, {name, peer, *begin.clients}):
@@ -169,10 +243,14 @@ def returns(begin: Moment, first: Reign, then: Reign, judge: Judge) -> Iterator[
 
 def overtakes(student: Student) -> Iterator[Moment]:
     """When somebody asks, the key is still there. When a majority has said yes, it is not."""
-    begin = two_groups(student, {name: ONE_KEY[name][:1] for name in "abcmr"}, 3)
-    (begin,) = histories(begin, [calm("12", "Wr")])  # nobody hears of the read for now
+    begin = two_groups(student, _one_request_each("a", "b", "c", "m", "r"), count=3)
+    (begin,) = histories(begin, [LeaderTerm("s1", peers=["s2"], requests=[WRITE, READ_AT_LEADER_ONLY])])
     begin.faults, begin.crashes = 1, False
-    return histories(begin, [calm("12AB", "mW"), calm("AB12", "W")], moved)
+    scenario = [
+        LeaderTerm("s1", peers=["s2", "t1", "t2"], requests=[MOVE_AT_LEADER_ONLY, WRITE]),
+        LeaderTerm("t1", peers=["t2", "s1", "s2"], requests=[WRITE]),
+    ]
+    return histories(begin, scenario, moved)
 
 
 SWAPPING = {
@@ -195,73 +273,148 @@ HELD_FOR_A_THIRD = {
 }
 
 
+# Once `to_swap` has run, these are the next requests of the clients above.
+_SWAP_BY_A = RequestFrom("a")
+_SWAP_BY_A_AT_LEADER_ONLY = RequestFrom("a", Reach.NO_PEER)
+_SWAP_BY_B = RequestFrom("b")
+_APPEND_TO_X = RequestFrom("c")
+_APPEND_TO_Y = RequestFrom("d")
+_READ_X = RequestFrom("x")
+_READ_Y = RequestFrom("y")
+_READ_X_AT_LEADER_ONLY = RequestFrom("x", Reach.NO_PEER)
+_READ_Y_AT_LEADER_ONLY = RequestFrom("y", Reach.NO_PEER)
+_READ_Z_AT_LEADER_ONLY = RequestFrom("z", Reach.NO_PEER)
+
+
 def to_swap(
     student: Student,
-    names: str,
+    names: Iterable[str],
     count: int = 1,
-    keys: tuple[str, str] = ("x", "y"),
+    keys: tuple[Sequence[str], Sequence[str]] = ("x", "y"),
     customers: Any = SWAPPING,
     longest: int = LONGEST,
 ) -> Moment:
     """Return the moment in which a and b have appended, and go on to swap. `keys` are those that s and t have."""
     begin = two_groups(student, {name: customers[name] for name in names}, count, keys, longest)
-    for name in "ab":
-        group = "s" if customers[name][0][1] in keys[0] else "t"
-        peers = [f"{group}2"] * (count > 1)
-        (begin,) = reign(begin, f"{group}1", peers, True, [(name, peers)], False)
+    for name in ("a", "b"):
+        key = customers[name][0][1]  # the key that the client's first operation appends to
+        group = "s" if key in keys[0] else "t"
+        peers = [f"{group}2"] if count > 1 else []
+        (begin,) = LeaderTerm(f"{group}1", peers=peers, requests=[RequestFrom(name)], stale=True).run(begin)
     return begin
 
 
 def swaps(student: Student) -> Iterator[Moment]:
     """Two keys are exchanged, and others read them; a message is lost or comes late, or somebody crashes."""
-    begin = to_swap(student, "abxy", keys=("xy", ""))
+    # Group s owns both keys.
+    begin = to_swap(student, ["a", "b", "x", "y"], keys=(["x", "y"], []))
     begin.faults, begin.crashes = 1, False
-    yield from go_on(begin, calm("1", "A"), calm("1", "x"), calm("1", "y"), judge=together)
-    begin = to_swap(student, "abxy")
+    yield from go_on(
+        begin,
+        LeaderTerm("s1", requests=[_SWAP_BY_A]),
+        LeaderTerm("s1", requests=[_READ_X]),
+        LeaderTerm("s1", requests=[_READ_Y]),
+        judge=together,
+    )
+
+    # Each group owns one key, and the keys are read in either order.
+    begin = to_swap(student, ["a", "b", "x", "y"])
     begin.faults = 1
-    for begin.crashes in (False, True):
-        for order in ((calm("1", "x"), calm("A", "y")), (calm("A", "y"), calm("1", "x"))):
-            yield from go_on(begin, calm("1A 1", "A"), *order, judge=together)
+    swap = any_term(groups=[("s1", "t1"), ("s1",)], requests=[[_SWAP_BY_A]])
+    read_x = LeaderTerm("s1", requests=[_READ_X])
+    read_y = LeaderTerm("t1", requests=[_READ_Y])
+    for crashes in (False, True):
+        begin.crashes = crashes
+        yield from go_on(begin, swap, read_x, read_y, judge=together)
+        yield from go_on(begin, swap, read_y, read_x, judge=together)
     yield from remembers(student)
 
 
 def remembers(student: Student) -> Iterator[Moment]:
     """A swap is over. Then a group crashes, or a key moves, and only then something comes that was sent long ago."""
-    begin = to_swap(student, "abcxy")
+    swap = LeaderTerm("s1", peers=["t1"], requests=[_SWAP_BY_A])
+    begin = to_swap(student, ["a", "b", "c", "x", "y"])
     begin.faults, begin.crashes = 1, False
     yield from go_on(
-        begin, calm("1A", "A"), Reign("1A", "C"), Reign("A1", "-"), calm("1", "x"), calm("A", "y"), judge=together
+        begin,
+        swap,
+        any_term(groups=[("s1", "t1")], requests=[[_APPEND_TO_X]], may_crash=True),
+        any_term(groups=[("t1", "s1")], may_crash=True),
+        LeaderTerm("s1", requests=[_READ_X]),
+        LeaderTerm("t1", requests=[_READ_Y]),
+        judge=together,
     )
-    begin = to_swap(student, "abmxy")
-    *_, begin = histories(begin, [calm("1A", "A"), calm("1A", "M")], together)
-    yield from go_on(begin, calm("A", "B"), calm("A", "x"), calm("A", "y"), judge=together)
+
+    # After the swap, x moves to group t, which then swaps the keys back on its own.
+    begin = to_swap(student, ["a", "b", "m", "x", "y"])
+    begin = _last_state(begin, [swap, LeaderTerm("s1", peers=["t1"], requests=[MOVE])], together)
+    yield from go_on(
+        begin,
+        LeaderTerm("t1", requests=[_SWAP_BY_B]),
+        LeaderTerm("t1", requests=[_READ_X]),
+        LeaderTerm("t1", requests=[_READ_Y]),
+        judge=together,
+    )
 
 
 def crosses(student: Student) -> Iterator[Moment]:
     """Two clients exchange the same keys, in either order, and a third one appends."""
-    begin = to_swap(student, "abcxy")
+    begin = to_swap(student, ["a", "b", "c", "x", "y"])
     begin.faults, begin.crashes = 1, False
-    meanwhile = Reign("1A A1 A", "B", late=True, falls=False)
-    order = calm("1A 1", "A"), meanwhile, calm("1A 1", "C"), calm("1", "x"), calm("A", "y")
-    yield from go_on(begin, *order, judge=together)
-    begin = to_swap(student, "abcx")
+    yield from go_on(
+        begin,
+        any_term(groups=[("s1", "t1"), ("s1",)], requests=[[_SWAP_BY_A]]),
+        any_term(groups=[("s1", "t1"), ("t1", "s1"), ("t1",)], requests=[[_SWAP_BY_B]], may_be_stale=True),
+        any_term(groups=[("s1", "t1"), ("s1",)], requests=[[_APPEND_TO_X]]),
+        LeaderTerm("s1", requests=[_READ_X]),
+        LeaderTerm("t1", requests=[_READ_Y]),
+        judge=together,
+    )
+
+    begin = to_swap(student, ["a", "b", "c", "x"])
     begin.faults, begin.crashes = 2, False  # one message is lost, and another comes late
-    meanwhile = Reign("1", "C", late=True, falls=False)
-    yield from histories(begin, [calm("1A", "A"), meanwhile, calm("1", "x")], together)
+    append_during_swap: list[_Stage] = [
+        LeaderTerm("s1", peers=["t1"], requests=[_SWAP_BY_A]),
+        any_term(groups=[("s1",)], requests=[[_APPEND_TO_X]], may_be_stale=True),
+        LeaderTerm("s1", requests=[_READ_X]),
+    ]
+    yield from histories(begin, append_during_swap, together)
+
+    # The two swaps have one of three keys in common.
     for customers in (THREE_KEYS, HELD_FOR_A_THIRD):
-        begin = to_swap(student, "abxyz", keys=("xy", "z"), customers=customers | READERS)
-        meanwhile = Reign("1A", "B", late=True, falls=False)
-        order = calm("1", "A"), meanwhile, calm("1A", "x"), calm("1A", "y"), calm("1A", "z")
-        yield from go_on(begin, *order, judge=together)
+        yield from go_on(
+            to_swap(student, ["a", "b", "x", "y", "z"], keys=(["x", "y"], ["z"]), customers=customers | READERS),
+            LeaderTerm("s1", requests=[_SWAP_BY_A]),
+            any_term(groups=[("s1", "t1")], requests=[[_SWAP_BY_B]], may_be_stale=True),
+            LeaderTerm("s1", peers=["t1"], requests=[_READ_X_AT_LEADER_ONLY]),
+            LeaderTerm("s1", peers=["t1"], requests=[_READ_Y_AT_LEADER_ONLY]),
+            LeaderTerm("s1", peers=["t1"], requests=[_READ_Z_AT_LEADER_ONLY]),
+            judge=together,
+        )
 
 
 def outlives(student: Student) -> Iterator[Moment]:
     """Whoever leads the group that began dies, and another goes on."""
-    begin = to_swap(student, "abxy", 3)
-    yield from go_on(begin, Reign("12AB 1AB 12", "A"), calm("AB", "Y"), calm("23AB 23", "X"), judge=together)
-    both = calm("12AB", "aB")  # when the second one asks, the first swap is not committed yet
-    yield from histories(to_swap(student, "abxy", 3), [both, calm("12AB", "X"), calm("AB12", "Y")], together)
-    for longest in range(5):  # the log may be cut off while a key is held
-        *_, begin = histories(to_swap(student, "abcdxy", 3, longest=longest), [calm("12AB", "A")], together)
-        yield from returns(begin, calm("12", "C"), calm("12AB", "X"), together)
-        yield from returns(begin, calm("AB", "D"), calm("AB12", "Y"), together)
+    yield from go_on(
+        to_swap(student, ["a", "b", "x", "y"], count=3),
+        any_term(groups=_S1_WITH_EITHER_MAJORITY, requests=[[_SWAP_BY_A]], may_crash=True),
+        LeaderTerm("t1", peers=["t2"], requests=[_READ_Y]),
+        any_term(groups=[("s2", "s3", "t1", "t2"), ("s2", "s3")], requests=[[_READ_X]]),
+        judge=together,
+    )
+
+    # b asks for its swap before a's is committed.
+    two_swaps = LeaderTerm("s1", peers=["s2", "t1", "t2"], requests=[_SWAP_BY_A_AT_LEADER_ONLY, _SWAP_BY_B])
+    read_x = LeaderTerm("s1", peers=["s2", "t1", "t2"], requests=[_READ_X])
+    read_y = LeaderTerm("t1", peers=["t2", "s1", "s2"], requests=[_READ_Y])
+    yield from histories(to_swap(student, ["a", "b", "x", "y"], count=3), [two_swaps, read_x, read_y], together)
+
+    # Each group's leader restarts after a swap. Varying `longest` lets the log be compacted while a key is locked.
+    swap = LeaderTerm("s1", peers=["s2", "t1", "t2"], requests=[_SWAP_BY_A])
+    append_to_x = LeaderTerm("s1", peers=["s2"], requests=[_APPEND_TO_X])
+    append_to_y = LeaderTerm("t1", peers=["t2"], requests=[_APPEND_TO_Y])
+    for longest in range(5):
+        begin = to_swap(student, ["a", "b", "c", "d", "x", "y"], count=3, longest=longest)
+        begin = _last_state(begin, [swap], together)
+        yield from returns(begin, first=append_to_x, then=read_x, judge=together)
+        yield from returns(begin, first=append_to_y, then=read_y, judge=together)

@@ -56,9 +56,14 @@ class Stage(NamedTuple):
 
 ONE, OTHER = ("s1", "s2", "s3"), ("t1", "t2", "t3")
 STAGES = (
-    Stage("Your three servers are processes now.", (ONE,), (), STORE),
-    Stage("Now there are two groups, and keys move between them.", (ONE, OTHER), ("move", "x"), STORE),
-    Stage("Now keys in two groups are swapped.", (ONE, OTHER), ("swap", "x", "y"), TOGETHER),
+    Stage(says="Your three servers are processes now.", groups=(ONE,), also=(), model=STORE),
+    Stage(
+        says="Now there are two groups, and keys move between them.",
+        groups=(ONE, OTHER),
+        also=("move", "x"),
+        model=STORE,
+    ),
+    Stage(says="Now keys in two groups are swapped.", groups=(ONE, OTHER), also=("swap", "x", "y"), model=TOGETHER),
 )
 
 

@@ -4,27 +4,45 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import partial
+from itertools import permutations
 from pathlib import Path
+from typing import Any, NamedTuple
 
+from distlib.project.grader import _old_notation
+from distlib.project.grader._leader_terms import (
+    READ,
+    READ_AT_LEADER_ONLY,
+    WRITE,
+    WRITE_TO_FIRST_PEER,
+    WRITE_TO_LEADER_ONLY,
+    LeaderTerm,
+    RequestFrom,
+    any_term,
+)
 from distlib.project.grader.cluster_state import Moment, reign, settle, talk, wait
 from distlib.project.grader.scenarios import (
-    ANYBODY,
     CUSTOMERS,
     TIMES,
-    Reign,
-    calm,
+    _last_state,
+    _Stage,
     cluster,
     histories,
     one_leads,
     require,
     require_served,
-    story,
 )
 from distlib.project.grader.scoring import Check, Failed, Project
 from distlib.project.grader.student_process import Student
 from distlib.project.hints.raft import explain_waiting
 from distlib.project.messages import AppendEntries
 from distlib.project.shards import comes_late, crosses, keeps_serving, moves, outlives, swaps
+
+# Alternatives that several scenarios share. The first server of a group leads it.
+_S1_OR_S3_WITH_S2 = [("s1", "s2"), ("s3", "s2")]
+_ANY_TWO_OF_THREE = list(permutations(["s1", "s2", "s3"], 2))
+_AT_MOST_ONE_WRITE: list[list[RequestFrom]] = [[], [WRITE_TO_LEADER_ONLY], [WRITE]]
+_ONE_WRITE = [[WRITE_TO_LEADER_ONLY], [WRITE]]
+_ONE_OR_TWO_WRITES = [[WRITE], [WRITE, WRITE]]
 
 # Steps 1 and 2: one server.
 
@@ -37,8 +55,12 @@ ALONE = {
 
 def answers(student: Student, faults: int = 1, crashes: bool = False) -> Iterator[Moment]:
     """One server is asked by three, and messages are lost, or come again."""
-    begin = Moment(cluster(student, "abc", 1, ALONE), faults, crashes)
-    for moment in histories(begin, [Reign("1", "W WW WWW", falls=False), Reign("1", "- W", falls=crashes)]):
+    begin = Moment(cluster(student, ["a", "b", "c"], count=1, customers=ALONE), faults=faults, crashes=crashes)
+    scenario = [
+        any_term(groups=[("s1",)], requests=[[WRITE], [WRITE, WRITE], [WRITE, WRITE, WRITE]]),
+        any_term(groups=[("s1",)], requests=[[], [WRITE]], may_crash=crashes),
+    ]
+    for moment in histories(begin, scenario):
         require_served(moment)
         yield moment
 
@@ -69,16 +91,26 @@ def require_leader(moment: Moment, dead: str | None, after: Moment) -> None:
 
 def elects_one(student: Student) -> Iterator[Moment]:
     """No term has two leaders, whoever hears whom, and whatever happens to a message."""
-    yield from histories(Moment(cluster(student), 1), [Reign("1 12 32 3", "-")] * 3, one_leads)
-    groups = [Reign("12 123", "-"), Reign("34 345 453", "-")]
-    yield from histories(Moment(cluster(student, count=5)), groups * 2, one_leads)
-    begin = Moment(cluster(student, count=5), 1, crashes=False)
-    yield from histories(begin, [calm("12", "-"), calm("345", "-")], one_leads)
+    election = any_term(groups=[("s1",), ("s1", "s2"), ("s3", "s2"), ("s3",)], may_crash=True)
+    yield from histories(Moment(cluster(student), faults=1), [election, election, election], one_leads)
+
+    # Two sides of a five-server cluster hold elections in turn, and s3 may vote on both.
+    left = any_term(groups=[("s1", "s2"), ("s1", "s2", "s3")], may_crash=True)
+    right = any_term(groups=[("s3", "s4"), ("s3", "s4", "s5"), ("s4", "s5", "s3")], may_crash=True)
+    yield from histories(Moment(cluster(student, count=5)), [left, right, left, right], one_leads)
+
+    # A duplicated vote must not give s1 a majority.
+    begin = Moment(cluster(student, count=5), faults=1, crashes=False)
+    yield from histories(begin, [LeaderTerm("s1", peers=["s2"]), LeaderTerm("s3", peers=["s4", "s5"])], one_leads)
 
 
 def replaces(student: Student) -> Iterator[Moment]:
     """Whoever has led and dies is replaced."""
-    for moment in histories(Moment(cluster(student)), [Reign("12", "-"), Reign(ANYBODY, "-")], one_leads):
+    scenario = [
+        any_term(groups=[("s1", "s2")], may_crash=True),
+        any_term(groups=_ANY_TWO_OF_THREE, may_crash=True),
+    ]
+    for moment in histories(Moment(cluster(student)), scenario, one_leads):
         for dead in (None, *moment.nodes):
             require_leader(moment, dead, settle(moment, dead))
         yield moment
@@ -88,55 +120,136 @@ def replaces(student: Student) -> Iterator[Moment]:
 
 
 def serves(student: Student) -> Iterator[Moment]:
-    begin = Moment(cluster(student, "abr"))
-    for moment in histories(begin, [Reign("12", "w W"), Reign(ANYBODY, "w W", falls=False)]):
+    """Check that a majority is enough to serve every client, whichever server leads next."""
+    scenario = [
+        any_term(groups=[("s1", "s2")], requests=_ONE_WRITE, may_crash=True),
+        any_term(groups=_ANY_TWO_OF_THREE, requests=_ONE_WRITE),
+    ]
+    for moment in histories(Moment(cluster(student, ["a", "b", "r"])), scenario):
         require_served(moment)
         yield moment
 
 
 def rivals(student: Student) -> Iterator[Moment]:
-    yield from histories(Moment(cluster(student, "abcd")), [Reign("12"), Reign(), Reign(), Reign(falls=False)])
-    # s1 has as many entries as s2, and others.
-    yield from story(Moment(cluster(student, "abcdr")), "123 -, 12 ww, 23 W, 21 W, 13 R")
-    *_, begin = story(Moment(cluster(student, "abcr"), crashes=False), "123 Ww!")
-    begin.faults = 2  # nobody hears that s3 leads; then s1 commits what it had, with its first entry, and crashes
-    for moment in story(begin, "32 w!"):
+    """Check linearizability while rival leaders take turns and overwrite each other's uncommitted entries."""
+    taking_turns = [
+        any_term(groups=[("s1", "s2")], requests=_AT_MOST_ONE_WRITE, may_crash=True),
+        any_term(groups=_S1_OR_S3_WITH_S2, requests=_AT_MOST_ONE_WRITE, may_crash=True),
+        any_term(groups=_S1_OR_S3_WITH_S2, requests=_AT_MOST_ONE_WRITE, may_crash=True),
+        any_term(groups=_S1_OR_S3_WITH_S2, requests=_AT_MOST_ONE_WRITE),
+    ]
+    yield from histories(Moment(cluster(student, ["a", "b", "c", "d"])), taking_turns)
+
+    # s1's log is as long as s2's, but it holds different entries.
+    diverging_logs = [
+        LeaderTerm("s1", peers=["s2", "s3"]),
+        LeaderTerm("s1", peers=["s2"], requests=[WRITE_TO_LEADER_ONLY, WRITE_TO_LEADER_ONLY]),
+        LeaderTerm("s2", peers=["s3"], requests=[WRITE]),
+        LeaderTerm("s2", peers=["s1"], requests=[WRITE]),
+        LeaderTerm("s1", peers=["s3"], requests=[READ]),
+    ]
+    yield from histories(Moment(cluster(student, ["a", "b", "c", "d", "r"])), diverging_logs)
+
+    # No server hears that s3 leads. Then s1 commits its old entry along with the first of its new term, and crashes.
+    begin = _last_state(
+        Moment(cluster(student, ["a", "b", "c", "r"]), crashes=False),
+        [LeaderTerm("s1", peers=["s2", "s3"], requests=[WRITE, WRITE_TO_LEADER_ONLY], crashes=True)],
+    )
+    begin.faults = 2
+    unnoticed_leader = [LeaderTerm("s3", peers=["s2"], requests=[WRITE_TO_LEADER_ONLY], crashes=True)]
+    both_return = [
+        LeaderTerm("s1", peers=["s2"], crashes=True),
+        LeaderTerm("s3", peers=["s1"], requests=[READ]),
+    ]
+    for moment in histories(begin, unnoticed_leader):
         moment.faults = 0
-        yield from story(moment, "12 -!, 31 R")
+        yield from histories(moment, both_return)
 
 
 def anybody(student: Student) -> Iterator[Moment]:
-    last = Reign(ANYBODY, "W r R", late=True, falls=False)
-    return histories(Moment(cluster(student, "abcr")), [Reign("12", falls=False), Reign(ANYBODY), last])
+    """Check linearizability whichever server leads, even if a client asks a stale leader."""
+    scenario = [
+        any_term(groups=[("s1", "s2")], requests=_AT_MOST_ONE_WRITE),
+        any_term(groups=_ANY_TWO_OF_THREE, requests=_AT_MOST_ONE_WRITE, may_crash=True),
+        any_term(groups=_ANY_TWO_OF_THREE, requests=[[WRITE], [READ_AT_LEADER_ONLY], [READ]], may_be_stale=True),
+    ]
+    return histories(Moment(cluster(student, ["a", "b", "c", "r"])), scenario)
 
 
 def messages(student: Student) -> Iterator[Moment]:
-    return histories(Moment(cluster(student, "abcd"), 1), [Reign("12", "W WW"), Reign("12 32", "W", falls=False)])
+    """Check linearizability when any one message is lost or duplicated, or its receiver crashes while handling it."""
+    scenario = [
+        any_term(groups=[("s1", "s2")], requests=_ONE_OR_TWO_WRITES, may_crash=True),
+        any_term(groups=_S1_OR_S3_WITH_S2, requests=[[WRITE]]),
+    ]
+    return histories(Moment(cluster(student, ["a", "b", "c", "d"]), faults=1), scenario)
 
 
 def five(student: Student) -> Iterator[Moment]:
-    """The same with five servers: two are no majority, and what one had confirmed may be replaced."""
-    groups = "123 345 453"
-    begin = Moment(cluster(student, "abcdr", 5))
-    yield from histories(begin, [Reign("123"), Reign(groups), Reign(groups, "W", falls=False)])
-    for told in AMONG_FIVE:
-        yield from story(begin, told)
+    """Check linearizability with five servers, where an entry that one follower acknowledged may still be replaced."""
+    begin = Moment(cluster(student, ["a", "b", "c", "d", "r"], count=5))
+    majorities = [("s1", "s2", "s3"), ("s3", "s4", "s5"), ("s4", "s5", "s3")]
+    changing_majorities = [
+        any_term(groups=[("s1", "s2", "s3")], requests=_AT_MOST_ONE_WRITE, may_crash=True),
+        any_term(groups=majorities, requests=_AT_MOST_ONE_WRITE, may_crash=True),
+        any_term(groups=majorities, requests=[[WRITE]]),
+    ]
+    yield from histories(begin, changing_majorities)
+    for scenario in (
+        _DEPOSED_LEADER_REACHES_FOLLOWER,
+        _ACKNOWLEDGED_ENTRIES_TRUNCATED,
+        _FOLLOWER_HAS_UNCOMMITTED_ENTRY,
+    ):
+        yield from histories(begin, scenario)
     begin.faults, begin.crashes = 1, False
-    yield from story(begin, "123 hh, 345 W, 312 -, 145 h, 325 R")
-    yield from story(begin, "123 w, 423 -, 425 W, 153 R")  # an old leader is heard by one who has never heard of it
+    for scenario in (_OLD_ACKNOWLEDGEMENT_ARRIVES, _DEPOSED_LEADER_REACHES_NEWCOMER):
+        yield from histories(begin, scenario)
 
 
-AMONG_FIVE = (
-    "123 w, 234 -, 245 W, 15 -, 315 R",  # s5 follows s2, and hears of the old s1 again
-    "123 hhh, 345 -, 312 -, 145 h, 523 R",  # s2 no longer has what it had confirmed to s1
-    "123 h, 345 W, 423 -, 234 R",  # s2 has had an entry that was never committed
-)
+# s5 follows s2, and then hears from the deposed s1.
+_DEPOSED_LEADER_REACHES_FOLLOWER = [
+    LeaderTerm("s1", peers=["s2", "s3"], requests=[WRITE_TO_LEADER_ONLY]),
+    LeaderTerm("s2", peers=["s3", "s4"]),
+    LeaderTerm("s2", peers=["s4", "s5"], requests=[WRITE]),
+    LeaderTerm("s1", peers=["s5"]),
+    LeaderTerm("s3", peers=["s1", "s5"], requests=[READ]),
+]
+# When s1 leads again, s2 no longer has the entries that it acknowledged in s1's first term.
+_ACKNOWLEDGED_ENTRIES_TRUNCATED = [
+    LeaderTerm("s1", peers=["s2", "s3"], requests=[WRITE_TO_FIRST_PEER, WRITE_TO_FIRST_PEER, WRITE_TO_FIRST_PEER]),
+    LeaderTerm("s3", peers=["s4", "s5"]),
+    LeaderTerm("s3", peers=["s1", "s2"]),
+    LeaderTerm("s1", peers=["s4", "s5"], requests=[WRITE_TO_FIRST_PEER]),
+    LeaderTerm("s5", peers=["s2", "s3"], requests=[READ]),
+]
+# s2 receives an entry that is never committed, and later becomes the leader.
+_FOLLOWER_HAS_UNCOMMITTED_ENTRY = [
+    LeaderTerm("s1", peers=["s2", "s3"], requests=[WRITE_TO_FIRST_PEER]),
+    LeaderTerm("s3", peers=["s4", "s5"], requests=[WRITE]),
+    LeaderTerm("s4", peers=["s2", "s3"]),
+    LeaderTerm("s2", peers=["s3", "s4"], requests=[READ]),
+]
+# With one fault, an acknowledgement from s1's first term can arrive in its second.
+_OLD_ACKNOWLEDGEMENT_ARRIVES = [
+    LeaderTerm("s1", peers=["s2", "s3"], requests=[WRITE_TO_FIRST_PEER, WRITE_TO_FIRST_PEER]),
+    LeaderTerm("s3", peers=["s4", "s5"], requests=[WRITE]),
+    LeaderTerm("s3", peers=["s1", "s2"]),
+    LeaderTerm("s1", peers=["s4", "s5"], requests=[WRITE_TO_FIRST_PEER]),
+    LeaderTerm("s3", peers=["s2", "s5"], requests=[READ]),
+]
+# s5 first hears from s1 after s1 has been deposed.
+_DEPOSED_LEADER_REACHES_NEWCOMER = [
+    LeaderTerm("s1", peers=["s2", "s3"], requests=[WRITE_TO_LEADER_ONLY]),
+    LeaderTerm("s4", peers=["s2", "s3"]),
+    LeaderTerm("s4", peers=["s2", "s5"], requests=[WRITE]),
+    LeaderTerm("s1", peers=["s5", "s3"], requests=[READ]),
+]
 
 
 def waits(student: Student) -> Iterator[Moment]:
     """A message is lost, comes late, or is the last before a crash, and then whoever led dies."""
-    begin = Moment(cluster(student, "ab"), 1)
-    for moment in histories(begin, [Reign("12", "W", falls=False), Reign("21", "-", falls=False)]):
+    scenario = [LeaderTerm("s1", peers=["s2"], requests=[WRITE]), LeaderTerm("s2", peers=["s1"])]
+    for moment in histories(Moment(cluster(student, ["a", "b"]), faults=1), scenario):
         require_served(moment)
         yield moment
 
@@ -144,12 +257,20 @@ def waits(student: Student) -> Iterator[Moment]:
 # Step 5: the log is cut short.
 
 
+def _compacting_cluster(
+    student: Student, clients: list[str], *, longest: int, customers: Any = CUSTOMERS
+) -> dict[str, Any]:
+    """Return clients and three servers that compact their logs once they hold more than `longest` committed entries."""
+    return cluster(student, clients, customers=customers, more=(*TIMES, longest))
+
+
 def stays_small(student: Student) -> Iterator[Moment]:
     """After thirty requests, what is on the disks is as long as after ten."""
     writes = tuple(("write", "x", letter) for letter in "abcdefghijklmnopqrstuvwxyzabcd")
     sizes = []
     for count in (10, 30):
-        after = settle(Moment(cluster(student, "a", customers={"a": writes[:count]}, more=(*TIMES, 3))), seconds=9.0)
+        nodes = _compacting_cluster(student, ["a"], longest=3, customers={"a": writes[:count]})
+        after = settle(Moment(nodes), seconds=9.0)
         require(after)
         if not after.is_served():
             raise Failed(explain_waiting(after.play().trace, "a", []), after.play().trace)
@@ -164,55 +285,130 @@ def stays_small(student: Student) -> Iterator[Moment]:
 
 def cuts(student: Student) -> Iterator[Moment]:
     """Whoever was away gets what the others have cut off."""
-    begin = Moment(cluster(student, "abcr", more=(*TIMES, 0)))
-    for moment in histories(begin, [Reign("12", "W WW"), Reign(ANYBODY, "w W", falls=False)]):
+    begin = Moment(_compacting_cluster(student, ["a", "b", "c", "r"], longest=0))
+    scenario = [
+        any_term(groups=[("s1", "s2")], requests=_ONE_OR_TWO_WRITES, may_crash=True),
+        any_term(groups=_ANY_TWO_OF_THREE, requests=_ONE_WRITE),
+    ]
+    for moment in histories(begin, scenario):
         require_served(moment)
         yield moment
-    *_, begin = story(begin, "12 W")
-    begin.faults = 1  # and whoever gets it may crash
-    for moment in story(begin, "13 -"):
+
+    # s3 needs a snapshot, and may crash while installing it.
+    begin = _last_state(begin, [LeaderTerm("s1", peers=["s2"], requests=[WRITE])])
+    begin.faults = 1
+    for moment in histories(begin, [LeaderTerm("s1", peers=["s3"])]):
         require_served(moment)
         yield moment
 
 
 def cuts_late(student: Student) -> Iterator[Moment]:
     """Messages are lost, or come late, or before a crash."""
-    begin = Moment(cluster(student, "abcdr", more=(*TIMES, 0)), 1)
-    yield from histories(begin, [Reign("12", "W WW"), Reign("13 32", "W", falls=False), Reign("32", "R", falls=False)])
+    clients = ["a", "b", "c", "d", "r"]
+    begin = Moment(_compacting_cluster(student, clients, longest=0), faults=1)
+    catching_up: list[_Stage] = [
+        any_term(groups=[("s1", "s2")], requests=_ONE_OR_TWO_WRITES, may_crash=True),
+        any_term(groups=[("s1", "s3"), ("s3", "s2")], requests=[[WRITE]]),
+        LeaderTerm("s3", peers=["s2"], requests=[READ]),
+    ]
+    yield from histories(begin, catching_up)
     begin.faults = 0
     yield from cuts_behind(begin)
-    begin = Moment(cluster(student, "abr", more=(*TIMES, 1)))  # whoever was away has some of the log already
-    yield from story(begin, "123 -, 12 W, 13 -, 12 W, 32 R")
-    for before, late in COMES_LATE:
-        *_, begin = story(Moment(cluster(student, "abcdr", more=(*TIMES, 0)), crashes=False), before)
+
+    # The follower that fell behind already has part of the log.
+    partly_caught_up = [
+        LeaderTerm("s1", peers=["s2", "s3"]),
+        LeaderTerm("s1", peers=["s2"], requests=[WRITE]),
+        LeaderTerm("s1", peers=["s3"]),
+        LeaderTerm("s1", peers=["s2"], requests=[WRITE]),
+        LeaderTerm("s3", peers=["s2"], requests=[READ]),
+    ]
+    yield from histories(Moment(_compacting_cluster(student, ["a", "b", "r"], longest=1)), partly_caught_up)
+
+    for scenario in (_DUPLICATE_SNAPSHOT, _SNAPSHOT_FROM_DEPOSED_LEADER, _DIVERGING_LOG_WITHOUT_SNAPSHOT):
+        begin = _last_state(Moment(_compacting_cluster(student, clients, longest=0), crashes=False), scenario.setup)
         begin.faults = 1
-        yield from story(begin, late)
+        yield from histories(begin, scenario.with_fault)
 
 
-COMES_LATE = (
-    ("123 -, 12 W, 13 WW", "13 W, 23 R"),  # what was cut off comes once more, long after
-    ("123 -, 12 W, 13 w, 23 W", "13 -"),  # and from a leader who has been replaced
-    ("123 -, 12 ww, 23 W", "21 W, 13 R"),  # whoever gets nothing has as many entries, and others
+class _LateFault(NamedTuple):
+    """A scenario in two parts: terms without faults, and then terms in which one message is lost or duplicated."""
+
+    setup: list[LeaderTerm]
+    with_fault: list[LeaderTerm]
+
+
+# s3 receives a snapshot again, long after it has installed it.
+_DUPLICATE_SNAPSHOT = _LateFault(
+    setup=[
+        LeaderTerm("s1", peers=["s2", "s3"]),
+        LeaderTerm("s1", peers=["s2"], requests=[WRITE]),
+        LeaderTerm("s1", peers=["s3"], requests=[WRITE, WRITE]),
+    ],
+    with_fault=[
+        LeaderTerm("s1", peers=["s3"], requests=[WRITE]),
+        LeaderTerm("s2", peers=["s3"], requests=[READ]),
+    ],
+)
+# s3 receives s1's snapshot again after s2 has taken over.
+_SNAPSHOT_FROM_DEPOSED_LEADER = _LateFault(
+    setup=[
+        LeaderTerm("s1", peers=["s2", "s3"]),
+        LeaderTerm("s1", peers=["s2"], requests=[WRITE]),
+        LeaderTerm("s1", peers=["s3"], requests=[WRITE_TO_LEADER_ONLY]),
+        LeaderTerm("s2", peers=["s3"], requests=[WRITE]),
+    ],
+    with_fault=[LeaderTerm("s1", peers=["s3"])],
+)
+# s1 misses the snapshot. Its log is as long as the leader's, but it holds different entries.
+_DIVERGING_LOG_WITHOUT_SNAPSHOT = _LateFault(
+    setup=[
+        LeaderTerm("s1", peers=["s2", "s3"]),
+        LeaderTerm("s1", peers=["s2"], requests=[WRITE_TO_LEADER_ONLY, WRITE_TO_LEADER_ONLY]),
+        LeaderTerm("s2", peers=["s3"], requests=[WRITE]),
+    ],
+    with_fault=[
+        LeaderTerm("s2", peers=["s1"], requests=[WRITE]),
+        LeaderTerm("s1", peers=["s3"], requests=[READ]),
+    ],
 )
 
 
 def cuts_behind(moment: Moment) -> Iterator[Moment]:
-    """Somebody gets what was cut off, and has more than that, which he has confirmed."""
-    (moment,) = reign(moment, "s1", ["s2", "s3"], False, (), False)
-    (moment,) = reign(moment, "s1", (), True, [("a", ()), ("b", ())], False)
-    sent = [each for each in moment.sent if isinstance(each[2], AppendEntries) and each[2].entries]
-    first = [each for each in sent if each[1] == "s2" and each[2].entries[-1].client == "a"]
-    both = [each for each in sent if each[1] == "s3" and each[2].entries[-1].client == "b"]
-    if first and both:
-        moment.fresh = first[:1]
-        (moment,) = talk(moment, {"s1", "s2", "a"})  # so a is served
-        moment.deliver(both[0])
-        confirmed, moment.fresh = moment.fresh, []
-        (moment,) = wait(moment, "s1", {"s1", "s3"}, 1)
-        moment.fresh = confirmed
-        (moment,) = talk(moment, {"s1", "s3", "b"})  # so b is served
-        moment.fresh.clear()
-        yield from histories(moment, [calm("23 32", "R")])
+    """Check that a follower keeps the entries it has acknowledged when it installs a snapshot that ends before them."""
+    (moment,) = LeaderTerm("s1", peers=["s2", "s3"]).run(moment)
+    (moment,) = reign(moment, "s1", peers=[], is_late=True, asks=[("a", []), ("b", [])], falls=False)
+    only_first_write = _entries_sent(moment, target="s2", last_client="a")
+    both_writes = _entries_sent(moment, target="s3", last_client="b")
+    if not only_first_write or not both_writes:
+        return
+
+    # s2 acknowledges a's write, so s1 commits it and compacts its log.
+    moment.fresh = only_first_write[:1]
+    (moment,) = talk(moment, {"s1", "s2", "a"})
+
+    # s3 acknowledges both writes, but that is delayed until s1 has sent it the snapshot.
+    moment.deliver(both_writes[0])
+    acknowledgements, moment.fresh = moment.fresh, []
+    (moment,) = wait(moment, "s1", {"s1", "s3"}, times=1)
+    moment.fresh = acknowledgements
+    (moment,) = talk(moment, {"s1", "s3", "b"})
+
+    # b has its answer now, so the next leader must still have b's write.
+    moment.fresh.clear()
+    yield from histories(moment, [any_term(groups=[("s2", "s3"), ("s3", "s2")], requests=[[READ]])])
+
+
+def _entries_sent(moment: Moment, *, target: str, last_client: str) -> list[tuple[str, str, AppendEntries]]:
+    """Return the `AppendEntries` sent to `target` whose last entry is a request from `last_client`."""
+    return [
+        (source, receiver, message)
+        for source, receiver, message in moment.sent
+        if receiver == target
+        and isinstance(message, AppendEntries)
+        and message.entries
+        and message.entries[-1].client == last_client
+    ]
 
 
 # Step 6: reads do without the log.
@@ -221,7 +417,7 @@ def cuts_behind(moment: Moment) -> Iterator[Moment]:
 def reads_save_nothing(student: Student) -> Iterator[Moment]:
     """While clients only read, no disk is written to, and all are answered."""
     readers = {"a": (("append", "x", "a"), *[("read", "x")] * 20), "r": (("read", "x"),) * 20}
-    early = settle(Moment(cluster(student, "ar", customers=readers)), seconds=1.5)
+    early = settle(Moment(cluster(student, ["a", "r"], customers=readers)), seconds=1.5)
     yield early
     late = settle(early, seconds=9.0)
     require(late)
@@ -241,15 +437,23 @@ def reads_save_nothing(student: Student) -> Iterator[Moment]:
 
 def reads_truly(student: Student) -> Iterator[Moment]:
     """Nobody reads what is over, though messages are lost or come late."""
-    begin = Moment(cluster(student, "abrs"), 1)
-    yield from histories(
-        begin, [Reign("12", "W WR"), Reign("23 21", "W", falls=False), Reign("12 32", "R", True, False)]
-    )
-    # What was said to somebody's first read comes late, to his second.
-    begin = Moment(cluster(student, "abr", customers=CUSTOMERS | {"r": (("read", "x"),) * 2}))
-    *_, begin = histories(begin, [calm("123", "WR"), calm("23", "W")])
+    stale_leader = [
+        any_term(groups=[("s1", "s2")], requests=[[WRITE], [WRITE, READ]], may_crash=True),
+        any_term(groups=[("s2", "s3"), ("s2", "s1")], requests=[[WRITE]]),
+        any_term(groups=_S1_OR_S3_WITH_S2, requests=[[READ]], may_be_stale=True),
+    ]
+    yield from histories(Moment(cluster(student, ["a", "b", "r", "s"]), faults=1), stale_leader)
+
+    # A follower's acknowledgement for a client's first read arrives again during its second read.
+    reads_twice = CUSTOMERS | {"r": (("read", "x"), ("read", "x"))}
+    first_read = [
+        LeaderTerm("s1", peers=["s2", "s3"], requests=[WRITE, READ]),
+        LeaderTerm("s2", peers=["s3"], requests=[WRITE]),
+    ]
+    begin = _last_state(Moment(cluster(student, ["a", "b", "r"], customers=reads_twice)), first_read)
     begin.faults, begin.crashes = 1, False
-    yield from histories(begin, [Reign("12", "r", late=True, falls=False)])
+    second_read = any_term(groups=[("s1", "s2")], requests=[[READ_AT_LEADER_ONLY]], may_be_stale=True)
+    yield from histories(begin, [second_read])
 
 
 PROJECT = Project("distlib.project.messages", Path(__file__).with_name("skeleton.py"), {
@@ -292,3 +496,7 @@ PROJECT = Project("distlib.project.messages", Path(__file__).with_name("skeleton
         Check("and whoever leads may die", 5, outlives),
     ),
 })  # fmt: skip
+
+# Names from release 0.5.0, which other people's checks may still use.
+AMONG_FIVE = _old_notation.AMONG_FIVE
+COMES_LATE = _old_notation.COMES_LATE

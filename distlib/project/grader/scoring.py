@@ -51,9 +51,12 @@ class Result:
     trace: Trace | None = None
 
     def __str__(self) -> str:
-        tried = f" ({self.says})" if self.points else ""
-        mark = "✓" if self.points else "?" if self.says.startswith(NOT_JUDGED) else "✗"
-        return f"  {mark} {self.name}: {self.points} of {self.most}{tried}"
+        score = f"{self.name}: {self.points} of {self.most}"
+        if self.points:
+            return f"  ✓ {score} ({self.says})"
+        if self.says.startswith(NOT_JUDGED):
+            return f"  ? {score}"
+        return f"  ✗ {score}"
 
     def for_gradescope(self, step: int) -> dict[str, Any]:
         """Return it as Gradescope's `results.json` has it."""
@@ -146,7 +149,8 @@ class Project:
         student.stop()
         points = sum(result.points for _, result in results)
         every = sum(check.points for checks in self.steps.values() for check in checks)
-        print(f"{points} of {every} points." + " Done: it never lies." * (points == every))
+        total = f"{points} of {every} points."
+        print(f"{total} Done: it never lies." if points == every else total)
         return results
 
     def __getattr__(self, name: str) -> Any:

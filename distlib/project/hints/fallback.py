@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from distlib.project.grader.cluster_state import promise
-from distlib.project.messages import Answer, AppendEntries, Entry
+from distlib.project.messages import Answer, AppendEntries, Entry, promise
 from distlib.runtimes.trace import Event, Kind, Trace
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import Any
 
+from distlib.project._names import group_of, is_first_server
 from distlib.project.hints.shard_events import STILL_TALKS, Told, came_again, is_between, requests, told
 from distlib.runtimes.trace import Event, Kind, Trace
 
@@ -21,8 +22,8 @@ def swaps(trace: Trace) -> list[Event]:
 
 def are_together(trace: Trace, swap: Event) -> bool:
     """Return whether one group has both keys of a swap: what it had at first, and what has moved to it."""
-    servers: dict[str, Any] = {event.node: event.state for event in trace.of(Kind.START) if event.node[1:] == "1"}
-    first = {key: name[0] for name, server in servers.items() for key in server.look("keys")}
+    servers: dict[str, Any] = {event.node: event.state for event in trace.of(Kind.START) if is_first_server(event.node)}
+    first = {key: group_of(name) for name, server in servers.items() for key in server.look("keys")}
     moved = Counter(one.key for one in told(trace) if one.operation[0] == "move" and one.event.number < swap.number)
     key, other = swap.value.operation[1:]
     return (first[key] == first[other]) == ((moved[key] + moved[other]) % 2 == 0)
@@ -52,7 +53,7 @@ def explain_swap(trace: Trace) -> str:
         )
     if crashes := trace.of(Kind.CRASH):
         who = crashes[-1].node
-        if f"{who[0]}2" in trace.names and came_again(trace, crashes[-1], trace[-1], who[0]):
+        if f"{group_of(who)}2" in trace.names and came_again(trace, crashes[-1], trace[-1], group_of(who)):
             return (
                 f"{what} after a crash, before it knew what is committed, {who} got an old message, and did its part "
                 "once more. Look once more whether a swap is done when you do what the entry says."
@@ -61,7 +62,7 @@ def explain_swap(trace: Trace) -> str:
             f"{what} after a crash {who} does not know how far it was. Save which keys it holds, for whom, and what it "
             "has already changed, before it says so."
         )
-    if any(came_again(trace, first, trace[-1], group) for group in "st"):
+    if any(came_again(trace, first, trace[-1], group) for group in ("s", "t")):
         return (
             f"{what} a message between the groups came twice, and did its work twice. Remember which swaps are done, "
             "and ignore what is said of them once more."
@@ -80,13 +81,13 @@ def explain_swap(trace: Trace) -> str:
 
 def is_successor(one: Told, leader: str, since: Event) -> bool:
     """Return whether another server of the leader's group answers later."""
-    return one.event.number > since.number and one.server[0] == leader[0] and one.server != leader
+    return one.event.number > since.number and group_of(one.server) == group_of(leader) and one.server != leader
 
 
 def insists(trace: Trace) -> set[str]:
     """Return the groups that ask the other one again, with nobody having asked them."""
     by_number = {event.number: event for event in trace.of(Kind.TIMER)}
-    return {event.node[0] for event in trace.of(Kind.SEND) if is_between(event) and event.cause in by_number}
+    return {group_of(event.node) for event in trace.of(Kind.SEND) if is_between(event) and event.cause in by_number}
 
 
 def explain_waiting_swap(trace: Trace) -> str:
@@ -120,7 +121,7 @@ def explain_waiting_swap(trace: Trace) -> str:
             "Two keys are being swapped, and a message between the groups is lost. So one waits for ever, and holds "
             "its key. Send it again, after a while, until the other has confirmed."
         )
-    if any(came_again(trace, swaps(trace)[0], trace[-1], group) for group in "st"):
+    if any(came_again(trace, swaps(trace)[0], trace[-1], group) for group in ("s", "t")):
         return (
             "A swap is over, and a group holds its key for it once more: an old message asked for it. Remember which "
             "swaps are over, and ignore what still comes of them."

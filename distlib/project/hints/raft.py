@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
+from distlib.project._names import group_of, is_first_server
 from distlib.project.hints import raft_snapshots
 from distlib.project.hints.raft_snapshots import SAVE_FIRST
 from distlib.project.hints.turns import Turn, log_of, turns
@@ -77,7 +78,7 @@ def explain_waiting(trace: Trace, client: str, idle: Sequence[str]) -> str:
 def explain_stuck(trace: Trace) -> str:
     """Return who leads, and may not commit what an earlier leader has left; or nothing."""
     spoke = {event.node: event.value.term for event in trace.of(Kind.SEND) if isinstance(event.value, AppendEntries)}
-    alone = [name for name in trace.names if name[1:] == "1" and f"{name[0]}2" not in trace.names]
+    alone = [name for name in trace.names if is_first_server(name) and f"{group_of(name)}2" not in trace.names]
     last: dict[str, Any] = {event.node: event.state for event in trace if event.state or event.kind is Kind.CRASH}
     for leader in (*spoke, *alone):
         server = last.get(leader)

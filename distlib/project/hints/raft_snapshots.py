@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
+from distlib.project._names import group_of, is_server
 from distlib.project.hints.turns import Turn, turns
 from distlib.project.messages import Answer, Appended, AppendEntries, Entry, Request, RequestVote, Vote
 from distlib.runtimes.trace import Event, Kind, Trace
@@ -63,7 +64,7 @@ class Known:
 
 def is_own(message: Any, source: str | None) -> bool:
     """Return whether a server got a message of a kind that is not given, from another one."""
-    return bool(source and source[1:].isdecimal()) and not isinstance(message, GIVEN)
+    return bool(source and is_server(source)) and not isinstance(message, GIVEN)
 
 
 def explain(trace: Trace) -> str:
@@ -126,7 +127,7 @@ def early_read(trace: Trace, answer: Event) -> str:
              and event.value.serial == answer.value.serial and event.value.operation[0] == "read"]  # fmt: skip
     if not asked:
         return ""
-    if is_own(cause.value, cause.peer) and str(cause.peer)[0] == who[0]:
+    if is_own(cause.value, cause.peer) and group_of(str(cause.peer)) == group_of(who):
         said = [event.number for event in trace.of(Kind.SEND, node=str(cause.peer)) if event.value == cause.value]
         if not any(asked[0].number < number < cause.number for number in said):
             return (

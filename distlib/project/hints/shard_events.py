@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
+from distlib.project._names import group_of, is_server
 from distlib.project.messages import Answer, Request
 from distlib.runtimes.trace import Event, Kind, Trace
 
@@ -54,19 +55,19 @@ def requests(trace: Trace) -> list[Event]:
 
 def crashed(trace: Trace, first: Event, last: Event, group: str) -> bool:
     """Return whether somebody in a group crashed between two events."""
-    crashes = [event.number for event in trace.of(Kind.CRASH) if event.node[0] == group]
+    crashes = [event.number for event in trace.of(Kind.CRASH) if group_of(event.node) == group]
     return any(first.number < number < last.number for number in crashes)
 
 
 def is_between(event: Event) -> bool:
     """Return whether a server of one group gets something from the other, or sends it there."""
     peer = str(event.peer)
-    return peer[1:].isdecimal() and event.node[1:].isdecimal() and peer[0] != event.node[0]
+    return is_server(peer) and is_server(event.node) and group_of(peer) != group_of(event.node)
 
 
 def came_again(trace: Trace, first: Event, last: Event, group: str) -> bool:
     """Return whether a group got a message of the other, between two events, that it had got before."""
-    got = [event for event in trace.of(Kind.DELIVER) if event.node[0] == group and is_between(event)]
+    got = [event for event in trace.of(Kind.DELIVER) if group_of(event.node) == group and is_between(event)]
     return any(
         first.number < event.number < last.number and event.value in [each.value for each in got[:place]]
         for place, event in enumerate(got)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from itertools import pairwise
 
+from distlib.project._names import group_of, is_server
 from distlib.project.hints.key_swaps import explain_swap, explain_waiting_swap
 from distlib.project.hints.raft import explain_stuck
 from distlib.project.hints.shard_events import STILL_TALKS, Told, came_again, crashed, is_between, requests, told
@@ -16,7 +17,7 @@ from distlib.runtimes.trace import Event, Kind, Trace
 
 def explain(trace: Trace) -> str:
     """Return which rule between groups is broken, or nothing."""
-    if not any(name[0] == "t" and name[1:].isdecimal() for name in trace.names):
+    if not _has_two_groups(trace):
         return ""
     if any(event.value.operation[0] == "swap" for event in requests(trace)):
         return explain_swap(trace)
@@ -28,12 +29,17 @@ def explain(trace: Trace) -> str:
     return ""
 
 
+def _has_two_groups(trace: Trace) -> bool:
+    """Return whether a run includes servers of the second group, t."""
+    return any(is_server(name) and group_of(name) == "t" for name in trace.names)
+
+
 def twice(trace: Trace, one: Told, before: list[Told]) -> str:
     """Say why a request took effect twice."""
     letter = next((letter for letter in one.text if one.text.count(letter) > 1), "")
     if not letter or not any(event.value.operation[0] == "move" for event in requests(trace)):
         return ""
-    groups = {event.node[0] for event in trace.of(Kind.DELIVER) if isinstance(event.value, Request)
+    groups = {group_of(event.node) for event in trace.of(Kind.DELIVER) if isinstance(event.value, Request)
               and event.value.operation[-1] == letter}  # fmt: skip
     if len(groups) > 1:
         return (
@@ -50,7 +56,7 @@ def in_two_places(trace: Trace, one: Told, before: list[Told]) -> str:
     """Say why both groups serve a key."""
     moves = {(event.node, event.value.serial) for event in requests(trace)
              if event.value.operation == ("move", one.key) and event.number < one.event.number}  # fmt: skip
-    groups = "s" + "".join(each.server[0] for each in (*before, one))
+    groups = ["s", *(group_of(each.server) for each in (*before, one))]
     changes = sum(left != right for left, right in pairwise(groups))
     if changes <= len(moves):
         return ""
@@ -66,16 +72,18 @@ def was_asked_before(trace: Trace, answer: Event, move: Event) -> bool:
     """Return whether a request came before its group had handed the key over, and the answer only later."""
     came = [event for event in trace.of(Kind.DELIVER) if event.node == answer.node and event.peer == answer.peer
             and isinstance(event.value, Request) and event.number < answer.number]  # fmt: skip
-    left = [event for event in trace.of(Kind.SEND) if event.node[0] == answer.node[0] and is_between(event)]
+    left = [
+        event for event in trace.of(Kind.SEND) if group_of(event.node) == group_of(answer.node) and is_between(event)
+    ]
     handed_over = next((event.number for event in left if event.number > move.number), 0)
     return bool(came) and came[-1].number < handed_over and came[-1].number != answer.cause
 
 
 def still_there(trace: Trace, answer: Event, key: str) -> str:
     """Say why a server still answers for a key that its group has given away; nothing if it has not."""
-    who, group = answer.node, answer.node[0]
+    who, group = answer.node, group_of(answer.node)
     moves = [each for each in trace.of(Kind.DELIVER) if getattr(each.value, "operation", None) == ("move", key)]
-    asked = [each for each in moves if each.node[0] == group and each.number < answer.number]
+    asked = [each for each in moves if group_of(each.node) == group and each.number < answer.number]
     if not asked:
         return ""
     two = f"{who} still answers for {key}, which has moved to the other group. So {key} is in two places."
@@ -105,10 +113,10 @@ def lost(trace: Trace, one: Told, before: list[Told]) -> str:
         return ""
     what = f"{one.server} has {one.key} without “{min(gone)}”, which a client had been told."
     last = next(each.event for each in reversed(before) if min(gone) in each.text)
-    if last.node[0] != one.server[0] and (says := still_there(trace, last, one.key)):
+    if group_of(last.node) != group_of(one.server) and (says := still_there(trace, last, one.key)):
         return says
-    if came_again(trace, last, one.event, one.server[0]):
-        if crashed(trace, last, one.event, one.server[0]):
+    if came_again(trace, last, one.event, group_of(one.server)):
+        if crashed(trace, last, one.event, group_of(one.server)):
             return (
                 f"{what} After a crash, before it knew what is committed, an old message handed {one.key} over once "
                 "more. Look once more whether that is newer than what you know when you do what the entry says."
@@ -117,7 +125,7 @@ def lost(trace: Trace, one: Told, before: list[Told]) -> str:
             f"{what} {one.key} was handed over once more, by an old message, and replaced what was newer. Count how "
             "often a key has moved, and ignore what is not newer than what you know."
         )
-    if crashed(trace, last, one.event, one.server[0]):
+    if crashed(trace, last, one.event, group_of(one.server)):
         return f"{what} It had taken {one.key} over, and lost it in a crash. Save what you get before you confirm it."
     return f"{what} Hand over the text as it is when the key leaves, and answer only once it has come."
 
@@ -129,7 +137,7 @@ def misplaced(trace: Trace, one: Told, before: list[Told]) -> str:
         return ""
     mover, key = moves[-1].client, one.key
     came = [event for event in trace.of(Kind.DELIVER) if event.value.__class__ is Request and event.peer == mover]
-    again = [event for event in came if event.value == came[0].value and event.node[0] != came[0].node[0]]
+    again = [event for event in came if event.value == came[0].value and group_of(event.node) != group_of(came[0].node)]
     if again and any(is_between(event) and event.node == again[0].node for event in trace.of(Kind.SEND)):
         return (
             f"{mover} asked once to move {key}, and it moved there and back: {again[0].node} took a copy of the "
@@ -145,14 +153,14 @@ def misplaced(trace: Trace, one: Told, before: list[Told]) -> str:
 
 def explain_waiting(trace: Trace, client: str) -> str:
     """Return why a client waits for ever, if there are two groups."""
-    if not any(name[0] == "t" and name[1:].isdecimal() for name in trace.names):
+    if not _has_two_groups(trace):
         return ""
     if any(event.value.operation[0] == "swap" for event in requests(trace)):
         return explain_waiting_swap(trace)
     if said := explain_stuck(trace):
         return said
     crashes = trace.of(Kind.CRASH)
-    if crashes and crashes[-1].node[0] == "t":
+    if crashes and group_of(crashes[-1].node) == "t":
         return (
             f"{client} waits for ever: {crashes[-1].node} had taken a key over, and after a crash it does not know. "
             "Save what you get before you confirm it."

@@ -6,6 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
+from distlib.project._names import group_of, is_server
 from distlib.project.messages import AppendEntries, Entry
 from distlib.runtimes.trace import Kind, Trace
 
@@ -40,7 +41,7 @@ class Turn(NamedTuple):
 def turns(trace: Trace) -> Iterator[Turn]:
     """Yield what servers did, in order."""
     effects, past = defaultdict(list), defaultdict[str, list[Turn]](list)
-    count = Counter(name[0] for name in trace.names if name[1:].isdecimal())
+    count = Counter(group_of(name) for name in trace.names if is_server(name))
     for event in trace:
         effects[event.cause].append(event)
     states: list[Any] = [event.state for event in trace if hasattr(event.state, "look")]
@@ -58,7 +59,9 @@ def turns(trace: Trace) -> Iterator[Turn]:
             stimulus = event.node, event.kind, event.value, event.peer
             committed, commit_index = max([0, *(each.commits for each in mine)]), state.look("commit_index")
             commits = commit_index if isinstance(commit_index, int) and commit_index > committed else 0
-            yield (turn := Turn(*stimulus, before, after, sent, waits, term, mine, count[event.node[0]], commits))
+            servers = count[group_of(event.node)]
+            turn = Turn(*stimulus, before, after, sent, waits, term, mine, servers, commits)
+            yield turn
             past[event.node] = [*mine, turn]
 
 
