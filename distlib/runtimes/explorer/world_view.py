@@ -9,14 +9,10 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
-from distlib.node import NodeT, World
+from distlib.node import Complete, Invoke, NodeT, World
 from distlib.runtimes.validation import join
-
-if TYPE_CHECKING:
-    from distlib.runtimes.explorer.state_space import Space
-
 
 FIRST_NAMED = 1_000
 
@@ -102,10 +98,23 @@ class Named(dict[str, Any]):
         raise error
 
 
+class _Space(Protocol):
+    """What a view needs from the state space in order to unpack a state."""
+
+    looks: Looks
+    records_history: bool
+
+    def nodes(self, state: int) -> dict[str, Any]: ...
+    def nodes_of(self, kind: type[NodeT], state: int) -> list[NodeT]: ...
+    def saved(self, state: int) -> dict[str, Any]: ...
+    def in_flight(self, state: int) -> tuple[tuple[str, str, Any], ...]: ...
+    def history(self, state: int) -> tuple[tuple[str, Invoke | Complete], ...]: ...
+
+
 class _Part:
     """A part of a world, made when a predicate first looks at it: most look at the nodes only."""
 
-    def __init__(self, make: Callable[[Space, int], Any]) -> None:
+    def __init__(self, make: Callable[[_Space, int], Any]) -> None:
         self._make = make
 
     def __set_name__(self, owner: type, name: str) -> None:
@@ -119,13 +128,13 @@ class _Part:
 _part: Any = _Part  # each part has the type that `World` says
 
 
-def _in_flight(space: Space, state: int) -> Any:
+def _in_flight(space: _Space, state: int) -> Any:
     """Return the messages on their way, and note that somebody looks at them."""
     space.looks.at_messages += 1
     return space.in_flight(state)
 
 
-def _history(space: Space, state: int) -> Any:
+def _history(space: _Space, state: int) -> Any:
     """Return what the clients recorded; where nobody asked for that yet, have it recorded."""
     if space.records_history:
         space.looks.history_reader = space.looks.asking
@@ -141,7 +150,7 @@ class View(World):
     _space: Any
     _state: int
 
-    def __init__(self, space: Space | None = None, state: int = 0, **parts: Any) -> None:
+    def __init__(self, space: _Space | None = None, state: int = 0, **parts: Any) -> None:
         # With `parts`, so that a predicate may look at `dataclasses.replace(world, …)`.
         self.__dict__.update(parts, _space=space, _state=state)
 

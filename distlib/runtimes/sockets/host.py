@@ -17,14 +17,14 @@ import socket
 import tempfile
 import threading
 import traceback
-from collections.abc import Callable, Hashable
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import closing, suppress
 from itertools import count
 from multiprocessing import parent_process
 from multiprocessing.connection import Connection
 from pathlib import Path
 from select import select
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 from urllib.parse import quote
 
 from distlib.node import Complete, Effect, Effects, Invoke, SetTimer
@@ -32,9 +32,6 @@ from distlib.runtimes._effects import READINGS_AT_ONE_INSTANT, Interpreter
 from distlib.runtimes.equality import exactly
 from distlib.runtimes.trace import Event, Kind
 from distlib.runtimes.validation import require_step
-
-if TYPE_CHECKING:
-    from distlib.runtimes.sockets.supervisor import Supervisor
 
 LOCALHOST = "127.0.0.1"
 SEND_SECONDS = 1.0
@@ -44,10 +41,27 @@ SIZE_BYTES = 3
 SEAL_BYTES = 32
 
 
+class _Supervisor(Protocol):
+    """What a host reads from the supervisor that forked it. These attributes are documented there."""
+
+    folder: Path
+    secret: bytes
+    ports: dict[str, int]
+    effect_counts: dict[str, int]
+
+    @property
+    def nodes(self) -> Mapping[str, Any]: ...
+    @property
+    def births(self) -> Iterator[int]: ...
+    @property
+    def deaths(self) -> Mapping[str, Sequence[tuple[int | None, float | None]]]: ...
+    def now(self) -> float: ...
+
+
 class Host(Interpreter):
     """Runs one node, in a process of its own."""
 
-    def __init__(self, name: str, supervisor: Supervisor, reporter: Connection[Any, Any]) -> None:
+    def __init__(self, name: str, supervisor: _Supervisor, reporter: Connection[Any, Any]) -> None:
         super().__init__(name)
         self.supervisor, self.reporter = supervisor, reporter
         self.node: Any = supervisor.nodes[name]
