@@ -61,7 +61,11 @@ def test_anything_else_runs_tests_that_have_points(grader, tmp_path):
     (tmp_path / "my_store.py").write_text((Path(__file__).parent / "stores" / "one_class.py").read_text())
     report = tmp_path / "points.xml"
     command = [sys.executable, "-m", "pytest", str(grader / "test_store.py"), "-k", "goes"]
-    output = run([*command, f"--junit-xml={report}", "--rootdir", str(grader)], SUBMISSION=str(tmp_path))
+    output = run(
+        [*command, f"--junit-xml={report}", "--rootdir", str(grader)],
+        SUBMISSION=str(tmp_path),
+        PYTEST_DISABLE_PLUGIN_AUTOLOAD="1",  # a course has none of the book's plugins, and they are slow to load
+    )
     points = [each.get("value") for each in ElementTree.parse(report).iter("property")]
     assert sum(map(int, points)) == 5, output
 

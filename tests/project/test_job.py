@@ -4,13 +4,12 @@ import subprocess
 import sys
 from dataclasses import replace
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 
 from distlib.node import Send
 from distlib.project import job
-from distlib.project.grader import scoring
+from distlib.project.grader.student_process import Student
 from distlib.project.job import Copy, Create, Done, Rename, Run
 from tests.project.jobs import plain
 from tests.repository import ROOT
@@ -18,12 +17,7 @@ from tests.repository import ROOT
 JOBS = Path(__file__).parent / "jobs"
 
 
-@pytest.fixture(autouse=True)
-def _patience(monkeypatch):
-    monkeypatch.setattr(scoring, "LIMIT_SECONDS", 120.0)  # on a busy machine, too
-
-
-@pytest.mark.parametrize("style", ["plain", "careful"])
+@pytest.mark.parametrize("style", ["plain", pytest.param("careful", marks=pytest.mark.slow)])
 def test_right_jobs_pass_in_both_styles(style):
     results = job.PROJECT.judge(JOBS / f"{style}.py")
     assert [result.points for _, result in results] == [10, 10], results
@@ -112,9 +106,9 @@ def test_a_worker_that_is_wrong_is_told_why(hint):
     [(Once, "give it to another"), (Counting, "which nobody has made yet"), (Deaf, "give it to another")],
 )
 def test_a_coordinator_that_is_wrong_is_told_why(coordinator, hint):
-    both = SimpleNamespace(Worker=plain.Worker, Coordinator=coordinator)
-    (_, right), (_, failed) = job.PROJECT.judge(both)
-    assert right.points
+    _, (check,) = job.PROJECT.steps.values()  # step 1 doesn't involve the student's coordinator
+    with Student(coordinator, job.PROJECT.messages) as student:
+        failed = check.judge(student)
     assert hint in failed.says
 
 

@@ -11,7 +11,7 @@ from distlib.browser.game import Game
 from distlib.client import Client
 from distlib.consistency import consensus
 from distlib.project import socket_run
-from distlib.project.grader.scenarios import one_leads, true
+from distlib.project.grader.scenarios import is_linearizable, one_leads
 from tests.project.stores import further, one_class
 from tests.repository import ROOT
 
@@ -56,6 +56,7 @@ def test_a_right_store_never_lies_though_its_leaders_are_killed():
     assert kills
 
 
+@pytest.mark.slow
 def test_two_groups_swap_keys_and_never_lie_though_servers_are_killed():
     done = run("-c", RUN, further.__file__, "2")
     assert "keys in two groups are swapped" in done.stdout, done.stdout + done.stderr
@@ -109,5 +110,5 @@ def test_whoever_plays_network_can_make_only_a_wrong_store_lie():
     exec(FORGETFUL, forgetful)
     for server, lies in ((one_class.Server, []), (forgetful["Server"], ["it never lies"])):
         nodes = consensus.servers(3, server) | {"a": client}
-        found = explore(nodes, always={"it never lies": true}, crashes={"s1": 1}, max_states=3_000)
+        found = explore(nodes, always={"it never lies": is_linearizable}, crashes={"s1": 1}, max_states=3_000)
         assert [*found.violations] == lies
