@@ -14,6 +14,9 @@ The first line says what kind of text it is: `code` stands in code, between quot
 drawn. With the second, the text has changed since. Where both languages say the same, the translation repeats it. An
 empty one is still to do.
 
+polib parses and formats the entries, so a catalogue may come back from an editor such as Poedit with wrapped lines,
+comments, flags and obsolete entries. Only the four parts shown above are read, and only those are written back.
+
 >>> print(*faults("Wait 5 ms, then call `settle`.", "等 50 ms,然后调用它。"), sep="\n")
 `settle` is missing
 the number 5 is missing
@@ -22,19 +25,26 @@ the number 5 is missing
 
 from __future__ import annotations
 
-import json
 import re
+from codecs import BOM_UTF8
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from itertools import pairwise
 from pathlib import Path
 
+import polib
 from markdown_it import MarkdownIt
 
 from distlib.browser.translation import FIELD, HAN
 
 HEADER = 'msgid ""\nmsgstr "Language: zh_CN\\nContent-Type: text/plain; charset=UTF-8\\n"\n'
 LINE = re.compile(r'(#\| msgid|msgid|msgstr) (".*")|(".*")')
+_STRING = re.compile(r'"(?:[^"\\]|\\[\\"ntrvbf])*"')
+"""A quoted string with only the escape sequences that polib decodes."""
+_SKIPPED_COMMENT = re.compile(r"#[,.:]|#~\|.*")
+"""If a file ends with one of these comments, polib loses its last entry."""
+_LINE_BREAK_IN_STRING = re.compile(r'"\n(?:#\| )?"')
 
 CODE = re.compile(r"(`+)(.+?)\1")
 ROLE = re.compile(r"(\{[\w:-]+\})`([^`]*)`")
@@ -76,54 +86,95 @@ class Entry:
 
 
 def read(path: Path) -> list[Entry]:
-    """Return what a catalogue holds, in order, or nothing if there is none. An error names the line."""
-    entries: list[Entry] = []
-    lines = path.read_text(encoding="utf-8").splitlines() if path.exists() else []
-    comments: dict[str, str] = {}
-    field = ""
-    for number, line in enumerate(lines, 1):
-        place = f"{path}:{number}"
-        if line.startswith("#. "):
-            comments["kind"] = line[3:]
-        elif not line.strip() or (line.startswith("#") and not line.startswith("#|")):
+    """Return a catalogue's entries in order, or an empty list if the file doesn't exist.
+
+    Raises
+    ------
+    CatalogueError
+        If the file is malformed. The message names the file and the line.
+    """
+    if not path.exists():  # polib would parse the path itself as the content of a catalogue.
+        return []
+    _check_syntax(path)
+    try:
+        # Given the content instead of the path, polib would also split lines at characters such as U+2028.
+        catalogue = polib.pofile(str(path), encoding="utf-8")
+    except OSError as error:
+        raise CatalogueError(
+            f'{error}. A comment starts with "# " and goes above msgid, and every msgid has one msgstr.'
+        ) from None
+    return [
+        Entry(entry.msgid, entry.msgstr, kind=entry.comment.split("\n")[-1], was=entry.previous_msgid or "")
+        for entry in catalogue
+        if entry.msgid and not entry.obsolete
+    ]
+
+
+def _check_syntax(path: Path) -> None:
+    """Reject the mistakes that polib accepts, because each would silently lose or change text.
+
+    polib drops the last character of a string that has no closing quotation mark, keeps an unknown escape sequence as
+    it is, and can skip an entry that has no msgstr. It also reads contexts and plurals, which `Entry` has no room for.
+    """
+    lines = _lines(path)
+    if lines and _SKIPPED_COMMENT.fullmatch(lines[-1][1]):
+        raise CatalogueError(f"{lines[-1][0]}: this comment belongs to no entry. Delete it.")
+    untranslated = ""  # The place of a msgid whose msgstr hasn't come yet.
+    for (_, previous), (place, line) in pairwise([("", ""), *lines]):
+        if line.startswith(('#~ "', "#~ msgstr")) and not previous.startswith("#~ "):
+            raise CatalogueError(f"{place}: only a whole entry can be marked obsolete with #~")
+        if line.startswith("#") and not line.startswith("#|"):
             continue
-        elif not (found := LINE.fullmatch(line.rstrip())):
+        found = LINE.fullmatch(line.removeprefix("#| "))
+        if not found:
             raise CatalogueError(f'{place}: this must be msgid "…" or msgstr "…", in one line: {line[:60]}')
-        else:
-            try:
-                words = json.loads(found[2] or found[3])
-            except ValueError:
-                raise CatalogueError(rf"{place}: write \" for a quotation mark in the text, and \\ for \ ") from None
-            field = found[1] or field
-            if found[1] == "msgid":
-                entries.append(Entry("", **comments))
-                comments = {}
-            if field == "#| msgid":
-                comments["was"] = comments.get("was", "") + words
-            elif not entries:
+        if not _STRING.fullmatch(found[2] or found[3]):
+            raise CatalogueError(rf"{place}: write \" for a quotation mark in the text, and \\ for \ ")
+        if line.startswith("msgid"):
+            if untranslated:
+                break
+            untranslated = place
+        elif line.startswith("msgstr"):
+            if not untranslated:
                 raise CatalogueError(f"{place}: msgid comes first")
-            else:
-                name = "text" if field == "msgid" else "translation"
-                setattr(entries[-1], name, getattr(entries[-1], name) + words)
-    return [entry for entry in entries if entry.text]
+            untranslated = ""
+    if untranslated:
+        raise CatalogueError(f'{untranslated}: this msgid has no msgstr. If it isn\'t translated yet, add msgstr "".')
+
+
+def _lines(path: Path) -> list[tuple[str, str]]:
+    """Return each line that isn't blank, after its place as ``file:line``."""
+    lines = []
+    for number, encoded in enumerate(path.read_bytes().removeprefix(BOM_UTF8).splitlines(), 1):
+        place = f"{path}:{number}"
+        try:
+            line = encoded.decode("utf-8").strip()
+        except UnicodeDecodeError:
+            raise CatalogueError(f"{place}: this line isn't valid UTF-8. Save the catalogue as UTF-8.") from None
+        if line:
+            lines.append((place, line))
+    return lines
 
 
 def write(path: Path, entries: Iterable[Entry]) -> None:
     """Write a catalogue, if that changes it."""
-    parts = [HEADER]
-    for entry in entries:
-        lines = [f"#. {entry.kind}"] if entry.kind else []
-        if entry.was:
-            lines += ["#, fuzzy", f"#| msgid {_quoted(entry.was)}"]
-        parts.append("\n".join([*lines, f"msgid {_quoted(entry.text)}", f"msgstr {_quoted(entry.translation)}", ""]))
-    content = "\n".join(parts)
+    content = "\n".join([HEADER, *map(_format_entry, entries)])
     if not path.exists() or path.read_text(encoding="utf-8") != content:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(content, encoding="utf-8")
 
 
-def _quoted(text: str) -> str:
-    return json.dumps(text, ensure_ascii=False)
+def _format_entry(entry: Entry) -> str:
+    """Format an entry with each string on a single line, so that a search finds any phrase in it."""
+    formatted = polib.POEntry(
+        msgid=entry.text,
+        msgstr=entry.translation,
+        comment=entry.kind,
+        flags=["fuzzy"] if entry.was else [],
+        previous_msgid=entry.was or None,
+    ).__unicode__(wrapwidth=0)
+    # Even with wrapping turned off, polib starts a new line after each newline in a string.
+    return _LINE_BREAK_IN_STRING.sub("", formatted)
 
 
 # ---- What would be broken ------------------------------------------------------------------------------------------
@@ -140,7 +191,7 @@ def faults(text: str, translation: str, kind: str = "") -> Iterator[str]:
     if kind:
         # Of a script, what chooses between words may change with them.
         fields = [[field for field in FIELD.findall(one) if '"' not in field] for one in (text, translation)]
-        yield from _lost(*fields, "{{{}}}")
+        yield from _lost(fields[0], fields[1], "{{{}}}")
         if kind != "program" and '"' not in text and re.search(r'["\\]', translation):
             yield r'it stands between quotation marks in code, so it can have no " and no \ '
     else:
@@ -157,7 +208,7 @@ def faults(text: str, translation: str, kind: str = "") -> Iterator[str]:
 
 def _in_markdown(text: str, translation: str) -> Iterator[str]:
     roles = [[f"{role}`…<{target(words)}>`" for role, words in ROLE.findall(one)] for one in (text, translation)]
-    yield from _lost(*roles, "{}")
+    yield from _lost(roles[0], roles[1], "{}")
     codes = [{code for _, code in CODE.findall(ROLE.sub("", one))} for one in (text, translation)]
     yield from (f"`{code}` is missing" for code in sorted(codes[0] - codes[1]))
     yield from _lost(LINK.findall(text), LINK.findall(translation), "the link ({})")
