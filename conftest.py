@@ -1,18 +1,28 @@
-"""A notebook is tested by what its outputs say: nbval alone would compare them byte by byte."""
+"""Make `pytest --nbval` compare a notebook's outputs with `tools.outputs` instead of byte by byte."""
 
 from __future__ import annotations
 
-from typing import Any
-
+import pytest
 from nbval.plugin import IPyNbCell
 
 from tools.outputs import Outputs, difference
 
 
-def compare_outputs(cell: Any, new: Outputs, old: Outputs) -> bool:
-    """Return whether they say the same; if not, leave what nbval tells the author."""
-    cell.comparison_traceback = [difference(old, new)]
-    return cell.comparison_traceback == [""]
+class NotebookCell(IPyNbCell):
+    """A code cell whose outputs may differ from the stored ones by rounding."""
+
+    def compare_outputs(self, new: Outputs, old: Outputs) -> bool:
+        """Return whether the outputs match. If they don't, nbval shows `comparison_traceback` in its report."""
+        first_difference = difference(old, new)
+        self.comparison_traceback = [first_difference]
+        return not first_difference
 
 
-IPyNbCell.compare_outputs = compare_outputs
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Replace each cell that nbval collected with a `NotebookCell`, before other plugins mark or select it."""
+    for index, item in enumerate(items):
+        if isinstance(item, IPyNbCell):
+            items[index] = NotebookCell.from_parent(
+                item.parent, name=item.name, cell_num=item.cell_num, cell=item.cell, options=item.options
+            )

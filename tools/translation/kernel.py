@@ -14,7 +14,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from distlib.browser.translation import Words, in_lines
+from distlib.browser.translation import Say, Words, in_lines
 from distlib.figures.interactive import Interactive
 from tools.translation.segments import in_output
 
@@ -37,20 +37,43 @@ def speak(shell: Any, tables: str) -> None:
         return
     say = Words(json.loads(table.read_text(encoding="utf-8"))["words"]).say
 
-    def told(data: dict[str, Any]) -> dict[str, Any]:
-        ways = {"text/html": in_output, "text/plain": in_lines}
-        return {kind: ways[kind](value, say) if kind in ways else value for kind, value in data.items()}
-
-    write, publish, formatted = sys.stdout.write, shell.display_pub.publish, shell.displayhook.compute_format_data
-    figure: Callable[..., str] = Interactive._figure
-    sys.stdout.write = lambda text: write(in_lines(text, say))  # type: ignore[method-assign]
-    shell.display_pub.publish = lambda data, *more, **named: publish(told(data), *more, **named)
-
-    def in_chinese(result: Any) -> tuple[dict[str, Any], dict[str, Any]]:
-        data, more = formatted(result)
-        return told(data), more
-
-    shell.displayhook.compute_format_data = in_chinese
-    Interactive._figure = lambda *frame: in_output(figure(*frame), say)  # type: ignore[method-assign]
+    _translate_displays(shell, say)
+    _patch_outputs_without_hooks(say)
     # The browser writes the labels of a plot, in its own font. Matplotlib need not have the characters.
     warnings.filterwarnings("ignore", "Glyph .* missing from font")
+
+
+def _translate_displays(shell: Any, say: Say) -> None:
+    """Translate the results of cells and everything passed to `display`, using ipykernel's message hooks."""
+
+    def translate(message: dict[str, Any]) -> dict[str, Any]:
+        content = message["content"]
+        if "data" not in content:  # as in `clear_output`
+            return message
+        data = content["data"] = dict(content["data"])  # The original belongs to the caller of `display`.
+        if "text/html" in data:
+            data["text/html"] = in_output(data["text/html"], say)
+        if "text/plain" in data:
+            data["text/plain"] = in_lines(data["text/plain"], say)
+        return message
+
+    def register_in_this_thread() -> None:
+        for publisher in (shell.display_pub, shell.displayhook):
+            publisher.unregister_hook(translate)
+            publisher.register_hook(translate)
+
+    # A hook applies only to the thread that registered it, and JupyterLab runs widget callbacks in other threads.
+    # `pre_execute` fires in the right thread before each cell and each callback.
+    shell.events.register("pre_execute", register_in_this_thread)
+    register_in_this_thread()
+
+
+def _patch_outputs_without_hooks(say: Say) -> None:
+    """Translate printed text and the live view of a dial by replacing the methods that produce them."""
+    write = sys.stdout.write
+    figure: Callable[..., str] = Interactive._figure
+    # The stream's own hook runs in ipykernel's I/O thread on whatever has accumulated since the last flush. It would
+    # cut and join sentences depending on timing, so we translate each write instead.
+    sys.stdout.write = lambda text: write(in_lines(text, say))  # type: ignore[method-assign]
+    # A dial redraws itself by updating a widget, and ipywidgets has no hook for outgoing updates.
+    Interactive._figure = lambda *frame: in_output(figure(*frame), say)  # type: ignore[method-assign]
