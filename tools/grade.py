@@ -25,9 +25,13 @@ from distlib.project.grader.scoring import Result, first_failed
 
 Results: TypeAlias = list[tuple[int, Result]]
 SAID_BY_CLASSROOM = {
-    name: name.upper() + "_URL" * (name in ("commit", "release", "review")) for name in
-    ("classroom", "assignment", "commit", "release", "review")
-} | {"submission": "SUBMISSION_TAG"}  # fmt: skip
+    "classroom": "CLASSROOM",
+    "assignment": "ASSIGNMENT",
+    "commit": "COMMIT_URL",
+    "release": "RELEASE_URL",
+    "review": "REVIEW_URL",
+    "submission": "SUBMISSION_TAG",
+}
 """What Classroom 50 wants to hear again, and the variable in which it says so."""
 
 
@@ -48,7 +52,7 @@ def for_gradescope(results: Results) -> dict[str, Any]:
     tests = []
     for step, result in results:
         test = result.for_gradescope(step)
-        if image := "" if result.points else as_image(result):
+        if not result.points and (image := as_image(result)):
             test |= {"output_format": "html", "output": f"<pre>{escape(test['output'])}</pre>{image}"}
         tests.append(test)
     return {"tests": tests}

@@ -51,7 +51,9 @@ def _by_kind(outputs: Outputs) -> dict[str, str]:
     for output in outputs:
         for kind, content in _contents(output).items():
             text = content if isinstance(content, str) else _lines(content)
-            told[kind] = told.get(kind, "") + text + "\n" * (output["output_type"] != "stream")
+            if output["output_type"] != "stream":
+                text += "\n"
+            told[kind] = told.get(kind, "") + text
     told.pop(WIDGET_VIEW, None)
     return told
 

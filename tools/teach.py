@@ -93,9 +93,14 @@ def main() -> None:
             for kind, texts in zip(("questions", "answers"), zip(*pairs, strict=True), strict=True):
                 page = chosen.folder / kind / path.parent.name / f"{path.stem}.md"
                 page.parent.mkdir(parents=True, exist_ok=True)
-                title = re.search("# (.+?)\\\\n", path.read_text(encoding="utf-8"))[1]
-                page.write_text("\n\n".join([f"# {title}: {kind}", *texts]) + "\n", encoding="utf-8")
+                page.write_text("\n\n".join([f"# {_title(path)}: {kind}", *texts]) + "\n", encoding="utf-8")
     print(f"All is in {chosen.folder}")
+
+
+def _title(notebook: Path) -> str:
+    """Return the heading on the first line of a notebook."""
+    first_cell = json.loads(notebook.read_text(encoding="utf-8"))["cells"][0]
+    return "".join(first_cell["source"]).splitlines()[0].removeprefix("# ")
 
 
 def pack(name: str, folder: Path) -> None:
@@ -106,7 +111,7 @@ def pack(name: str, folder: Path) -> None:
     copy(ROOT / "tools" / "grade.py", folder)
     suite = {f"test_{name}.py": SUITE, "pytest.ini": "[pytest]\njunit_family = legacy\n"}  # which has room for points
     for file, text in {"setup.sh": SETUP, "run_autograder": RUN, "autograder.py": AUTOGRADER, **suite}.items():
-        (folder / file).write_text(text.format(name=name) if text != SETUP else text, encoding="utf-8")
+        (folder / file).write_text(text.format(name=name), encoding="utf-8")
         (folder / file).chmod(0o755)
     make_archive(str(folder), "zip", folder)
 

@@ -94,7 +94,7 @@ class Ahead(Search):
     @property
     def is_over(self) -> bool:
         """Whether a claim broke, or all was tried, or enough."""
-        return self.bound is not None or self._expanded == len(self.states)
+        return self.stopped_by is not None or self._expanded == len(self.states)
 
     def go_on(self) -> None:
         """Search for a moment."""
@@ -134,7 +134,9 @@ class WithoutFaults(Ahead):
         """Return the goals that can never come true, as far as that is soon known."""
         while not self.is_over and not all(1 in holds for holds in self._reached.values()):
             self._expand(self.states[self._expanded : self._expanded + 64])
-        return [] if self.bound else [goal for goal, holds in self._reached.items() if 1 not in holds]
+        if self.stopped_by is not None:
+            return []
+        return [goal for goal, holds in self._reached.items() if 1 not in holds]
 
 
 class Game:
@@ -201,7 +203,7 @@ class Game:
         self._ways |= {state: way[place:] for place, state in enumerate(way)}
         if way and way[0] != self._path[-1]:  # somebody has to crash while it boots
             self._ways[self._path[-1]] = [self._path[-1], *way]
-        if ahead.is_over and ahead.bound is None and not way:
+        if ahead.is_over and ahead.stopped_by is None and not way:
             self._safe.update(ahead.states)
 
     def has_looked(self) -> bool:
@@ -221,7 +223,8 @@ class Game:
         if state in self._safe:
             if self._run:
                 return "<p>From here on nobody can break it, whatever happens. Take something back.</p>"
-            arrives = ", as long as what was sent may still arrive" * bool(self.goals and self.space.network == "set")
+            assumes_delivery = bool(self.goals) and self.space.network == "set"
+            arrives = ", as long as what was sent may still arrive" if assumes_delivery else ""
             holds = f"It holds in all {len(self._safe):,} states that can follow{arrives}."
             return f'<div class="ds-won"><p><strong>Nobody can break it.</strong> {holds}</p></div>'
         steps = _count(self._ahead.steps_tried(), "step")
@@ -413,7 +416,7 @@ class Game:
 
 
 def _count(count: int, thing: str) -> str:
-    return f"{count} {thing}{'s' * (count != 1)}"
+    return f"{count} {thing}" if count == 1 else f"{count} {thing}s"
 
 
 def _say(value: object) -> str:

@@ -136,22 +136,29 @@ def in_html(markup: str, say: Say, lanes: Sequence[float] = ()) -> str:
         return right + found[2] + right
 
     def piece(found: re.Match[str]) -> str:
-        kind = found.lastgroup or ""
-        new = words = found[kind] if kind else ""
+        kind = found.lastgroup
+        if kind is None:  # A script or a style sheet.
+            return found[0]
+        words = found[kind]
         if kind == "data":  # of a dial
             new = re.sub(r'("(?:[^"\\]|\\.)*")(:?)', in_data, words)
         elif kind == "printed":
             new = escape(in_lines(unescape(words), say), quote=False)
         elif kind == "caption":  # in one piece, with its code between backticks
             new = re.sub("`([^`]+)`", r"<code>\1</code>", told(re.sub("</?code>", "`", words)))
-        elif kind:
+        else:
             new = told(words)
-        start, end = found.span(kind or 0)
-        return found.string[found.start() : start] + new + found.string[end : found.end()] if kind else found[0]
+        start, end = found.span(kind)
+        return found.string[found.start() : start] + new + found.string[end : found.end()]
 
     def in_data(found: re.Match[str]) -> str:
         text = json.loads(found[1])
-        new = text if found[2] else in_html(text, say, lanes) if text.startswith("<") else say(text) or text
+        if found[2]:  # A colon follows, so this string is a key.
+            new = text
+        elif text.startswith("<"):
+            new = in_html(text, say, lanes)
+        else:
+            new = say(text) or text
         return json.dumps(new, ensure_ascii=False).replace("</", r"<\/") + found[2]
 
     markup = READ.sub(piece, LEGEND.sub(legend, BESIDE.sub(beside, markup)))
@@ -188,7 +195,8 @@ def in_its_language(answer: Callable[Given, str]) -> Callable[Given, str]:
 
     @wraps(answer)
     def told(*arguments: Given.args, **named: Given.kwargs) -> str:
-        page[:] = map(str, arguments[1:2] or page)
+        if len(arguments) > 1:
+            page[0] = str(arguments[1])
         found, words = answer(*arguments, **named), words_of(page[0])
         if not words.table:
             return found

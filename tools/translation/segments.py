@@ -228,7 +228,7 @@ def _shown(notebook: dict[str, Any]) -> Iterator[str]:
         for output in cell.get("outputs", []):
             data = output.get("data", {})
             found: list[str] = []
-            in_output("".join(data.get("text/html", "")), found.append)  # type: ignore[arg-type]
+            in_output("".join(data.get("text/html", "")), found.append)
             yield from (
                 *found,
                 *(" ".join("".join(text).split()) for text in (output.get("text", ""), data.get("text/plain", ""))),
@@ -296,16 +296,30 @@ def hints(module: Path) -> Iterator[str]:
             case _:
                 continue
         found: list[str] = []
-        in_lines(text, found.append)  # type: ignore[arg-type]
+        in_lines(text, found.append)
         yield from (line for line in found if " " in line)
 
 
 def _field(part: ast.expr) -> str:
     """Return a part of an f-string as a field. What has a format is a number: any will do."""
-    if isinstance(part, ast.FormattedValue):
-        code = re.sub(r"\[-?\d+\]", "", ast.unparse(part.value))  # a number would be taken for one that is said
-        return "1" if part.format_spec else "s" if code.startswith("'s' * ") else f"{{{code}}}"
-    return str(part.value) if isinstance(part, ast.Constant) else ""
+    if not isinstance(part, ast.FormattedValue):
+        return str(part.value) if isinstance(part, ast.Constant) else ""
+    if part.format_spec:
+        return "1"
+    if _is_plural_ending(part.value):
+        return "s"
+    code = re.sub(r"\[-?\d+\]", "", ast.unparse(part.value))  # a number would be taken for one that is said
+    return f"{{{code}}}"
+
+
+def _is_plural_ending(expression: ast.expr) -> bool:
+    """Return whether an expression chooses between "s" and the empty string."""
+    match expression:
+        case ast.IfExp(body=ast.Constant(one), orelse=ast.Constant(other)):
+            return {one, other} == {"s", ""}
+        case ast.BinOp(left=ast.Constant("s"), op=ast.Mult()):
+            return True
+    return False
 
 
 # ---- Scripts and style sheets ----------------------------------------------------------------------------------------
@@ -321,13 +335,12 @@ def in_script(source: str, say: Say) -> str:
     """Replace the words that a script puts into the page. A template is one piece, with all that it has in braces."""
     written, done = [], 0
     while found := IN_SCRIPT.search(source, done):
-        start = end = found.end()
-        if found[0] in "\"'`":
-            end = _end_of_string(source, found.end(), found[0])
-        words = source[start:end]
-        written += [source[done:start], in_words(words, say)]
-        done = end + (found[0] in "\"'`")
-        written += source[end:done]
+        written.append(source[done : found.end()])
+        done = found.end()
+        if (quote := found[0]) in ('"', "'", "`"):
+            end = _end_of_string(source, done, quote)
+            written += [in_words(source[done:end], say), quote]
+            done = end + 1
     return "".join([*written, source[done:]])
 
 
