@@ -1,0 +1,16 @@
+"""The printable book contains every page, in order and with its pictures."""
+
+from bs4 import BeautifulSoup
+
+from tests.tools.example_page import PAGE
+from tools.paper import one_page
+
+
+def test_one_page_for_paper_has_all_pages_in_order_and_finds_their_pictures(tmp_path):
+    (tmp_path / "chapters").mkdir()
+    (tmp_path / "chapters" / "a.html").write_text(PAGE)
+    (tmp_path / "b.html").write_text(PAGE.replace("Locks", "Leases").replace("../c", "c"))
+    whole = BeautifulSoup(one_page(tmp_path, ["chapters/a", "b"]).read_text(), "html.parser")
+    assert [title.text for title in whole("h1")] == ["Locks", "Leases"]
+    assert {picture["src"] for picture in whole("img")} == {"c.png"}
+    assert {link["href"] for link in whole("a")} == {"https://example.org"}

@@ -1,0 +1,67 @@
+"""A Chinese kernel translates everything that it shows, whichever way the output reaches the reader."""
+
+import json
+
+import nbformat
+import pytest
+
+from tests.repository import ROOT
+from tools import chapter
+from tools.translation.kernel import START
+
+CELLS = {
+    "printed": "print('in doubt')",
+    "result": "from IPython.display import HTML, Pretty, clear_output\nHTML('<b>in doubt</b>')",
+    "displayed": "clear_output()\ndisplay(Pretty('in doubt'))",
+    "bundle": "bundle = {'text/plain': 'in doubt'}\ndisplay(bundle, raw=True)\nprint(bundle)",
+    "callback": """\
+import threading, comm
+channel = comm.create_comm()
+channel.on_msg(lambda message: display(Pretty('in doubt')))
+thread = threading.Thread(target=channel.handle_msg, args=[{}])
+thread.start()
+thread.join()""",
+    "dial": """\
+from distlib.figures.interactive import Dial, Frame, Interactive
+from distlib.figures.svg import Drawing
+draw = lambda size: Frame(Drawing(90, 90, ()), 'in doubt')
+*_, picture = Interactive(draw, [Dial('size', (1, 2), 1)], alt='A dial.', caption='A dial.').widget().children
+'>存疑</output>' in picture.value""",
+}
+
+
+@pytest.fixture(scope="module")
+def outputs(tmp_path_factory):
+    """Run all the cells in one kernel, and return each cell's outputs by name."""
+    folder = tmp_path_factory.mktemp("kernel")
+    (folder / "page.json").write_text(json.dumps({"words": {"in doubt": "存疑"}}))
+    startup = folder / "profile_default" / "startup"
+    startup.mkdir(parents=True)
+    (startup / "chinese.py").write_text(START.format(root=str(ROOT), tables=str(folder)))
+    cells = {name: nbformat.v4.new_code_cell(source) for name, source in CELLS.items()}
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("IPYTHONDIR", str(folder))
+        patch.setenv("JPY_SESSION_NAME", "page.ipynb")
+        chapter.run(nbformat.v4.new_notebook(cells=[*cells.values()]), folder, chapter.TIMEOUT_SECONDS, print)
+    return {name: cell.outputs for name, cell in cells.items()}
+
+
+def test_printed_text_is_translated(outputs):
+    assert "".join(output.text for output in outputs["printed"]) == "存疑\n"
+
+
+def test_the_result_of_a_cell_is_translated(outputs):
+    assert outputs["result"][0].data["text/html"] == "<b>存疑</b>"
+
+
+@pytest.mark.parametrize("cell", ["displayed", "bundle", "callback"])
+def test_a_display_is_translated(cell, outputs):
+    assert outputs[cell][0].data == {"text/plain": "存疑"}
+
+
+def test_displaying_a_bundle_does_not_change_it(outputs):
+    assert outputs["bundle"][1].text.strip() == "{'text/plain': 'in doubt'}"
+
+
+def test_the_live_view_of_a_dial_is_translated(outputs):
+    assert outputs["dial"][0].data["text/plain"] == "True"

@@ -1,0 +1,65 @@
+"""The text of a page can be replaced segment by segment without changing its markup or what its code does."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from tools.translate import text_of
+from tools.translation.segments import hints, in_code, in_markdown, in_notebook, in_script
+
+WITH_ALL = ["book/index.md", "book/your_own.md", "book/puzzles.md", "chapters/transactions/two_phase_commit.ipynb"]
+"""Pages that have, between them, all that pages are made of."""
+
+
+def same(text: str) -> str:
+    return text
+
+
+def words(text: str) -> str:
+    return " ".join(text.split())
+
+
+@pytest.mark.parametrize("name", WITH_ALL)
+def test_a_translation_that_says_the_same_changes_nothing(name: str) -> None:
+    if name.endswith(".md"):
+        assert words(in_markdown(text_of(name), same, None, same, same)) == words(text_of(name))
+        return
+    notebook = json.loads(text_of(name))
+    in_notebook(notebook, same, same, same)
+    for old, new in zip(json.loads(text_of(name))["cells"], notebook["cells"], strict=True):
+        assert words("".join(new["source"])) == words("".join(old["source"]))
+
+
+def test_a_translation_cannot_change_what_code_does() -> None:
+    with pytest.raises(ValueError, match="changes what this code does"):
+        in_code('print(f"{one} of 3")', {"{one} of 3": "3 个中有 {two} 个"}.get, "1 of 3")
+
+
+def test_comments_are_translated_in_code_that_is_only_shown() -> None:
+    shown = "```sh\n# ask first\nwait --until ready  # then write\n```"
+    said = {"ask first": "先问", "then write": "再写"}
+    told = in_markdown(shown, said.get, None, said.get)
+    assert told == shown.replace("ask first", "先问").replace("then write", "再写")
+
+
+def test_a_string_of_several_lines_stays_one_and_no_field_is_broken() -> None:
+    source = 'def wait():\n    """Wait a while."""\n    print("It waits "\n          f"for {banks + 1} banks.")\n'
+    said = {"Wait a while.": "等一会儿。", "It waits for {banks + 1} banks.": "有 {banks + 1} 家银行要等。"}
+    told = in_code(source, said.get, "It waits for 3 banks.")
+    assert told == source.replace("Wait a while.", "等一会儿。").replace(
+        '"It waits "\n          f"for {banks + 1} banks."', 'f"有 {banks + 1}"\n          f" 家银行要等。"'
+    )
+
+
+def test_the_words_of_a_script_are_found_and_its_code_is_left_alone() -> None:
+    script = 'say(`You said ${bets === 1 ? "one" : bets}.`); place.className = "bet told"; // "Not This"'
+    said = {'You said ${bets === 1 ? "one" : bets}.': "你猜了 ${bets} 次。"}
+    assert in_script(script, said.get) == script.replace(*next(iter(said.items())))
+
+
+@pytest.mark.parametrize("ending", ["'s' if steps != 1 else ''", "'' if steps == 1 else 's'", "'s' * (steps != 1)"])
+def test_a_hint_with_a_plural_ending_is_translated_in_its_plural_form(ending, tmp_path):
+    (tmp_path / "exercises.py").write_text(f'hint = f"It fails after {{steps:.0f}} step{{{ending}}}."')
+    assert [*hints(tmp_path / "exercises.py")] == ["It fails after 1 steps."]
