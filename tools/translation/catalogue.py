@@ -46,6 +46,7 @@ _SKIPPED_COMMENT = re.compile(r"#[,.:]|#~\|.*")
 """If a file ends with one of these comments, polib loses its last entry."""
 _LINE_BREAK_IN_STRING = re.compile(r'"\n(?:#\| )?"')
 
+_MARKDOWN = MarkdownIt()
 CODE = re.compile(r"(`+)(.+?)\1")
 ROLE = re.compile(r"(\{[\w:-]+\})`([^`]*)`")
 MATHEMATICS = re.compile(r"(?<![\\$])\$[^$]+\$")
@@ -213,7 +214,7 @@ def _in_markdown(text: str, translation: str) -> Iterator[str]:
     yield from (f"`{code}` is missing" for code in sorted(codes[0] - codes[1]))
     yield from _lost(LINK.findall(text), LINK.findall(translation), "the link ({})")
     yield from _lost(MATHEMATICS.findall(CODE.sub("", text)), MATHEMATICS.findall(CODE.sub("", translation)), "{}")
-    if "**" in re.sub("<code>.*?</code>", "", MarkdownIt().renderInline(translation)):
+    if "**" in re.sub("<code>.*?</code>", "", _MARKDOWN.renderInline(translation)):
         yield "a ** neither begins nor ends anything: inside of it, next to it, must be no punctuation and no space"
     if bool(BLOCK.match(text)) != bool(BLOCK.match(translation)):
         yield f"“{translation[:3]}” at the beginning would make a heading, an item or a quotation of it"
