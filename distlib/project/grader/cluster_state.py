@@ -20,7 +20,8 @@ from typing import Any
 
 from distlib.node import CancelTimer, Complete, Invoke, Node, Save, Send, SetTimer, World
 from distlib.project.grader.student_process import StoppedError, TooMuchError, one
-from distlib.project.messages import AppendEntries, Request, RequestVote, Vote
+from distlib.project.messages import Request
+from distlib.project.messages import promise as promise
 from distlib.runtimes.choices import Choice
 from distlib.runtimes.manual_run import Play
 from distlib.runtimes.trace import Kind
@@ -50,21 +51,6 @@ class Customer(Node[Any, Any]):
         node = replace(self, serial=serial + 1, operations=self.operations[1:], is_waiting=False)
         over = () if node.operations else tuple(map(CancelTimer, self.servers))
         return node, (Complete(result), *over)
-
-
-def promise(source: str, target: str, message: Any) -> Any:
-    """Return what is given away by a message: the lead of a term, or a vote in it, and to whom; or nothing.
-
-    Each group, which has the first letter of its servers, has terms of its own.
-    """
-    match message:
-        case AppendEntries(term):
-            return (source[0], term, "leader"), source
-        case RequestVote(term):
-            return (source[0], term, source), source
-        case Vote(term):
-            return (source[0], term, source), target
-    return None
 
 
 class Moment:
