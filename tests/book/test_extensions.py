@@ -4,16 +4,18 @@ from __future__ import annotations
 
 import importlib.util
 import json
-import subprocess
 import sys
+from contextlib import redirect_stderr
+from io import StringIO
 from pathlib import Path
 from types import ModuleType
-from typing import Any
+from typing import Any, NamedTuple
 
 import pytest
 from bs4 import BeautifulSoup
 from docutils import nodes
 from docutils.utils import new_document
+from sphinx.cmd.build import build_main
 
 from distlib.figures.figure import Figure
 from tests.book.page_rules import parse
@@ -21,9 +23,7 @@ from tests.repository import ROOT, pages_in_order, read
 
 EXTENSIONS = ROOT / "book" / "_ext"
 MIME_TYPE = "application/vnd.distlib.evidence+json"
-CONFIGURATION = f"""
-import sys
-sys.path.insert(0, {str(EXTENSIONS)!r})
+CONFIGURATION = """
 extensions = ["myst_nb", "sphinx_external_toc", "sphinx_exercise", "chapters", "ledger", "page_numbers"]
 project = "A small book"
 nb_execution_mode = "off"
@@ -67,6 +67,11 @@ def notebook(title: str, *rows: dict[str, Any]) -> str:
     return json.dumps({"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5})
 
 
+class Build(NamedTuple):
+    returncode: int
+    stderr: str
+
+
 class SmallBook:
     """A book with the chapters that it is given, and a page with the plan and the ledger."""
 
@@ -77,7 +82,7 @@ class SmallBook:
         page = f"# Plan\n\n{plan}\n\n```{{evidence-ledger}}\n```\n"
         (folder / "plan.md").write_text(page, encoding="utf-8")
 
-    def build(self, **chapters: str) -> subprocess.CompletedProcess[str]:
+    def build(self, **chapters: str) -> Build:
         """Write the chapters and build the book, with warnings as errors."""
         files = "".join(f"  - file: chapters/topic/{name}\n" for name in chapters)
         (self.folder / "_toc.yml").write_text(f"format: jb-book\nroot: plan\nchapters:\n{files}", encoding="utf-8")
@@ -85,8 +90,10 @@ class SmallBook:
             path = self.folder / "chapters" / "topic" / f"{name}.ipynb"
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text, encoding="utf-8")
-        command = [sys.executable, "-m", "sphinx", "-W", "-n", "--keep-going", "-q", self.folder, self.folder / "html"]
-        return subprocess.run(command, capture_output=True, text=True, check=False)
+        # Sphinx runs in this process, because importing it takes several times as long as building this book.
+        with redirect_stderr(StringIO()) as stderr:
+            returncode = build_main(["-W", "-n", "--keep-going", "-q", str(self.folder), str(self.folder / "html")])
+        return Build(returncode, stderr.getvalue())
 
     def page(self, name: str) -> BeautifulSoup:
         """Return the elements of a built page."""
@@ -99,7 +106,8 @@ class SmallBook:
 
 
 @pytest.fixture
-def small_book(tmp_path: Path) -> SmallBook:
+def small_book(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> SmallBook:
+    monkeypatch.syspath_prepend(EXTENSIONS)
     return SmallBook(tmp_path)
 
 

@@ -15,7 +15,8 @@ import pytest
 from tests.repository import ROOT
 from tools.bundle_python import MEMORY, live_cells, needed, pack, remember, written_cells
 
-CELLS = [(page, number) for page, cells in live_cells().items() for number in range(len(cells))]
+LIVE_CELLS = live_cells()
+CELLS = [(page, number) for page, cells in LIVE_CELLS.items() for number in range(len(cells))]
 INSTEAD = {("transactions/two_phase_commit", 1): "all or nothing", ("caching/coherence", 1): "wrong for a while only"}
 """Cells that simulate in the notebook, and what the page finds by exploration."""
 PAGE = """import json, sys
@@ -52,7 +53,7 @@ def printed(page: str, number: int) -> str:
 
 
 def test_a_page_says_what_the_notebook_says(packed: Path) -> None:
-    sources = [(live_cells()[page][number]["source"], page, number) for page, number in CELLS]
+    sources = [(LIVE_CELLS[page][number]["source"], page, number) for page, number in CELLS]
     for cell, answer in zip(CELLS, answers(packed, *sources), strict=True):
         expected = f'"{INSTEAD[cell]}" fails' if cell in INSTEAD else printed(*cell).strip()
         assert expected in answer, cell
@@ -62,7 +63,7 @@ def test_a_page_says_what_the_notebook_says(packed: Path) -> None:
 def test_a_page_accepts_the_right_answers(packed: Path) -> None:
     asked = []
     for page, number in CELLS:
-        if found := re.search(r"(\w+\.exercises\.\w+)\.check", live_cells()[page][number]["source"]):
+        if found := re.search(r"(\w+\.exercises\.\w+)\.check", LIVE_CELLS[page][number]["source"]):
             asked.append((f"{found[1]}.check({found[1]}.right[0])", page, number))
     for question, answer in zip(asked, answers(packed, *asked), strict=True):
         assert answer.startswith("<pre>Right"), question
@@ -111,8 +112,8 @@ def test_what_the_reader_took_away_is_named_and_no_line_is_blamed(packed: Path) 
 
 def test_the_exercise_of_the_core_concepts_takes_any_kind_of_answer(packed: Path) -> None:
     told = {"{1, 2}": "Right.", "[2, 1]": "Right.", "1": "not all", "{0, 1, 2}": "no order explains one of these"}
-    number = len(live_cells()["core_concepts"]) - 1
-    source = live_cells()["core_concepts"][number]["source"]
+    number = len(LIVE_CELLS["core_concepts"]) - 1
+    source = LIVE_CELLS["core_concepts"][number]["source"]
     asked = [(source.replace("my_answer = {2}", f"my_answer = {answer}"), "core_concepts", number) for answer in told]
     for words, answer in zip(told.values(), answers(packed, *asked), strict=True):
         assert words in answer

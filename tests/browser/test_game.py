@@ -17,9 +17,9 @@ from distlib.browser.game import LETTERS, Game
 from distlib.node import Complete, Invoke, Message, Node, Save, Send, SetTimer
 from distlib.runtimes.trace import Kind
 from distlib.transactions import two_phase_commit as tpc
-from tests.browser.test_cells import CELLS, PAGE, packed  # noqa: F401 - a fixture
+from tests.browser.test_cells import CELLS, LIVE_CELLS, PAGE, packed  # noqa: F401 - a fixture
 from tests.repository import ROOT
-from tools.bundle_python import WRITTEN, all_cells, live_cells, written_cells
+from tools.bundle_python import WRITTEN, all_cells, written_cells
 
 ALL_OR_NOTHING = {"all or nothing": tpc.all_or_nothing}
 
@@ -320,7 +320,7 @@ def ask_page(packed: Path, function: str, *asked: tuple[str, str, int]) -> list[
 
 
 def test_what_a_cell_explores_can_be_played_in_a_page(packed: Path) -> None:  # noqa: F811
-    cells = [(live_cells()[page][number]["source"], page, number) for page, number in CELLS]
+    cells = [(LIVE_CELLS[page][number]["source"], page, number) for page, number in CELLS]
     asked = [cell for cell in cells if re.search(r"\bexplore\(", cell[0])]
     asked += [cell for cell in cells if cell[1:] in {("transactions/two_phase_commit", 1), ("caching/coherence", 1)}]
     assert len(asked) > 4
@@ -329,7 +329,7 @@ def test_what_a_cell_explores_can_be_played_in_a_page(packed: Path) -> None:  # 
 
 
 def test_every_figure_of_an_explored_run_opens_as_a_game_a_step_before_its_end(packed: Path) -> None:  # noqa: F811
-    live, every = live_cells(), all_cells()
+    live, every = LIVE_CELLS, all_cells()
     cells = [
         (cell["source"], page, number)
         for page, known in every.items()

@@ -132,7 +132,8 @@ def test_links_and_directions_draw_independently():
 @pytest.mark.parametrize("probability", [0.02, 0.5])
 def test_the_fractions_lost_and_copied_are_as_probable_as_said(probability):
     link = Link(loss_probability=probability, duplicate_probability=probability)
-    trace = burst(link, 5 * MESSAGES).trace
+    # A Sink would copy its list of messages at every delivery, so the receiver is a node that keeps nothing.
+    trace = simulate({"a": Burst("b", 5 * MESSAGES), "b": Burst("a", 0)}, seed=1, network=Network(link)).trace
     sent, lost, copied, delivered = (
         len(trace.of(kind)) for kind in (Kind.SEND, Kind.LOSE, Kind.DUPLICATE, Kind.DELIVER)
     )
