@@ -69,6 +69,7 @@ def test_a_mistake_makes_a_sentence_false_or_lets_a_step_break_it(name: str, rul
         explain(**mistakes[rule], because=reasons).require_holds()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "number"), SENTENCES)
 def test_without_one_sentence_a_state_appears(name: str, number: int) -> None:
     protocol, reasons, _ = REASONS[name]

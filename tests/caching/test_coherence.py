@@ -62,6 +62,7 @@ NOT_NEEDED = {
 }
 
 
+@pytest.mark.slow
 def test_all_that_a_node_does_is_missed_by_a_claim():
     assert unnoticed(CLAIMS) == NOT_NEEDED
 
@@ -182,6 +183,7 @@ def test_a_crash_loses_what_was_sold_since_the_last_write():
     assert abs(Estimate.of_mean(np.array([cc.lost(seed) for seed in range(1000, 1100)])).z(unwritten)) < 3
 
 
+@pytest.mark.slow
 def test_a_useless_cache_passes_no_exercise():
     for what, cache in useless(cc.Cache).items():
         assert cc.exercises.fill.hint(cache), what
@@ -190,6 +192,7 @@ def test_a_useless_cache_passes_no_exercise():
         assert bool(cc.exercises.through.hint(cache)) is (what not in harmless), what
 
 
+@pytest.mark.slow
 def test_a_cache_with_endless_states_is_not_called_right():
     @dataclass(frozen=True)
     class Counts(ThroughCache):

@@ -47,6 +47,7 @@ NOT_NEEDED = {
 }
 
 
+@pytest.mark.slow
 def test_all_that_a_node_does_is_missed_by_a_claim():
     assert unnoticed(CLAIMS) == NOT_NEEDED
 

@@ -34,6 +34,7 @@ NOBODY_MISSES = {
 """What the chapter's claims hold without, and what it is good for."""
 
 
+@pytest.mark.slow
 def test_the_claims_miss_all_that_is_left_out_but_what_only_saves_time():
     nodes = scheduling.thieves()
     assert leave_out(nodes, crashes=1, **scheduling.claims(nodes)).unnoticed == [*NOBODY_MISSES]

@@ -56,6 +56,7 @@ NOT_NEEDED = {
 """What the claims hold without, and what it is good for."""
 
 
+@pytest.mark.slow
 def test_the_claims_miss_all_that_is_left_out_but_what_only_saves_time():
     answers = [omission for nodes, claims in CLAIMS.values() for omission in leave_out(nodes, **claims).tried]
     tried = {what.replace("Paperless", "") for what, _ in answers}

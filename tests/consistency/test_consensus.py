@@ -316,7 +316,11 @@ CLAIMS = {
     ),
     "whatever gets lost, there is an answer": begun(
         {"s1": asked(consensus.servers(2)["s1"]), "s2": REIGN["s2"]},
-        count=2, timers={"s2": 0}, crashes={"s2": 1}, repair=True, eventually_possible=SERVED,
+        count=2,
+        timers={"s2": 0},
+        crashes={"s2": 1},
+        repair=True,
+        eventually_possible=SERVED,
     ),
 }
 NOT_NEEDED = {
@@ -329,6 +333,7 @@ NOT_NEEDED = {
 }
 
 
+@pytest.mark.slow
 def test_all_that_a_node_does_is_missed_by_a_claim_or_in_nights_full_of_faults():
     left = lacking(CLAIMS).items()
     assert {what for what, kind in left if serves(**{kind.__name__.lower(): kind})} == NOT_NEEDED
@@ -355,6 +360,7 @@ PAXOS = {
 }
 
 
+@pytest.mark.slow
 def test_all_that_paxos_does_is_missed_by_a_claim():
     assert unnoticed(PAXOS) == {
         "Proposer.on_accepted: cancel timer",  # it would only ask again, and hear what is chosen

@@ -6,7 +6,7 @@ import pytest
 from distlib import explore
 from distlib.analysis.mutation_testing import leave_out
 from distlib.consistency import leader_election as le
-from distlib.exercise import exercises_of
+from tests.exercises import exercise_cases
 
 RULES = {"timers": {"lock": 1}, "always": {"nothing lost": le.nothing_lost}}
 ALONE = {"ann": le.Worker(jobs=2), "lock": le.Lock(), "disk": le.Disk()}
@@ -40,6 +40,7 @@ UNNOTICED = {
 }
 
 
+@pytest.mark.slow
 def test_what_nobody_would_miss():
     assert {*leave_out(ALONE, **RULES, **GOES_ON).unnoticed} == {*UNNOTICED}
 
@@ -76,7 +77,10 @@ def test_votes_split_as_often_as_predicted():
     assert abs(np.mean(rounds > 1) - predicted) < 3.5 * (predicted * (1 - predicted) / 300) ** 0.5
 
 
-@pytest.mark.parametrize("exercise", exercises_of(le.exercises).values(), ids=lambda exercise: exercise.identifier)
+INFINITE = [le.exercises.CountingDisk, le.exercises.NotingDisk]
+
+
+@pytest.mark.parametrize("exercise", exercise_cases(le.exercises, slow=INFINITE))
 def test_exercises_know_right_from_wrong(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)
     assert all(hint in exercise.hint(answer) for answer, hint in exercise.wrong)

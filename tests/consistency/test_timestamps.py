@@ -28,6 +28,7 @@ UNNOTICED = {
 }
 
 
+@pytest.mark.slow
 def test_what_nobody_would_miss():
     found = leave_out(ts.pair(), **IN_ORDER | {"clock_readings": (0.0,)}, **PROGRESS, crashes={"a": 1, "b": 1})
     assert {*found.unnoticed} == {*UNNOTICED}

@@ -69,6 +69,7 @@ UNNOTICED = {
 }
 
 
+@pytest.mark.slow
 def test_what_nobody_would_miss():
     assert {*leave_out(ONE_AFTER_ANOTHER, **EVERY_ORDER, **PROGRESS, crashes=1).unnoticed} == {*UNNOTICED}
 

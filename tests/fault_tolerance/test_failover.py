@@ -4,11 +4,11 @@ import pytest
 
 from distlib import explore
 from distlib.analysis.mutants import altered, leaving_out
-from distlib.exercise import exercises_of
 from distlib.fault_tolerance import failover as fo
 from distlib.fault_tolerance.failover.protocol import Monitor
 from distlib.node import Send, SetTimer
 from distlib.runtimes.simulator.simulation import simulate
+from tests.exercises import exercise_cases
 from tests.mutation_testing import unnoticed
 
 SAFE = {"always": {"nothing lost": fo.nothing_lost}}
@@ -48,6 +48,7 @@ NOT_NEEDED = {
 }
 
 
+@pytest.mark.slow
 def test_all_that_a_node_does_is_missed_by_a_claim():
     assert unnoticed(CLAIMS) == NOT_NEEDED
 
@@ -101,7 +102,10 @@ def test_a_primary_that_is_cut_off_loses_all_that_it_confirms_if_it_waits_for_no
         assert all(customer.confirmed for customer in waited.world.of(fo.Customer))
 
 
-@pytest.mark.parametrize("exercise", exercises_of(fo.exercises).values(), ids=lambda exercise: exercise.identifier)
+INFINITE = [fo.exercises.DoublingDatabase]
+
+
+@pytest.mark.parametrize("exercise", exercise_cases(fo.exercises, slow=INFINITE))
 def test_exercises_know_right_from_wrong(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)
     assert all(hint in exercise.hint(answer) for answer, hint in exercise.wrong)

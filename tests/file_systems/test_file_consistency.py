@@ -7,7 +7,6 @@ import pytest
 
 from distlib import explore
 from distlib.analysis.mutation_testing import leave_out
-from distlib.exercise import exercises_of
 from distlib.file_systems import file_consistency as fc
 from distlib.file_systems.file_consistency.leases import Loan
 from distlib.file_systems.file_consistency.protocol import Written
@@ -16,6 +15,7 @@ from distlib.mathematics.latency import Exponential
 from distlib.node import Send
 from distlib.runtimes.faults import Crash, Link, Network
 from distlib.runtimes.simulator.simulation import simulate
+from tests.exercises import exercise_cases
 
 EVERY_WAY = {"crashes": 1, "always": {"nothing lost": fc.nothing_lost}, "sometimes": {"complete": fc.complete}}
 WAY_OUT = {"eventually_possible": {"told": fc.told}, "repair": True}
@@ -242,7 +242,10 @@ def test_without_the_version_vector_old_lines_come_back():
     assert explore(fc.laptops(1, 2, file=Union), always={"agree": fc.agree}).violations
 
 
-@pytest.mark.parametrize("exercise", exercises_of(fc.exercises).values(), ids=lambda exercise: exercise.identifier)
+INFINITE = [fc.exercises.MergingServer]
+
+
+@pytest.mark.parametrize("exercise", exercise_cases(fc.exercises, slow=INFINITE))
 def test_exercises_know_right_from_wrong(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)
     for answer, hint in exercise.wrong:

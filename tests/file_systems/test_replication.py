@@ -96,6 +96,7 @@ def test_another_broker_goes_on_if_the_primary_is_dead_for_good_unless_the_contr
     assert explore(nodes | {"controller": idle}, **goal).stuck
 
 
+@pytest.mark.slow
 def test_the_claims_miss_all_that_is_left_out_but_what_others_make_good():
     """The controller crashes once, and may take the first primary for dead; or that is dead indeed."""
     claims = {"timers": rep.silent("b1"), "always": EVERY_WAY["always"], "max_states": 30_000, **WAY_OUT}

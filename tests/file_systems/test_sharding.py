@@ -8,10 +8,10 @@ import pytest
 from distlib import explore
 from distlib.analysis.mutants import useless
 from distlib.analysis.mutation_testing import leave_out
-from distlib.exercise import exercises_of
 from distlib.file_systems import sharding
 from distlib.node import Save, Send
 from distlib.runtimes.faults import Crash, CrashAfterEffect
+from tests.exercises import exercise_cases
 
 BACK = ("s1", "s2", "s1")
 EVERY_WAY = {
@@ -42,6 +42,7 @@ def test_a_move_loses_no_write_and_can_end_whoever_crashes(places, crashes, stat
     assert found.states == states
 
 
+@pytest.mark.slow
 def test_the_claims_miss_all_that_is_left_out_but_what_only_saves_time():
     tidy = {"sometimes": {"tidy": sharding.tidy}}
     assert leave_out(sharding.chunk(), **EVERY_WAY, **tidy).unnoticed == [*NOBODY_MISSES]
@@ -167,7 +168,10 @@ def test_a_server_of_no_use_is_not_told_that_it_is_right(wrong):
     assert sharding.exercises.take.hint(useless(sharding.Server)[wrong])
 
 
-@pytest.mark.parametrize("exercise", exercises_of(sharding.exercises).values(), ids=lambda each: each.identifier)
+INFINITE = [sharding.exercises.CountingServer]
+
+
+@pytest.mark.parametrize("exercise", exercise_cases(sharding.exercises, slow=INFINITE))
 def test_exercises_know_right_from_wrong(exercise):
     assert all(exercise.hint(answer) is None for answer in exercise.right)
     assert all(hint in exercise.hint(answer) for answer, hint in exercise.wrong)

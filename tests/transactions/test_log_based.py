@@ -25,6 +25,7 @@ def test_so_it_is_if_messages_are_lost_for_good():
     assert not few.stuck
 
 
+@pytest.mark.slow
 def test_all_that_a_node_does_is_missed_by_the_claim():
     assert leave_out(lb.business(customers=TWO), crashes=1, repair=True, **ONE_EACH).unnoticed == [
         # Both boot by calling `on_timer`, which sets the timer that sends it again.

@@ -41,7 +41,8 @@ CLAIMS = {
     "who is left ends it": begun(ONE_DEAD, **IN_TIME, sometimes={"ended": ended}),
     "and agrees, whoever dies then": begun(ONE_DEAD, **IN_TIME, crashes=2, restarts=0),
     "nobody waits for the coordinator": (
-        TWO, IN_TIME | {"crashes": {"coordinator": 1}, "restarts": 0, "eventually_possible": {"ended": ended}}
+        TWO,
+        IN_TIME | {"crashes": {"coordinator": 1}, "restarts": 0, "eventually_possible": {"ended": ended}},
     ),
     "all agree, whoever dies": (TWO, IN_TIME | {"crashes": 3, "restarts": 0}),
 }
@@ -58,6 +59,7 @@ NOT_NEEDED = {
 }
 
 
+@pytest.mark.slow
 def test_all_that_a_node_does_is_missed_by_a_claim():
     assert unnoticed(CLAIMS) == NOT_NEEDED
 

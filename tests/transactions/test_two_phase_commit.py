@@ -44,6 +44,7 @@ NOT_NEEDED = {
 }
 
 
+@pytest.mark.slow
 def test_all_that_a_node_does_is_missed_by_a_claim():
     assert unnoticed(CLAIMS) == NOT_NEEDED
 
@@ -151,6 +152,7 @@ def test_the_neighbour_may_be_written_in_another_way_and_must_not_be_useless():
         assert tpc.exercises.neighbour.hint(bank), what
 
 
+@pytest.mark.slow
 def test_a_bank_with_endless_states_is_not_called_right():
     @dataclass(frozen=True)
     class Counts(tpc.Bank):
