@@ -46,13 +46,43 @@ stops_at_failures = True
 
 
 def claim(what: str, *, unit: str = "", within: float = 0.05, **ways: Any) -> None:
-    """Hold what was reached in several ways against each other, print the line, and record it.
+    """Check that results obtained in different ways agree, and display them in one line.
 
-    The ways are `predicted`, `simulated`, `checked`, `explained` and `measured`. Each is a number, a word, samples, an
-    :class:`~distlib.mathematics.estimates.Estimate`, an exploration, or an explanation. If two disagree, or an estimate
-    is too coarse to tell, this is an AssertionError; a reader's session shows it and goes on.
+    The first result that you name is the reference, and the others are compared with it. An estimate must lie within
+    three standard errors of the reference, and a measured number may instead differ by the fraction `within`. Other
+    values must be equal, up to rounding. An exploration or an explanation must have found that its properties hold.
 
-    `within` is how far an interval may reach to either side, and a measured number may be off, as a share of the value.
+    Parameters
+    ----------
+    what : str
+        The quantity or property that the claim is about.
+    unit : str
+        The unit to print after each value.
+    within : float
+        A fraction of the value. It limits both the half-width of a confidence interval and the error of a measurement.
+    **ways
+        One or more of ``predicted``, ``simulated``, ``checked``, ``explained`` and ``measured``. Each is a number, a
+        string, a sequence of samples, an :class:`~distlib.mathematics.estimates.Estimate` or the result of
+        :func:`~distlib.explore`; ``explained`` takes the result of :func:`~distlib.explain`. Samples are reduced to
+        their mean, or to a proportion if they are booleans.
+
+    Returns
+    -------
+    None
+        The line is displayed under the notebook's cell, together with a record for the book's evidence ledger.
+
+    Raises
+    ------
+    AssertionError
+        If two results disagree, or a confidence interval is too wide to tell. Under ``make lab`` the failure is
+        printed instead, so that you can keep experimenting.
+
+    Examples
+    --------
+    >>> from distlib import claim
+    >>> claim("messages", predicted=6, simulated=7)
+    Traceback (most recent call last):
+    AssertionError: messages: predicted 6, simulated 7. simulated and predicted are not the same.
     """
     try:
         _hold(what, unit, within, ways)

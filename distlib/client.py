@@ -17,7 +17,21 @@ from distlib.node import CancelTimer, Complete, Invoke, Message, Node, Send, Set
 
 @dataclass(frozen=True)
 class Request(Message):
-    """Client to server: do this, once, however often you hear of it."""
+    """A client's request to a server, which must execute it only once, however many duplicates arrive.
+
+    Parameters
+    ----------
+    serial : int
+        The client's sequence number for this request. Retries carry the same number.
+    operation : hashable
+        What the server should do.
+
+    Examples
+    --------
+    >>> from distlib.client import Request
+    >>> print(Request(1, ("read",)))
+    request 1 ('read',)
+    """
 
     serial: int
     operation: Any
@@ -25,7 +39,21 @@ class Request(Message):
 
 @dataclass(frozen=True)
 class Answer(Message):
-    """Server to client: request `serial` is done, and this came out."""
+    """A server's reply to a :class:`Request` that it has executed.
+
+    Parameters
+    ----------
+    serial : int
+        The sequence number of the request.
+    result : hashable
+        What the operation returned.
+
+    Examples
+    --------
+    >>> from distlib.client import Answer
+    >>> print(Answer(1, "ok"))
+    answer 1 ok
+    """
 
     serial: int
     result: Any
@@ -33,7 +61,30 @@ class Answer(Message):
 
 @dataclass(frozen=True)
 class Client(Node):
-    """Asks for one operation after another, each until there is an answer."""
+    """A client that performs operations one after another and retries each until a server answers.
+
+    It sends a :class:`Request`, waits for the matching :class:`Answer`, and records both in the history. It saves
+    nothing, so don't let it restart after a crash: it would reuse its sequence numbers.
+
+    Parameters
+    ----------
+    servers : tuple of str
+        The servers' names. The client starts with the first and moves to the next after each timeout.
+    operations : tuple
+        The operations still to perform. There must be at least one at the start.
+    patience : (float, float)
+        The shortest and the longest timeout, in seconds.
+    serial : int
+        The sequence number of the current request.
+
+    Examples
+    --------
+    >>> from distlib.client import Client
+    >>> client = Client(("s1", "s2"), operations=(("read",),))
+    >>> client, effects = client.on_timer("ask again")
+    >>> print(effects[0])
+    send request 1 ('read',) to s2
+    """
 
     servers: tuple[str, ...]
     operations: tuple[Any, ...]

@@ -42,12 +42,10 @@ import math
 from collections.abc import Callable, Hashable, Mapping
 from dataclasses import dataclass, field
 from types import EllipsisType, ModuleType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from distlib.runtimes.explorer.exploration import Exploration, Verdict
 from distlib.runtimes.validation import quoted
-
-if TYPE_CHECKING:
-    from distlib.runtimes.explorer.exploration import Exploration
 
 __all__ = ["Check", "Exercise", "choice", "exercises_of", "number", "unproved"]
 
@@ -57,12 +55,36 @@ Check = Callable[[Any], str | None]
 
 @dataclass(frozen=True)
 class Exercise:
-    """A question with its check.
+    """A question that checks your answer. Each chapter's package has its own in the module ``exercises``.
 
-    The question is summed up in one sentence; the chapter has it in full. The check returns a hint for a wrong answer
-    and None for a right one, and may raise if the answer is of another kind. It must accept all that are `right`, and
-    draw the hint of each that is `wrong`: pairs of an answer and a part of its hint. Who is right is told the
-    `explanation`.
+    Parameters
+    ----------
+    identifier : str
+        A short name, used in error messages.
+    question_summary : str
+        The question in one sentence. The chapter states it in full.
+    check_answer : callable
+        Takes an answer and returns a hint if it is wrong, or None if it is right. It may raise an exception for an
+        answer of the wrong type.
+    right : tuple
+        At least one answer that the check must accept. The tests try each.
+    wrong : tuple of (answer, str)
+        At least one wrong answer, each with part of the hint that it must produce.
+    explanation : str
+        What to print after a right answer. By default the question is repeated.
+
+    Examples
+    --------
+    >>> from distlib.exercise import Exercise
+    >>> quorum = Exercise(
+    ...     "quorum",
+    ...     "How many of five servers are a majority?",
+    ...     lambda answer: None if answer == 3 else "More than half.",
+    ...     right=(3,),
+    ...     wrong=((2, "half"),),
+    ... )
+    >>> quorum.check(2)
+    Not yet. More than half.
     """
 
     identifier: str
@@ -83,9 +105,9 @@ class Exercise:
             raise ValueError(f"`wrong` must be pairs of an answer and a part of its hint, got {self.wrong!r}")
 
     def hint(self, answer: Any) -> str | None:
-        """Return a hint if `answer` is wrong, and None if it is right.
+        """Return a hint if `answer` is wrong, or None if it is right.
 
-        An answer that the check cannot take is wrong, and the hint says what went wrong with it.
+        If the check raises an exception, the answer counts as wrong and the hint quotes the error.
         """
         if isinstance(answer, EllipsisType):
             return "There is no answer yet."
@@ -98,7 +120,7 @@ class Exercise:
         return hint
 
     def check(self, answer: Any) -> None:
-        """Print whether `answer` is right, or a hint. Never raises on an answer, so that a notebook goes on."""
+        """Print whether `answer` is right, or a hint. A wrong answer never raises, so the notebook keeps running."""
         if isinstance(answer, EllipsisType):
             print(f"Not answered yet: {self.question_summary}")
         elif (hint := self.hint(answer)) is not None:
@@ -107,7 +129,7 @@ class Exercise:
             print(f"Right: {self.explanation or self.question_summary}")
 
     def require(self, answer: Any) -> None:
-        """Assert that `answer` is right: for solutions."""
+        """Raise an AssertionError unless `answer` is right. The chapters' solutions use this."""
         if (hint := self.hint(answer)) is not None:
             raise AssertionError(f"{self.identifier}: {answer!r} is not right. {hint}")
 
@@ -184,11 +206,13 @@ def unproved(*explorations: Exploration) -> str | None:
     >>> judge(tpc.Bank)
     """
     for found in explorations:
-        if found.verdict.value == "violated":
+        if found.verdict is Verdict.VIOLATED:
             return f"{found}"
-        if found.verdict.value == "bounds reached" and found.bound != "within":
+        if found.verdict is Verdict.BOUNDS_REACHED and found.bound != "within":
             told = f"Nothing went wrong in {found.states:,} states.\nBut there are more, so this proves nothing."
-            return told + f"\n{found.growing} so far. Must it remember that?" * bool(found.growing)
+            if found.growing:
+                told += f"\n{found.growing} so far. Must it remember that?"
+            return told
     return None
 
 

@@ -1,54 +1,28 @@
-r"""What a node is: a value whose handlers return the next value and what to do.
+"""A protocol is a set of nodes. A node is an immutable value whose handlers return its new state and its effects.
 
-Theory of operation
--------------------
-A protocol is a frozen dataclass. Its handlers take one stimulus (a start, a message, a timer, a reading
-of the clock) and return a :data:`Step`: the next node, and an ordered tuple of *effects* that a runtime
-carries out. Nothing in a handler touches a socket, a disk, a clock or a source of randomness. So one class runs
-unchanged in a simulation, in an exploration of every interleaving, and over real sockets.
+You write a node as a frozen dataclass derived from :class:`Node`. Each handler takes one input (a start, a message,
+a timeout or a clock reading) and returns a pair: the new node, and a tuple of *effects* for the runtime to carry out.
+Because handlers never touch a socket, a disk, a clock or a random generator, the same class runs unchanged in the
+simulator, in the model checker and over real sockets.
 
-The contract between a node and any runtime:
+Every runtime follows the same contract:
 
-1. **Effects apply in order, one at a time.** A crash may fall between any two of them. What a node promises in
-   a :class:`Send` it must have put into a :class:`Save` *before* it in the same tuple, or in an earlier step.
-2. **A save replaces the whole durable value.** A forced save (the default) is on disk before the next
-   effect applies. An unforced one may be lost by a crash until a later forced save follows it: a simulation loses it
-   always, an exploration tries both.
-3. **A crash keeps the durable value and nothing else.** Recovery calls :meth:`Node.on_start` with it, on the
-   *initial* node, so that volatile state cannot leak through a crash. Timers die with the crash.
-4. **A timer has a name.** Setting it again replaces it; it fires once. Durations are ranges: a simulation draws
-   from them with its seed, an exploration ignores them, a network sleeps.
-5. **A message may be lost, duplicated, delayed and reordered**, as far as the protocol's docstring does not
-   assume otherwise.
-6. **Handlers are pure.** The same node and the same stimulus give the same step, always. A node never changes itself.
-   Fields are hashable, and sets are iterated through :func:`sorted`, or a run would depend on the hash seed.
+1. **Effects are applied in order, one at a time.** A node can crash between any two of them. If a :class:`Send`
+   makes a promise, the :class:`Save` that backs it must come earlier in the tuple, or in an earlier step.
+2. **A save replaces the node's whole durable value.** A forced save (the default) reaches the disk before the next
+   effect is applied. A crash can lose an unforced save until a forced one follows it: the simulator always loses it,
+   and the model checker tries both outcomes.
+3. **Only the durable value survives a crash.** Recovery passes it to :meth:`Node.on_start` of the *initial* node,
+   so volatile state can't leak through. A crash also cancels all the node's timers.
+4. **A timer has a name and fires once.** Setting it again replaces it. Its duration is a range, from which the
+   simulator samples. The model checker ignores durations, and the socket runtime really waits.
+5. **Messages can be lost, duplicated, delayed and reordered**, unless a protocol's docstring assumes otherwise.
+6. **Handlers are pure.** The same node and the same input always give the same result, and a node never modifies
+   itself. Its fields must be hashable, so use a :class:`Map` instead of a dictionary. Iterate over sets with
+   ``sorted``, or the run will depend on Python's hash seed.
 
-A field that holds a table is a :class:`Map`.
-
-A message is a frozen dataclass over :class:`Message`. `Prepare(transfer, amount)` from a coordinator is handed to
-`on_prepare(coordinator, transfer, amount)`.
-
-A handler that has nothing to do returns ``self, ()``: the same object, not a copy. Runtimes take this to mean
-that the stimulus was ignored.
-
->>> from dataclasses import dataclass, replace
->>> @dataclass(frozen=True)
-... class Ping(Message):
-...     number: int
->>> @dataclass(frozen=True)
-... class Echo(Node):
-...     seen: int = 0
-...     def on_start(self, saved):
-...         return replace(self, seen=saved or 0), ()
-...     def on_ping(self, source, number):
-...         node = replace(self, seen=self.seen + 1)
-...         return node, (Save(node.seen), Send(source, Ping(number)))
->>> node, effects = Echo().on_message("client", Ping(7))
->>> node.seen
-1
->>> print(*effects, sep="\n")
-save 1
-send ping 7 to client
+To ignore an input, a handler returns ``self, ()``. The runtimes recognize this only if it is the same object, so
+don't return a copy.
 """
 
 from __future__ import annotations
@@ -70,19 +44,33 @@ NEVER_CHANGES = "a node never changes itself: return `replace(self, …)` from i
 
 
 class Outcome(Enum):
-    """How an operation of a client ended, as far as the client knows."""
+    """How a client's operation ended, as far as the client knows."""
 
     OK = "ok"
-    """It took effect."""
+    """The operation took effect."""
     FAIL = "fail"
-    """It did not, and never will."""
+    """The operation did not take effect and never will."""
     UNKNOWN = "unknown"
-    """It may have taken effect, or may yet: the client gave up waiting."""
+    """The client stopped waiting. The operation may have taken effect, or may still do so."""
 
 
 @dataclass(frozen=True, slots=True)
 class Send:
-    """Hand a hashable message to the network. It may never arrive, also if it is for the sender itself."""
+    """Send a message to a node. The message may never arrive, even if a node sends it to itself.
+
+    Parameters
+    ----------
+    target : str
+        The name of the receiving node.
+    message : hashable
+        What to send, usually a :class:`Message`.
+
+    Examples
+    --------
+    >>> from distlib.node import Send
+    >>> print(Send("server", "ping"))
+    send ping to server
+    """
 
     target: str
     message: Any
@@ -93,10 +81,21 @@ class Send:
 
 @dataclass(frozen=True, slots=True)
 class Save:
-    """Replace the node's durable value, which is hashable. :meth:`Node.on_start` gets it back after a crash.
+    """Replace the node's durable value, which :meth:`Node.on_start` receives after a crash.
 
-    The next effect waits until a `forced` save is on disk. An unforced one is free and may be lost by a crash, until a
-    later forced save carries it along.
+    Parameters
+    ----------
+    value : hashable
+        Everything that the node needs to recover.
+    forced : bool
+        If true, the next effect waits until the value is on disk, as with ``fsync``. An unforced save takes no time,
+        but a crash can lose it until a forced save follows.
+
+    Examples
+    --------
+    >>> from distlib.node import Save
+    >>> print(Save("committed", forced=False))
+    save committed (unforced)
     """
 
     value: Hashable
@@ -108,9 +107,21 @@ class Save:
 
 @dataclass(frozen=True, slots=True)
 class SetTimer:
-    """Ask for :meth:`Node.on_timer` to be called once, after a duration in a range, in seconds on the node's own clock.
+    """Have :meth:`Node.on_timer` called once, after a delay.
 
-    A timer of that name that is already set is replaced.
+    Parameters
+    ----------
+    name : hashable
+        Passed to the handler. A pending timer with the same name is replaced.
+    range_seconds : (float, float)
+        The shortest and the longest delay, measured on the node's own clock. Give the same number twice for a fixed
+        delay.
+
+    Examples
+    --------
+    >>> from distlib.node import SetTimer
+    >>> print(SetTimer("election", (0.15, 0.3)))
+    set timer election (0.15 to 0.3 s)
     """
 
     name: Hashable
@@ -131,7 +142,19 @@ class SetTimer:
 
 @dataclass(frozen=True, slots=True)
 class CancelTimer:
-    """Forget a timer. To cancel one that is not set does nothing."""
+    """Cancel a timer. If the timer isn't pending, nothing happens.
+
+    Parameters
+    ----------
+    name : hashable
+        The name that was given to :class:`SetTimer`.
+
+    Examples
+    --------
+    >>> from distlib.node import CancelTimer
+    >>> print(CancelTimer("election"))
+    cancel timer election
+    """
 
     name: Hashable
 
@@ -141,10 +164,21 @@ class CancelTimer:
 
 @dataclass(frozen=True, slots=True)
 class ReadClock:
-    """Ask for a reading of the node's own clock, which may be skewed and may drift.
+    """Read the node's own clock, which may be skewed and may drift.
 
-    The clock is read in its place among the effects. :meth:`Node.on_clock` gets the reading, with the name, when all
-    effects of the step have applied, before any other stimulus.
+    The clock is read when this effect's turn comes. :meth:`Node.on_clock` receives the reading after the step's
+    remaining effects have been applied, and before any other input.
+
+    Parameters
+    ----------
+    name : hashable
+        Passed to the handler, so that it knows what the reading is for.
+
+    Examples
+    --------
+    >>> from distlib.node import ReadClock
+    >>> print(ReadClock("lease"))
+    read clock for lease
     """
 
     name: Hashable
@@ -155,9 +189,18 @@ class ReadClock:
 
 @dataclass(frozen=True, slots=True)
 class Invoke:
-    """Record that this client begins an operation. A client has at most one open at a time.
+    """Record in the history that this client starts an operation. A client can have only one in progress.
 
-    The operation is what the sequential model of the checker understands.
+    Parameters
+    ----------
+    operation : hashable
+        The operation in the form that the judge's :class:`~distlib.judge.Model` expects: ``(name, *arguments)``.
+
+    Examples
+    --------
+    >>> from distlib.node import Invoke
+    >>> print(Invoke(("write", 1)))
+    invoke ('write', 1)
     """
 
     operation: Hashable
@@ -168,7 +211,23 @@ class Invoke:
 
 @dataclass(frozen=True, slots=True)
 class Complete:
-    """Record how this client's open operation ended: what came back, if anything did, and what the client knows."""
+    """Record in the history how this client's current operation ended.
+
+    Parameters
+    ----------
+    result : hashable
+        What the operation returned, if anything.
+    outcome : Outcome
+        Whether the operation took effect, as far as the client knows.
+
+    Examples
+    --------
+    >>> from distlib.node import Complete, Outcome
+    >>> print(Complete(7))
+    complete (ok) 7
+    >>> print(Complete(outcome=Outcome.UNKNOWN))
+    complete (unknown)
+    """
 
     result: Hashable = None
     outcome: Outcome = Outcome.OK
@@ -187,8 +246,15 @@ def words(name: Hashable) -> str:
 
 
 class Message:
-    """The base of messages, which are frozen dataclasses: in a trace each is its name and its values, in a few words.
+    """The base class of messages. Derive a frozen dataclass from it for each type of message.
 
+    The class's name selects the handler: a ``RequestVote(term)`` is passed to ``on_request_vote(source, term)``.
+    Traces and diagrams show a message as its name followed by its values.
+
+    Examples
+    --------
+    >>> from dataclasses import dataclass
+    >>> from distlib.node import Message
     >>> @dataclass(frozen=True)
     ... class RequestVote(Message):
     ...     term: int
@@ -214,10 +280,19 @@ def spaced(name: str) -> str:
 
 
 class Map(dict[Any, Any]):
-    """A small dictionary that never changes: what a node keeps, and what it writes to disk.
+    """An immutable, hashable dictionary with sorted keys, for use in nodes, messages and durable values.
 
-    It can be hashed, and keeps its keys in order. `|` adds entries and `-` takes keys out.
+    ``map | {key: value}`` returns a new map with entries added or replaced, and ``map - {key}`` returns one without
+    those keys.
 
+    Parameters
+    ----------
+    *args, **entries
+        The initial entries, as for ``dict``.
+
+    Examples
+    --------
+    >>> from distlib.node import Map
     >>> log = Map(t1="committed")
     >>> print(log | {"t2": "aborted"})
     t1 committed, t2 aborted
@@ -261,10 +336,33 @@ Step: TypeAlias = tuple[NodeT, Effects]
 
 
 class Node(ABC, Generic[MessageT, SavedT]):
-    """The base of every protocol: a frozen dataclass with the handlers below.
+    r"""The base class of nodes. Derive a frozen dataclass from it and write the handlers that you need.
 
-    A message is handed to the method that is named after its class, with its values. A node that does the same with
-    all messages overrides :meth:`on_message` instead.
+    Every node needs :meth:`on_start`, and one handler for each type of :class:`Message` that it receives. Each handler
+    returns the new node and a tuple of effects.
+
+    Examples
+    --------
+    >>> from dataclasses import dataclass, replace
+    >>> from distlib.node import Message, Node, Save, Send
+    >>> @dataclass(frozen=True)
+    ... class Ping(Message):
+    ...     number: int
+    >>> @dataclass(frozen=True)
+    ... class Echo(Node):
+    ...     seen: int = 0
+    ...     def on_start(self, saved):
+    ...         return replace(self, seen=saved or 0), ()
+    ...     def on_ping(self, source, number):
+    ...         node = replace(self, seen=self.seen + 1)
+    ...         reply = Send(source, Ping(number))
+    ...         return node, (Save(node.seen), reply)
+    >>> node, effects = Echo().on_message("client", Ping(7))
+    >>> node.seen
+    1
+    >>> print(*effects, sep="\n")
+    save 1
+    send ping 7 to client
     """
 
     __slots__ = ()
@@ -278,13 +376,17 @@ class Node(ABC, Generic[MessageT, SavedT]):
 
     @abstractmethod
     def on_start(self, saved: SavedT | None) -> Step[Self]:
-        """Boot for the first time (`saved` is None) or recover after a crash (`saved` is the durable value).
+        """Handle the first boot, or recover after a crash. The runtime always calls this on the initial node.
 
-        Runtimes call it on the initial node. A node that crashed before its first save starts with None, too.
+        `saved` is the durable value. It is None on the first boot, and after a crash that came before the first save.
         """
 
     def on_message(self, source: str, message: MessageT) -> Step[Self]:
-        """Take a message that `source` sent. By default the method that is named after its class takes its values."""
+        """Handle a message from the node named `source`.
+
+        By default this passes the message's fields to the handler that is named after its class. Override it to treat
+        all messages alike.
+        """
         handler = getattr(self, handler_of(type(message)), None)
         if handler is None:
             raise NotImplementedError(f"{type(self).__name__} got {message!r} but has no {handler_of(type(message))}")
@@ -292,17 +394,18 @@ class Node(ABC, Generic[MessageT, SavedT]):
         return step
 
     def on_timer(self, name: Any) -> Step[Self]:
-        """Take the firing of the timer `name`. A node that sets timers overrides this."""
+        """Handle the expiry of the timer `name`. A node that uses :class:`SetTimer` must override this."""
         raise NotImplementedError(f"{type(self).__name__} set the timer {name!r} but has no on_timer")
 
     def on_clock(self, name: Any, reading_seconds: float) -> Step[Self]:
-        """Take the reading that a :class:`ReadClock` asked for. A node that reads its clock overrides this."""
+        """Handle a clock reading. A node that uses :class:`ReadClock` must override this."""
         raise NotImplementedError(f"{type(self).__name__} read its clock for {name!r} but has no on_clock")
 
     def label(self) -> str | tuple[str, str]:
-        """Say in a word or two how this node stands: a diagram writes it beside its lane.
+        """Describe the node's state in a word or two, which diagrams write beside its lane.
 
-        The word may come with a tone, as in ``"in doubt", "wait"``: "good", "bad", "wait" or "calm".
+        To colour the label, return it with one of the tones ``"good"``, ``"bad"``, ``"wait"`` and ``"calm"``, as in
+        ``("in doubt", "wait")``.
         """
         return ""
 
@@ -347,11 +450,29 @@ def _is_value(part: Any) -> bool:
 
 @dataclass(frozen=True)
 class World:
-    """What an invariant sees: every node at one instant. Runtimes make it; predicates beside the protocols read it.
+    """The global state at one instant. The runtimes create it and pass it to your invariants.
 
-    A node that is down is None, and so is what was saved before the first save. Messages `in_flight` are (source,
-    target, message). The `history` is what the clients recorded so far, where the runtime was asked to keep it:
-    (client, effect) in order, each effect an :class:`Invoke` or a :class:`Complete`.
+    Attributes
+    ----------
+    nodes : mapping
+        Each node by name, or None while it is down.
+    saved : mapping
+        Each node's durable value by name, or None before its first save.
+    in_flight : tuple
+        The messages in flight, each as ``(source, target, message)``.
+    history : tuple
+        What the clients have recorded so far, in order, as pairs of a client's name and an :class:`Invoke` or a
+        :class:`Complete`.
+
+    Examples
+    --------
+    >>> from distlib import simulate
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> world = simulate(tpc.banks(2), seed=1).world
+    >>> world.saved["coordinator"]
+    {'t1': 'committed'}
+    >>> len(world.of(tpc.Bank)), world.in_flight
+    (2, ())
     """
 
     nodes: Mapping[str, Node[Any, Any] | None]
@@ -360,5 +481,5 @@ class World:
     history: tuple[tuple[str, Invoke | Complete], ...] = field(default=(), repr=False)
 
     def of(self, kind: type[NodeT]) -> list[NodeT]:
-        """Return the nodes of a class that are up, in the order of their names."""
+        """Return the nodes of class `kind` that are up, sorted by name."""
         return [node for _, node in sorted(self.nodes.items()) if isinstance(node, kind)]

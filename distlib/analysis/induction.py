@@ -54,10 +54,25 @@ ENOUGH_BREAKS = 4
 
 
 class Explanation(Shown):
-    """What came of some sentences. Printed, it says so; in a notebook it shows the state that speaks against them.
+    """The result of :func:`~distlib.explain`. Print it for a summary; a notebook also draws the counterexample.
 
-    `tried` says by what the claim is explained, or nothing. If it is not, `sentence` is the one that is false or that a
-    step breaks.
+    Attributes
+    ----------
+    tried : str
+        How many conditions and states were checked. It is empty if the conditions are false or not inductive.
+    sentence : str
+        The name of the condition that is false, or that a step breaks. It is empty if there is none.
+    figure : Figure or None
+        A drawing of the counterexample, if there is one to draw.
+
+    Examples
+    --------
+    >>> from distlib import explain
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> always = {"atomic": tpc.all_or_nothing}
+    >>> found = explain(tpc.banks(2), always=always)
+    >>> found.sentence, found.tried
+    ('atomic', '')
     """
 
     def __init__(self, told: str, *, tried: str = "", sentence: str = "", figure: Shown | None = None) -> None:
@@ -71,7 +86,7 @@ class Explanation(Shown):
         return self.alt
 
     def require_holds(self) -> Explanation:
-        """Return the explanation itself, or raise an AssertionError with what speaks against it."""
+        """Return this explanation if no counterexample was found, and raise an AssertionError otherwise."""
         if not self.tried:
             raise AssertionError(self.alt)
         return self
@@ -84,15 +99,40 @@ def explain(
     because: Sequence[Sentence] = (),
     **rules: Any,
 ) -> Explanation:
-    """Ask whether a few sentences are the reason why a claim always holds.
+    """Test whether invariants, together with some supporting conditions, are inductive.
 
-    Nodes, claims and rules such as `crashes` are those of :func:`~distlib.runtimes.explorer.exploration.explore`. The
-    sentences are functions of a :class:`~distlib.node.World` that return True or False. The first line of its docstring
-    says what a sentence says, or else its name.
+    Conditions are *inductive* if no step breaks them from any state that satisfies them, whether or not that state is
+    reachable. This function first checks them on up to 50,000 reachable states. It then combines parts of those states
+    into new ones and tries every step from each. If there are too many combinations it takes a sample, and the result
+    says that it is not a proof.
 
+    Parameters
+    ----------
+    nodes : mapping
+        The nodes by name.
+    always : mapping
+        The invariants to explain, by name. Each takes a :class:`~distlib.node.World` and returns True or False. It
+        must not read ``world.history``.
+    because : sequence of callable
+        The supporting conditions, in the same form. Each is reported by the first line of its docstring, or else by
+        its name.
+    **rules
+        The fault model, such as ``crashes`` and ``timers``, as for :func:`~distlib.explore`. ``messages`` can only be
+        ``"set"``.
+
+    Returns
+    -------
+    Explanation
+        Either a confirmation, a condition that is false, or a state and a step that break a condition.
+
+    Examples
+    --------
+    >>> from distlib import explain
     >>> from distlib.transactions import two_phase_commit as tpc
-    >>> transfer = {"nodes": tpc.banks(2), "always": {"all or nothing": tpc.all_or_nothing}, "crashes": 1}
-    >>> print(explain(**transfer, because=[tpc.decided_first, tpc.aborted_first]))
+    >>> transfer = {"nodes": tpc.banks(2), "crashes": 1,
+    ...             "always": {"all or nothing": tpc.all_or_nothing}}
+    >>> too_few = [tpc.decided_first, tpc.aborted_first]
+    >>> print(explain(**transfer, because=too_few))
     coordinator: waits, missing t1 p2; on disk: nothing
     p1: up; on disk: nothing
     p2: up; on disk: nothing
@@ -161,7 +201,7 @@ def _false(nodes: Mapping[str, Any], search: Search, *, is_claimed: bool) -> Exp
     name, number = next(iter(search.violated.items()))
     way = search.way_to(number)
     steps = len(way) - 1
-    when = f"after {steps} step{'s' * (steps != 1)}" if steps else "at the very start"
+    when = f"after {_counted(steps, 'step')}" if steps else "at the very start"
     if is_claimed:
         told = f"“{name}” is false: it fails {when}. So there is nothing to explain."
         with suppress(ValueError):  # there may be nothing to draw
@@ -205,17 +245,20 @@ def _explained(hunt: Hunt, goals: Sequence[str], caveat: str) -> Explanation:
     while name := next((name for name in needed.sentences if name not in goals and needed.does_without(name)), None):
         idle.append(name)
         needed = needed.without(name)
-    count = len(needed.sentences)
     states = f"all {hunt.combinations:,}" if hunt.is_complete else f"{hunt.looked:,}"
-    tried = f"{count} sentence{'s' * (count != 1)}, tried in {states} states"
+    tried = f"{_counted(len(needed.sentences), 'sentence')}, tried in {states} states"
+    no_proof = "" if hunt.is_complete else " There are more than anybody can try, so this is no proof."
     told = [
         f"{_quoted(goals)} always holds, and this is why: no step breaks what you say.",
         f"Nobody needs {_quoted(idle)}." if idle else "",
-        f"Tried: {states} states that can be put together."
-        + " There are more than anybody can try, so this is no proof." * (not hunt.is_complete),
+        f"Tried: {states} states that can be put together.{no_proof}",
         caveat,
     ]
     return Explanation("\n".join(fill(sentence, 88) for sentence in told if sentence), tried=tried)
+
+
+def _counted(count: int, noun: str) -> str:
+    return f"1 {noun}" if count == 1 else f"{count} {noun}s"
 
 
 def _quoted(names: Sequence[str]) -> str:

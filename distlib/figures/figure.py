@@ -82,7 +82,26 @@ class Shown(ABC):
 
 
 class Figure(Shown):
-    """A drawing with its words: a `Drawing`, or an ``<svg>`` element as text with a ``viewBox`` that starts at 0 0."""
+    """A drawing with a caption and a text alternative. A notebook displays it when it is the value of a cell.
+
+    Parameters
+    ----------
+    svg : str or Drawing
+        The picture. A string must be an ``<svg>`` element whose ``viewBox`` starts at ``0 0``.
+    alt : str
+        A description for readers who can't see the picture.
+    caption : str
+        The text under the picture. Words between backticks are set as code.
+    identifier : str or None
+        The figure's ``id`` in the page. By default it is derived from `alt` and `caption`.
+
+    Examples
+    --------
+    >>> from distlib.figures.figure import Figure
+    >>> svg = '<svg viewBox="0 0 9 9"><circle r="4"/></svg>'
+    >>> Figure(svg, alt="A dot.", caption="One dot.")
+    [Figure: A dot.]
+    """
 
     def __init__(self, svg: Drawing | str, *, alt: str, caption: str, identifier: str | None = None) -> None:
         super().__init__(alt=alt, caption=caption, identifier=identifier)
@@ -96,7 +115,7 @@ class Figure(Shown):
         )
 
     def save(self, path: str | Path) -> Path:
-        """Write the drawing (``.svg``) or a page that holds the figure (``.html``)."""
+        """Write the drawing to an ``.svg`` file, or the whole figure to an ``.html`` file, and return the path."""
         path = Path(path)
         if path.suffix == ".svg":
             style = f"<title>{escape(self.caption)}</title><desc>{escape(self.alt)}</desc><style>{stylesheet()}</style>"

@@ -39,14 +39,35 @@ _LONGEST_VALUE: Final = 15  # letters
 
 
 def operations(verdict: Verdict, caption: str, *, alt: str | None = None, identifier: str | None = None) -> Figure:
-    """Draw what clients saw, with the evidence of a judge's verdict on it. It fits on a phone where its words do.
+    """Draw a history of client operations, together with the evidence for the judge's verdict.
 
-    Of a long history, the part is drawn in which the conflict lies. By default `alt` says the order that was found, or
-    what has none.
+    If the history has more than 60 operations, only the part around the conflict is drawn, or the beginning if there
+    is no conflict.
 
-    >>> from distlib.judge.linearizability import check_linearizable, register
-    >>> history = History((Operation("a", ("write", 1), None, 0, 2), Operation("b", ("read",), 1, 1, 3)))
-    >>> operations(check_linearizable(history, register(0)), "As with one copy.")
+    Parameters
+    ----------
+    verdict : distlib.judge.Verdict
+        The result of :func:`~distlib.judge.check_linearizable`.
+    caption : str
+        The text under the picture.
+    alt : str or None
+        A description for readers who can't see the picture. By default it lists the order found, or the conflict.
+    identifier : str or None
+        The figure's ``id`` in the page.
+
+    Returns
+    -------
+    Figure
+        One lane for each client, with a bar for each operation.
+
+    Examples
+    --------
+    >>> from distlib import operations
+    >>> from distlib.judge import Operation, check_linearizable, register
+    >>> history = [Operation("a", ("write", 1), None, 0, 2),
+    ...            Operation("b", ("read",), 1, 1, 3)]
+    >>> verdict = check_linearizable(history, register(0))
+    >>> operations(verdict, "The read overlaps the write.")
     [Figure: In this order: a: write 1, b: read → 1.]
     """
     history = verdict.history if len(verdict.history) <= _MOST_OPERATIONS else verdict.excerpt

@@ -267,18 +267,36 @@ class Interactive(Shown):
 def dial(
     draw: Callable[[Any], Figure | None], label: str, values: Sequence[Any], start: Any, *, unit: str = ""
 ) -> Interactive:
-    """Let the reader choose a value, and see what a function draws for it.
+    """Make a figure with a slider. All its pictures are drawn in advance, so it also works in a static page.
 
-    `draw` takes one of the `values`, and returns a figure or draws a plot. The caption is the same for all; what
-    changes stands in `alt`, which is written under the picture. `label` says what is chosen, as in "the coordinator
-    lives", and `start` is the value to begin with, and the one on paper: that which tells the story.
+    Parameters
+    ----------
+    draw : callable
+        Takes one of the values, and either returns a figure or draws a :func:`~distlib.plot`. The caption must be the
+        same for every value. Describe what changes in ``alt``, which is shown under the picture.
+    label : str
+        The slider's label.
+    values : sequence
+        The slider's positions: between 2 and 1,000 distinct values.
+    start : object
+        The value that is shown first, and on paper.
+    unit : str
+        The unit to print after the value.
 
-    >>> from distlib.figures.svg import Drawing, circle
-    >>> def draw(size):
-    ...     dot = Drawing(90, 90, (circle((45, 45), size, "ds-fill"),))
-    ...     return Figure(dot, alt=f"It has {size} pixels.", caption="A dot.")
-    >>> dial(draw, "radius", (10, 20, 30), 20).summary()
-    'It has 20 pixels.'
+    Returns
+    -------
+    Interactive
+        A figure that a notebook displays. Its ``summary()`` returns the text under the initial picture.
+
+    Examples
+    --------
+    >>> from distlib import dial, plot
+    >>> def draw(rate):
+    ...     alt = f"After 10 s, {10 * rate} requests have arrived."
+    ...     with plot("time (s)", "requests", "Load.", alt=alt) as axes:
+    ...         axes.plot([0, 10], [0, 10 * rate])
+    >>> dial(draw, "arrival rate", (1, 2), start=2, unit="/s").summary()
+    'After 10 s, 20 requests have arrived.'
     """
     figures = {value: _one(draw, value) for value in values}
     captions = sorted({figure.caption for figure in figures.values()})
@@ -300,7 +318,7 @@ def _one(draw: Callable[[Any], Figure | None], value: Any) -> Figure:
     """Return the figure for a value, also if it is shown instead of returned."""
     with taken() as shown:
         figure = draw(value)
-    found = [*shown, figure][0 if shown else -1]
+    found = shown[0] if shown else figure
     if not isinstance(found, Figure):
         raise TypeError(f"`draw` must return a figure or draw a plot, got {found!r} for {value!r}")
     return found

@@ -40,7 +40,7 @@ class MarkedSource(Shown):
     """Lines of Python, each with whether a claim needs it, and what no claim needs, as it is written."""
 
     def __init__(self, lines: list[tuple[str, bool]], spare: list[str]) -> None:
-        missed = f" No claim misses {', '.join(f'`{each}`' for each in spare)}." * bool(spare)
+        missed = f" No claim misses {', '.join(f'`{each}`' for each in spare)}." if spare else ""
         caption = f"Without what a line marked ✓ does, a claim fails.{missed}"
         super().__init__(alt=caption, caption=caption)
         self.lines = lines
@@ -70,14 +70,28 @@ class Part(NamedTuple):
 
 
 def source(*objects: Any, methods: bool = True, left_out: Omissions | None = None) -> Source | MarkedSource:
-    """Return the source of classes, methods or functions, one after another.
+    """Show the source code of classes, methods or functions.
 
-    Without its `methods`, a dataclass is its fields. `left_out` takes what
-    :func:`~distlib.analysis.mutation_testing.leave_out` returns: the lines are marked then that a claim needs.
+    Parameters
+    ----------
+    *objects
+        What to show, in order. Give at least one.
+    methods : bool
+        If false, classes are shown without their methods. This has no effect together with `left_out`.
+    left_out : Omissions or None
+        The result of :func:`~distlib.leave_out`. Lines with an effect that a property depends on get a check mark.
 
+    Returns
+    -------
+    object
+        A listing that a notebook displays. Use ``print`` or ``str`` for plain text.
+
+    Examples
+    --------
+    >>> from distlib import source
     >>> from distlib.node import words
-    >>> print(source(words).text.splitlines()[0])
-    def words(name: Hashable) -> str:
+    >>> str(source(words)).splitlines()[0]
+    'def words(name: Hashable) -> str:'
     """
     if not objects:
         raise ValueError("`objects` must name at least one class or function to show, got none")
@@ -106,7 +120,8 @@ def _marked(parts: list[Part], left_out: Omissions) -> MarkedSource:
     lines: list[tuple[str, bool]] = []
     shown = set()
     for part in parts:
-        lines += [("", False)] * bool(lines)
+        if lines:
+            lines.append(("", False))
         numbered = list(enumerate(textwrap.dedent("\n".join(part.lines)).splitlines(), part.first))
         lines += [(line, (part.file, number) in needed) for number, line in numbered]
         shown |= {(part.file, number) for number, _ in numbered}

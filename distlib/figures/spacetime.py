@@ -56,20 +56,49 @@ def spacetime(
     identifier: str | None = None,
     every_step: bool = False,
 ) -> Figure:
-    """Draw what happened in a run, or in the trace of an exploration.
+    """Draw a space-time diagram, with a lane for each node, an arrow for each message, and time running downwards.
 
-    The `caption` says what to look at, and `alt` what the picture shows, for those who do not see it.
+    Parameters
+    ----------
+    run : Run or Trace
+        What to draw: a run, a trace from an exploration, or anything else with a ``trace`` attribute.
+    caption : str
+        The text under the diagram.
+    names : sequence of str or None
+        The nodes that get a lane, from left to right. Messages from other nodes come in from the side. By default every
+        node gets a lane, except one that has no message handler and sends a single message.
+    start_seconds, end_seconds : float or None
+        The part of the run to draw. For a trace from an exploration, these count steps.
+    message_label : callable or None
+        Takes a message and returns the text for its arrow. By default the message is abbreviated to fit.
+    node_label : callable
+        Takes a node and returns the text beside its lane. By default it calls :meth:`~distlib.node.Node.label`.
+    alt : str or None
+        A description for readers who can't see the diagram. By default it gives the nodes' final states.
+    width : float
+        The width in pixels. The default fits a phone and has room for three or four lanes.
+    identifier : str or None
+        The figure's ``id`` in the page.
+    every_step : bool
+        If true, timers that fire without sending a message are drawn as well.
 
-    `names` says which nodes have a lane, in which order: by default all but those that listen to nobody and say a
-    single thing. Messages from the others come in from the side. `start_seconds` and `end_seconds` choose a part of the
-    run; in an exploration they count steps. `message_label` and `node_label` return what to write on a message, and
-    beside a lane. A phone has room for a `width` of 385 pixels, and that for three or four lanes. With `every_step`,
-    what no message tells is drawn, too, as a timer that only changes its node.
+    Returns
+    -------
+    Figure
+        The diagram.
 
-    >>> sent = Event(0, 0.0, Kind.SEND, "a", "hello", "b")
-    >>> trace = Trace((sent, Event(1, 0.002, Kind.DELIVER, "b", "hello", "a", cause=0)), ("a", "b"))
-    >>> spacetime(trace, "A greeting.", names=["a", "b"])
-    [Figure: Messages between a, b.]
+    Raises
+    ------
+    ValueError
+        If the chosen part has nothing to draw, or more than 40 messages.
+
+    Examples
+    --------
+    >>> from distlib import simulate, spacetime
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> run = simulate(tpc.banks(2), seed=1)
+    >>> spacetime(run, "A transfer commits.", names=["p1", "p2"])
+    [Figure: In the end: p1 committed, p2 committed.]
     """
     trace = getattr(run, "trace", run)
     if not isinstance(trace, Trace):

@@ -85,6 +85,7 @@ class Sheet:
     said: Mapping[Any, str] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
+        self._line_styles: set[str] = set()
         self.gap = WIDTH / len(self.names)
         self.lanes = {name: self.gap * (place + 0.5) for place, name in enumerate(self.names)}
         self.drawn += [svg.text(x, 18, name, "ds-strong ds-m") for name, x in self.lanes.items()]
@@ -103,7 +104,7 @@ class Sheet:
             and value != getattr(saved, field, None)
             and not (said and isinstance(value, str))
         ]
-        return ", ".join([said] * bool(said) + learnt) or "up", tone
+        return ", ".join([said, *learnt] if said else learnt) or "up", tone
 
     def in_a_line(self, world: World, name: str) -> str:
         """Return in words how a node stands, and what it has on disk."""
@@ -135,6 +136,7 @@ class Sheet:
     def draw_messages(self, messages: Iterable[tuple[str, str, Any]], manner: str) -> None:
         """Draw messages, one under another. From a node that is not drawn, or to itself, one comes in from the side."""
         for source, target, message in messages:
+            self._line_styles.add(manner)
             self.y += 24
             head = self.lanes[target], self.y
             aside = head[0] + (-50 if target == self.names[-1] else 50)
@@ -145,12 +147,13 @@ class Sheet:
                 svg.group(line, "ds-calm"),
                 svg.text(middle, self.y - 6, self.said[message], "ds-small ds-halo ds-m"),
             ]
-        self.y += 10 * bool(messages)
+        if messages:
+            self.y += 10
 
     def finish(self) -> Drawing:
         """Return the drawing, with the lanes behind it."""
         lanes = [svg.segment((x, 26), (x, self.y + 4), "ds-thin") for x in self.lanes.values()]
-        if "ds-dash" in "".join(self.drawn):
+        if "ds-dash" in self._line_styles:
             self.y += 22
             self.drawn.append(svg.text(WIDTH / 2, self.y, "dashed: still on its way", "ds-small ds-soft ds-m"))
         return Drawing(WIDTH, self.y + 8, (svg.group(lanes, "ds-faint"), *self.drawn), "A moment", 12)

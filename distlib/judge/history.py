@@ -35,14 +35,35 @@ class Unseen(Enum):
 
 
 UNSEEN: Final = Unseen.UNSEEN
-"""The result of an operation that nobody saw: it may be any."""
+"""Stands for a result that the client never saw. It matches any result."""
 
 
 @dataclass(frozen=True, slots=True)
 class Operation:
-    """What a client asked for, as ``(name, *arguments)``, what came back, and when.
+    """One operation in a history: what a client requested, what it got back, and when.
 
-    Times are numbers of events, or readings of one clock, however coarse. `completed` is None if it never ended.
+    Times can be event numbers or readings of a single clock, however coarse.
+
+    Parameters
+    ----------
+    process : hashable
+        The client.
+    asked : tuple
+        The request, as ``(name, *arguments)``.
+    result : hashable
+        What the operation returned. The default, :data:`~distlib.judge.UNSEEN`, matches any result.
+    invoked : float
+        When the operation started.
+    completed : float or None
+        When it ended. It can be None only if the outcome is ``UNKNOWN``.
+    outcome : Outcome
+        Whether the operation took effect. With ``UNKNOWN`` it may do so at any time after `invoked`, or never.
+
+    Examples
+    --------
+    >>> from distlib.judge import Operation
+    >>> print(Operation("ann", ("read",), 7, invoked=0, completed=2))
+    ann: read → 7
     """
 
     process: Hashable
@@ -60,17 +81,17 @@ class Operation:
 
     @property
     def latest(self) -> float:
-        """When it has taken effect at the latest."""
+        """The latest time at which the operation can take effect: `completed` if it succeeded, otherwise infinity."""
         return self.completed if self.completed is not None and self.outcome is Outcome.OK else inf
 
     @property
     def span(self) -> str:
-        """When it began and ended; an end in brackets is that of its client's patience."""
+        """The start and end as text. The end is in parentheses if the client stopped waiting."""
         end = "" if self.completed is None else str(self.completed)
         return f"{self.invoked}–" + (f"({end})" if end and self.outcome is Outcome.UNKNOWN else end)
 
     def shortened_label(self, longest: int | None = None) -> str:
-        """Return what was asked and what came back, with values of more than `longest` letters cut in the middle."""
+        """Return the request and its result as text, abbreviating values of more than `longest` characters."""
         name, *arguments = self.asked
         words = " ".join([str(name), *(_cut(show(value), longest) for value in arguments)])
         if self.outcome is Outcome.FAIL:
@@ -84,10 +105,25 @@ class Operation:
 
 
 class History(tuple[Operation, ...]):
-    """Operations in the order of their invocation.
+    """A tuple of operations, sorted by the time of their invocation.
 
-    It is made of operations, or of what clients recorded: pairs (client, :class:`~distlib.node.Invoke` or
-    :class:`~distlib.node.Complete`), such as the `history` of a simulation, of a network's run, or of a `World`.
+    Parameters
+    ----------
+    records : iterable
+        Either :class:`Operation` objects, or the ``history`` of a run or a world: pairs of a client and an
+        :class:`~distlib.node.Invoke` or a :class:`~distlib.node.Complete`.
+
+    Raises
+    ------
+    ValueError
+        If two operations of the same client overlap.
+
+    Examples
+    --------
+    >>> from distlib.judge import History
+    >>> from distlib.node import Complete, Invoke
+    >>> print(History([("a", Invoke(("read",))), ("a", Complete(1))]))
+    0–1  a: read → 1
     """
 
     __slots__ = ()

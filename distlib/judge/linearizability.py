@@ -57,19 +57,43 @@ LOGGER: Final = getLogger(__name__)
 
 @dataclass(frozen=True)
 class Verdict:
-    """What a check found."""
+    """The result of :func:`check_linearizable`. Because there are three answers, it can't be used as a boolean.
 
-    answer: str  # "linearizable", "not linearizable" or "unknown"
+    Attributes
+    ----------
+    answer : str
+        ``"linearizable"``, ``"not linearizable"``, or ``"unknown"`` if the search ran out of budget.
+    history : History
+        The history that was checked.
+    witness : tuple of Operation
+        For a linearizable history, a valid order of the operations that took effect.
+    conflict : tuple of Operation
+        For a history that isn't linearizable, a minimal set of operations that no order explains, whichever of the
+        others took effect.
+    key : hashable
+        With a :func:`~distlib.judge.by_key` model, the key that has the conflict or remained undecided.
+    tried : int
+        For an unknown answer, the number of partial orders that were tried.
+
+    Examples
+    --------
+    >>> from distlib.judge import Operation, check_linearizable, register
+    >>> read = Operation("a", ("read",), 5, 0, 1)
+    >>> verdict = check_linearizable([read], register(0))
+    >>> verdict.answer, verdict.conflict == (read,)
+    ('not linearizable', True)
+    """
+
+    answer: str
     history: History = field(repr=False)
-    witness: tuple[Operation, ...] = ()  # if it is linearizable: an order of what took effect that explains everything
+    witness: tuple[Operation, ...] = ()
     conflict: tuple[Operation, ...] = ()
-    """If it is not: operations that no order explains, whichever of the others took effect. None can be missed."""
-    key: Hashable = None  # if it is not, or nobody knows: the object that this is about
-    tried: int = 0  # if nobody knows: how many beginnings of an order
+    key: Hashable = None
+    tried: int = 0
 
     @property
     def excerpt(self) -> History:
-        """What a picture has room for: what was going on around the conflict, or else how the history begins."""
+        """Up to 50 operations to draw: those around the conflict, or the first ones if there is no conflict."""
         begin = min((one.invoked for one in self.conflict), default=-inf)
         end = max((one.latest for one in self.conflict), default=inf)
         around = [
@@ -98,10 +122,31 @@ class Verdict:
 
 
 def check_linearizable(history: Iterable[Any], model: Model, budget: int = 200_000) -> Verdict:
-    """Judge a history, or what clients recorded, such as the `history` of a run.
+    """Check whether a history is linearizable with respect to a sequential model.
 
-    The model is that of the object that they are to have seen. For each object so many beginnings of an order may be
-    tried, at least 1. A second is enough for some 50,000.
+    Parameters
+    ----------
+    history : iterable
+        :class:`~distlib.judge.Operation` objects, or the ``history`` of a run.
+    model : Model
+        The object that the clients should have seen, such as :func:`~distlib.judge.register`.
+    budget : int
+        How many partial orders to try for each object before answering ``"unknown"``. It must be at least 1.
+
+    Returns
+    -------
+    distlib.judge.Verdict
+        The answer, with either a valid order or the conflicting operations.
+
+    Examples
+    --------
+    A read that starts after a completed write must not return the old value:
+
+    >>> from distlib.judge import Operation, check_linearizable, register
+    >>> write = Operation("a", ("write", 1), None, 0, 1)
+    >>> read = Operation("b", ("read",), 0, 2, 3)
+    >>> check_linearizable([write, read], register(0)).answer
+    'not linearizable'
     """
     if budget < 1:
         raise ValueError(f"`budget` must be at least 1, got {budget}")
@@ -131,11 +176,29 @@ def check_linearizable(history: Iterable[Any], model: Model, budget: int = 200_0
 
 
 def linearizable(model: Model, budget: int = 200_000) -> Callable[[World], bool]:
-    """Return an invariant for an exploration: what the clients of a world have seen so far is linearizable.
+    """Make an invariant that holds as long as the clients' history is linearizable.
 
-    >>> from distlib.node import Complete, Invoke
-    >>> events = (("a", Invoke(("write", 1))), ("b", Invoke(("read",))), ("b", Complete(1)))
-    >>> linearizable(register(0))(World(nodes={}, saved={}, history=events))
+    Parameters
+    ----------
+    model : Model
+        The object that the clients should see.
+    budget : int
+        The search limit, as for :func:`~distlib.judge.check_linearizable`. If it runs out, the invariant raises a
+        RuntimeError.
+
+    Returns
+    -------
+    callable
+        A function of a :class:`~distlib.node.World`, for the ``always`` argument of :func:`~distlib.explore`.
+
+    Examples
+    --------
+    >>> from distlib.judge.linearizability import linearizable, register
+    >>> from distlib.node import Complete, Invoke, World
+    >>> events = (("a", Invoke(("write", 1))),
+    ...           ("b", Invoke(("read",))), ("b", Complete(1)))
+    >>> holds = linearizable(register(0))
+    >>> holds(World(nodes={}, saved={}, history=events))
     True
     """
 

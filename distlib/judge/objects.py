@@ -45,6 +45,7 @@ class Special(Enum):
 
 
 ANYTHING: Final = Special.ANYTHING
+"""Stands for a register's initial value when you don't know it, as in ``register(ANYTHING)``."""
 YES, NO = Special.YES, Special.NO
 
 
@@ -60,30 +61,76 @@ Step: TypeAlias = Callable[..., tuple[Any, Any] | None]
 
 @dataclass(frozen=True)
 class Model:
-    """An object as it would be if its operations came one at a time."""
+    """A sequential specification: how an object behaves when its operations run one at a time.
+
+    Your own model needs only the first three arguments.
+
+    Parameters
+    ----------
+    name : str
+        What error messages call the object.
+    initial : hashable
+        Its initial state. Every state must be hashable.
+    does : mapping
+        A function for each operation, by name. It takes the state and the operation's arguments, and returns the new
+        state and the result, or None if the operation would block. A result of :data:`~distlib.judge.UNSEEN` matches
+        whatever the client saw.
+    answers : mapping
+        Functions that normalize a recorded result before it is compared, by the operation's name.
+    reads : collection of str
+        The operations that never change the state.
+    order : callable
+        Speeds up the search by deriving ordering constraints from the results. It takes the calls and the initial
+        state; ``distlib/judge/objects.py`` describes the rules.
+    keyed : bool
+        Whether there is one object for each key. :func:`by_key` sets this.
+    begins_anywhere : bool
+        Whether `initial` may be :data:`~distlib.judge.ANYTHING`.
+    shows : callable
+        Another aid to the search, for calls whose order becomes visible only later, such as enqueues. It takes the
+        calls and maps each to the range of times or positions at which its value is seen.
+
+    Examples
+    --------
+    >>> from distlib.judge import Model, Operation, check_linearizable
+    >>> tickets = Model("dispenser", 1, {"take": lambda n: (n + 1, n)})
+    >>> history = [Operation("a", ("take",), 1, 0, 2),
+    ...            Operation("b", ("take",), 1, 1, 3)]
+    >>> check_linearizable(history, tickets).answer
+    'not linearizable'
+    """
 
     name: str
-    initial: Hashable  # its first state; all are hashable
+    initial: Hashable
     does: Mapping[str, Step]
-    """By name of an operation: from the state and the arguments to the next state and the result (UNSEEN if that says
-    nothing), or to None if the operation has to wait."""
     answers: Mapping[str, Callable[[Any], Any]] = field(default_factory=dict)
-    """For operations whose result is put in another form first, such as a list that stands for a set."""
-    reads: Collection[str] = ("read",)  # the operations that change nothing
+    reads: Collection[str] = ("read",)
     order: Callable[[Sequence[Call], Any], None] = lambda calls, first: None
-    """Tells calls for whom they wait, given the first state; see the head of this module."""
-    keyed: bool = False  # whether there are many such objects, and the first argument of an operation names one
-    begins_anywhere: bool = False  # whether its first state may be ANYTHING
+    keyed: bool = False
+    begins_anywhere: bool = False
     shows: Callable[[Sequence[Call]], Mapping[Call, tuple[float, float]]] = lambda calls: {}
-    """For what goes in, and shows its order only later: by call the span of time, or of places, in which it shows."""
 
 
 def by_key(model: Model) -> Model:
-    """Return the model of many such objects, such as a key-value store: the first argument of an operation says which.
+    """Turn the model of one object into the model of many independent objects, such as a key-value store.
 
-    >>> from distlib.judge.history import Operation
-    >>> Call(Operation("a", ("write", "x", 1), None, 0, 1), by_key(register())).arguments
-    (1,)
+    Parameters
+    ----------
+    model : Model
+        The model for each key.
+
+    Returns
+    -------
+    Model
+        A model whose operations take the key as their first argument.
+
+    Examples
+    --------
+    >>> from distlib.judge import Operation, by_key, check_linearizable, register
+    >>> history = [Operation("a", ("write", "x", 1), None, 0, 1),
+    ...            Operation("b", ("read", "y"), 0, 2, 3)]
+    >>> check_linearizable(history, by_key(register(0))).answer
+    'linearizable'
     """
     return replace(model, keyed=True)
 
@@ -93,9 +140,10 @@ class Call:
 
     def __init__(self, operation: Operation, model: Model) -> None:
         self.operation, self.name = operation, operation.asked[0]
-        self.arguments = tuple(map(exact, operation.asked[1 + model.keyed :]))
-        keyed = len(operation.asked) > model.keyed
-        if not (keyed and self.name in model.does and _takes(model.does[self.name], len(self.arguments))):
+        first_argument = 2 if model.keyed else 1  # after the name, and after the key if there is one
+        self.arguments = tuple(map(exact, operation.asked[first_argument:]))
+        is_whole = len(operation.asked) >= first_argument
+        if not (is_whole and self.name in model.does and _takes(model.does[self.name], len(self.arguments))):
             known = ", ".join(model.does)
             raise ValueError(f"a {model.name} does {known}, but not {operation}, at {operation.invoked}")
         self.does = model.does[self.name]
@@ -186,9 +234,25 @@ def _tie(blocks: Iterable[Block]) -> None:
 
 
 def register(initial: Hashable = None) -> Model:
-    """Return the model of a register: ("read",), ("write", value) and ("compare_and_set", old, new).
+    """Return the model of a register, which holds a single value.
 
-    Its first value may be ANYTHING.
+    Parameters
+    ----------
+    initial : hashable
+        The initial value, or :data:`~distlib.judge.ANYTHING` if you don't know it.
+
+    Returns
+    -------
+    Model
+        Its operations are ``("read",)``, ``("write", value)`` and ``("compare_and_set", old, new)``, which returns True
+        or False.
+
+    Examples
+    --------
+    >>> from distlib.judge import Operation, check_linearizable, register
+    >>> swap = Operation("a", ("compare_and_set", 0, 1), True, 0, 1)
+    >>> check_linearizable([swap], register(0)).answer
+    'linearizable'
     """
     does: dict[str, Step] = {
         "read": lambda value: (value, value),
@@ -242,9 +306,26 @@ def _order_values(calls: Sequence[Call], first: Any) -> None:
 
 
 def list_append(initial: tuple[Hashable, ...] | str = ()) -> Model:
-    """Return the model of a list that grows at its end, ("read",) and ("append", element); or of such a text.
+    """Return the model of an append-only list, or of a string.
 
-    A text can also be replaced, by ("write", text).
+    Parameters
+    ----------
+    initial : tuple or str
+        The initial contents. A tuple gives a list and a string gives a text.
+
+    Returns
+    -------
+    Model
+        Its operations are ``("read",)`` and ``("append", element)``. A text can also be replaced with
+        ``("write", text)``.
+
+    Examples
+    --------
+    >>> from distlib.judge import Operation, check_linearizable, list_append
+    >>> history = [Operation("a", ("append", 2), None, 0, 1),
+    ...            Operation("b", ("read",), (1, 2), 2, 3)]
+    >>> check_linearizable(history, list_append((1,))).answer
+    'linearizable'
     """
     kind = type(initial)
     does: dict[str, Step] = {
@@ -337,7 +418,22 @@ def _take_apart(whole: Any, known: Mapping[Any, Call]) -> list[Any] | None:
 
 
 def unordered_set() -> Model:
-    """Return the model of a set: ("add", element), ("remove", element), and ("read",), in any order."""
+    """Return the model of a set that starts empty.
+
+    Returns
+    -------
+    Model
+        Its operations are ``("add", element)``, ``("remove", element)`` and ``("read",)``, which returns the elements
+        in any order.
+
+    Examples
+    --------
+    >>> from distlib.judge import Operation, check_linearizable, unordered_set
+    >>> history = [Operation("a", ("add", 1), None, 0, 1),
+    ...            Operation("b", ("read",), (), 2, 3)]
+    >>> check_linearizable(history, unordered_set()).answer
+    'not linearizable'
+    """
     number: dict[Hashable, int] = defaultdict(lambda: 1 << len(number))  # So a set is a number, which is small.
     does: dict[str, Step] = {
         "read": lambda held: (held, held),
@@ -373,7 +469,21 @@ def unordered_set() -> Model:
 
 
 def queue() -> Model:
-    """Return the model of a queue: ("enqueue", value), and ("dequeue",), which gives None if it is empty."""
+    """Return the model of a FIFO queue that starts empty.
+
+    Returns
+    -------
+    Model
+        Its operations are ``("enqueue", value)`` and ``("dequeue",)``, which returns None if the queue is empty.
+
+    Examples
+    --------
+    >>> from distlib.judge import Operation, check_linearizable, queue
+    >>> history = [Operation("a", ("enqueue", "job"), None, 0, 1),
+    ...            Operation("b", ("dequeue",), "job", 2, 3)]
+    >>> check_linearizable(history, queue()).answer
+    'linearizable'
+    """
     does: dict[str, Step] = {
         "enqueue": lambda held, value: ((*held, value), UNSEEN),
         "dequeue": lambda held: (held[1:], held[0]) if held else (held, None),
@@ -423,7 +533,27 @@ def _order_queue(calls: Sequence[Call], first: Any) -> None:
 
 
 def counter(initial: int = 0) -> Model:
-    """Return the model of a counter: ("read",), and ("add", amount), which gives the new total, or nothing."""
+    """Return the model of a counter.
+
+    Parameters
+    ----------
+    initial : int
+        The initial total.
+
+    Returns
+    -------
+    Model
+        Its operations are ``("read",)`` and ``("add", amount)``, which returns the new total. Record None if the client
+        wasn't told the total.
+
+    Examples
+    --------
+    >>> from distlib.judge import Operation, check_linearizable, counter
+    >>> history = [Operation("a", ("add", 1), 1, 0, 2),
+    ...            Operation("b", ("add", 1), 1, 1, 3)]
+    >>> check_linearizable(history, counter()).answer
+    'not linearizable'
+    """
     does: dict[str, Step] = {"read": lambda total: (total, total), "add": lambda total, more: (total + more,) * 2}
     answers = {"add": lambda total: UNSEEN if total is None else total}
     return Model("counter", initial, does, answers, order=_order_totals)
@@ -448,7 +578,21 @@ def _order_totals(calls: Sequence[Call], first: int) -> None:
 
 
 def lock() -> Model:
-    """Return the model of a lock, which does not know who holds it: ("acquire",) and ("release",)."""
+    """Return the model of a lock that starts free. It doesn't track its holder, so any client can release it.
+
+    Returns
+    -------
+    Model
+        Its operations are ``("acquire",)`` and ``("release",)``.
+
+    Examples
+    --------
+    >>> from distlib.judge import Operation, check_linearizable, lock
+    >>> history = [Operation("a", ("acquire",), None, 0, 1),
+    ...            Operation("b", ("acquire",), None, 2, 3)]
+    >>> check_linearizable(history, lock()).answer
+    'not linearizable'
+    """
     does: dict[str, Step] = {
         "acquire": lambda held: None if held else ("held", UNSEEN),
         "release": lambda held: ("", UNSEEN) if held else None,

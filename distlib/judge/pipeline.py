@@ -39,19 +39,52 @@ def judge(
     budget: int = 200_000,
     columns: Mapping[str, str] | None = None,
 ) -> Judged:
-    """Judge a history in a file, or in a text.
+    r"""Read a recorded history and check it for linearizability or, if it holds transactions, for isolation anomalies.
 
-    What the file leaves open can be said, as the command takes it: ``--nil value`` is ``nil="value"`` here. If the
-    answer depends on it, the error says what to say.
+    This is what ``python -m distlib.judge`` calls. It reads Jepsen's EDN and logs, JSON and CSV, and infers what kind
+    of object the clients used. Where the history is ambiguous, it tries both interpretations.
 
-    - `kind`: what the clients used: register, set, counter, list, text, queue, lock or transactions.
-    - `keyed`: whether values are [key value], of many objects.
-    - `nil`: what a read of nil says: that there was nothing ("value"), or nothing ("unseen").
-    - `failed_cas`: what that says: that it met another value ("compared"), or nothing ("unseen").
-    - `ties`: whether events with the same time were in the order of their lines ("lines"), or in any ("concurrent").
-    - `initial`: the first value of a register.
-    - `budget`: as for :func:`~distlib.judge.linearizability.check_linearizable`.
-    - `columns`: what a field is called in the file, where that cannot be told: ``{"process": "who"}``.
+    Parameters
+    ----------
+    source : pathlib.Path or str
+        The file to read, or the history itself as text. A string is never treated as a file name.
+    kind : str or None
+        What the clients used: ``"register"``, ``"set"``, ``"counter"``, ``"list"``, ``"text"``, ``"queue"``, ``"lock"``
+        or ``"transactions"``.
+    keyed : bool or None
+        Whether each value is a pair ``[key value]``, with one object for each key.
+    nil : str or None
+        What a read of nil means: that the object was empty (``"value"``), or that the result is unknown (``"unseen"``).
+    failed_cas : str or None
+        What a failed compare-and-swap means: that it found a different value (``"compared"``), or nothing about the
+        value (``"unseen"``).
+    ties : str or None
+        Whether events with equal timestamps happened in the order of their lines (``"lines"``) or in any order
+        (``"concurrent"``).
+    initial : hashable
+        A register's initial value. By default it can be anything, or None in a history of transactions.
+    budget : int
+        The search limit, as for :func:`~distlib.judge.check_linearizable`.
+    columns : mapping or None
+        The file's names for fields that aren't recognized, as in ``{"process": "who"}``.
+
+    Returns
+    -------
+    Judged
+        The verdict, with a description of how the history was interpreted.
+
+    Raises
+    ------
+    ValueError
+        If the history is malformed, or if the verdict depends on an ambiguity. The message names the option to set.
+
+    Examples
+    --------
+    >>> from distlib.judge import judge
+    >>> log = ["0 :invoke :write 1", "0 :ok :write 1",
+    ...        "1 :invoke :read nil", "1 :ok :read 2"]
+    >>> judge("\n".join(log)).verdict.answer
+    'not linearizable'
     """
     reading = read_history(decode(source.read_bytes()) if isinstance(source, Path) else source, columns)
     # What is open counts as a fact first, and then as saying nothing, which allows more.
@@ -59,14 +92,16 @@ def judge(
     strict = in_any if ties == "concurrent" else in_order
     lenient = in_order if ties == "lines" else in_any
     clients = len({record.process for record in strict})
-    about = f"{len(strict):,} operations of {clients} client{'s' * (clients != 1)}"
+    about = f"{len(strict):,} operations of {clients} {'client' if clients == 1 else 'clients'}"
     if kind == "transactions" or (kind is None and is_about_transactions(strict)):
         return _judge_transactions(f"{about}, each a transaction.{reading.remark}", strict, lenient, initial)
 
     subject = recognise(strict, kind, keyed)
     about = f"{about} {_describe(subject, initial)}{reading.remark}"
     verdict = _judge_object(subject, nil or "value", failed_cas or "compared", initial, budget)
-    questions = find_questions(subject.records, nil, failed_cas) + [TIES] * (strict is not lenient)
+    questions = find_questions(subject.records, nil, failed_cas)
+    if strict is not lenient:
+        questions.append(TIES)
     if verdict.answer == "linearizable" or not questions:
         return Judged(about, verdict)
     subject = recognise(lenient, kind, keyed)
@@ -78,8 +113,9 @@ def judge(
 
 def _describe(subject: Subject, initial: Any) -> str:
     keys = f" for each key ({subject.why_keyed})" if subject.why_keyed else ""
-    is_any = subject.kind == "register" and initial is ANYTHING
-    return f"on a {subject.kind}{keys}{', whose first value may be any' * is_any}."
+    if subject.kind == "register" and initial is ANYTHING:
+        return f"on a register{keys}, whose first value may be any."
+    return f"on a {subject.kind}{keys}."
 
 
 def _judge_object(subject: Subject, nil: str, failed_cas: str, initial: Any, budget: int) -> Verdict:
@@ -95,7 +131,8 @@ def _judge_transactions(about: str, strict: Sequence[Record], lenient: Sequence[
 
     first = None if initial is ANYTHING else initial
     verdicts = []
-    for records in (strict, lenient)[: 1 + (strict is not lenient)]:
+    readings = [strict] if strict is lenient else [strict, lenient]
+    for records in readings:
         transactions = [as_transaction(record) for record in records]
         _refuse_silence(transactions)
         verdicts.append(check_serializability(transactions, first))

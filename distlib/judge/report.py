@@ -16,7 +16,22 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Judged:
-    """A verdict, and what it is about."""
+    r"""The result of :func:`~distlib.judge.judge`. Print it for the full report.
+
+    Attributes
+    ----------
+    about : str
+        How the history was interpreted.
+    verdict : distlib.judge.Verdict or IsolationVerdict
+        The verdict on a single object's operations, or on transactions.
+
+    Examples
+    --------
+    >>> from distlib.judge import judge
+    >>> judged = judge("0 :invoke :enqueue 1\n0 :ok :enqueue 1")
+    >>> judged.verdict.answer, judged.exit_status
+    ('linearizable', 0)
+    """
 
     about: str
     verdict: Verdict | IsolationVerdict
@@ -26,13 +41,16 @@ class Judged:
 
     @property
     def exit_status(self) -> int:
-        """What a script is told: 0 if nothing contradicts itself, 1 if something does, 2 if nobody knows."""
+        """The command's exit status: 0 if the history is consistent, 1 if it isn't, and 2 if that is undecided."""
         if isinstance(self.verdict, Verdict):
             return {"linearizable": 0, "not linearizable": 1}.get(self.verdict.answer, 2)
         return 1 if self.verdict.anomalies else 0 if self.verdict.is_complete else 2
 
     def figure(self) -> Figure:
-        """Return a picture of what contradicts itself; if nothing does, of how the history begins."""
+        """Draw the conflicting operations, or the beginning of the history if there is no conflict.
+
+        For transactions without an anomaly there is nothing to draw, so this raises a ValueError.
+        """
         from distlib.figures import histories
 
         draw: Any = histories.operations

@@ -108,14 +108,38 @@ class Finding:
 
 @dataclass(frozen=True)
 class IsolationVerdict:
-    """What a history of transactions shows."""
+    """The result of :func:`check_serializability`. Print it for a report of the anomalies.
 
-    anomalies: Mapping[str, Sequence[Finding]]  # by name, the worst first: where each shows
-    violated: frozenset[str]  # the weakest levels that it is outside of. It is outside of all stronger ones, too
-    is_complete: bool = True  # if these are not all, registers were written in too many orders to try them all
+    Attributes
+    ----------
+    anomalies : mapping
+        The occurrences of each anomaly, by its name in Adya's and Elle's terminology, worst first.
+    violated : frozenset of str
+        The weakest isolation levels that the history violates. It violates all stronger levels too.
+    is_complete : bool
+        False if there were too many possible orders of writes to try, so that an anomaly may have been missed.
+
+    Examples
+    --------
+    >>> from distlib.judge import Transaction, check_serializability
+    >>> verdict = check_serializability([
+    ...     Transaction(1, [("read", "x", 0), ("write", "x", 1)]),
+    ...     Transaction(2, [("read", "x", 0), ("write", "x", 2)]),
+    ... ], initial=0)
+    >>> "lost-update" in verdict.anomalies, verdict.violated
+    (True, frozenset({'cursor-stability'}))
+    """
+
+    anomalies: Mapping[str, Sequence[Finding]]
+    violated: frozenset[str]
+    is_complete: bool = True
 
     def holds(self, level: str) -> bool:
-        """Say whether nothing contradicts a level, such as "serializable"."""
+        """Return whether no anomaly was found that violates the isolation level `level`.
+
+        The levels include ``"read-committed"``, ``"repeatable-read"``, ``"snapshot-isolation"``, ``"serializable"``
+        and ``"strict-serializable"``. An unknown name raises a ValueError that lists them all.
+        """
         if level not in LEVELS:
             raise ValueError(f"`level` must be one of {', '.join(LEVELS)}, got {level!r}")
         return level not in self.violated and all(map(self.holds, LEVELS[level][0]))
@@ -128,16 +152,43 @@ class IsolationVerdict:
         for anomaly, found in self.anomalies.items():
             meaning = MEANINGS[anomaly.removesuffix("-process").removesuffix("-realtime")]
             lines += [f"{anomaly} ({meaning}):", *(f"  {one}" for one in found[:5])]
-            lines += [f"  … and {len(found) - 5} more"] * (len(found) > 5)
-        lines += [f"found nothing else, {UNDECIDED}"] * (not self.is_complete)
+            if len(found) > 5:
+                lines.append(f"  … and {len(found) - 5} more")
+        if not self.is_complete:
+            lines.append(f"found nothing else, {UNDECIDED}")
         return "\n".join(lines)
 
 
 def check_serializability(transactions: Iterable[Any], initial: Hashable = None) -> IsolationVerdict:
-    """Find the anomalies of a history, and the isolation levels that they rule out.
+    """Find the anomalies in a history of transactions, and the isolation levels that they violate.
 
-    It is given as transactions, or as operations that are transactions; see :func:`read_transactions`. `initial` is
-    what a register holds before any write. A key is either appended to or written.
+    Parameters
+    ----------
+    transactions : iterable
+        :class:`~distlib.judge.Transaction` objects, or a history whose operations are transactions. Such an operation
+        requests several steps, as in ``(("append", key, element), ("read", key))``, and its result has one value for
+        each read. A key can be appended to or written, but not both.
+    initial : hashable
+        The value of each key before its first write.
+
+    Returns
+    -------
+    IsolationVerdict
+        The anomalies and the violated levels.
+
+    Examples
+    --------
+    Snapshot isolation allows write skew, but serializability doesn't:
+
+    >>> from distlib.judge import Transaction, check_serializability
+    >>> verdict = check_serializability([
+    ...     Transaction(1, [("read", "x", 0), ("write", "y", 1)]),
+    ...     Transaction(2, [("read", "y", 0), ("write", "x", 1)]),
+    ... ], initial=0)
+    >>> verdict.holds("snapshot-isolation")
+    True
+    >>> verdict.holds("serializable")
+    False
     """
     transactions = read_transactions(transactions)
     try:
@@ -248,7 +299,8 @@ def read_transactions(history: Iterable[Any]) -> list[Transaction]:
         asked, result = one.asked, one.result
         if isinstance(asked[0], str):
             name, *arguments = asked
-            key = arguments.pop(0) if len(arguments) == 1 + (name == "write") else "its value"
+            has_key = len(arguments) == (2 if name == "write" else 1)
+            key = arguments.pop(0) if has_key else "its value"
             asked, result = ((name, key, *arguments),), (result,)
         seen = iter(result if isinstance(result, tuple) else ())
         operations = [(*part, next(seen, None)) if part[0] == "read" else part for part in asked]
@@ -337,7 +389,10 @@ def _compare_reads(database: Database) -> Iterator[Finding]:
                 first[key] = None
     for (key, version), who in updates.items():
         if len(who) > 1:
-            seen = show(version) if database.is_list[key] else (*version, database.initial)[0]
+            if database.is_list[key]:
+                seen: Any = show(version)
+            else:
+                seen = version[0] if version else database.initial
             words = f"{' and '.join(map(str, who))} each read {key} = {seen}, and then wrote {key}"
             yield Finding("lost-update", words, tuple(who))
 

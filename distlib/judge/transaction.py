@@ -13,9 +13,26 @@ from distlib.node import Outcome
 
 @dataclass(frozen=True)
 class Transaction:
-    """What a client did at once: ``("append", key, element)``, ``("write", key, value)`` and ``("read", key, seen)``.
+    """A transaction in a history, for :func:`~distlib.judge.check_serializability`.
 
-    Without times, a transaction is concurrent with all others. One that is UNKNOWN may take effect after its end.
+    Parameters
+    ----------
+    name : hashable
+        What reports call it.
+    operations : sequence of tuple
+        Its steps in order: ``("read", key, result)``, ``("write", key, value)`` or ``("append", key, element)``.
+    process : hashable
+        The client that ran it.
+    invoked, completed : float
+        When it started and ended. By default it is concurrent with all other transactions.
+    outcome : Outcome
+        Whether it committed. With ``UNKNOWN`` it may take effect even after `completed`.
+
+    Examples
+    --------
+    >>> from distlib.judge import Transaction
+    >>> print(Transaction(1, [("read", "x", 0), ("write", "x", 1)]))
+    T1
     """
 
     name: Hashable
@@ -43,5 +60,6 @@ def tell(transaction: Transaction, key: Hashable, value: Any, read: bool = False
         appended = ("append", key, value) in transaction.operations
         return f"{transaction} appended {value} to {key}" if appended else f"{transaction} wrote {key} = {value}"
     if isinstance(value, tuple):
-        value = "[" + ", ".join(["…"] * (len(value) > 8) + [str(one) for one in value[-8:]]) + "]"
+        last = ", ".join(map(str, value[-8:]))
+        value = f"[…, {last}]" if len(value) > 8 else f"[{last}]"
     return f"{transaction} read {key} = {value}"

@@ -60,11 +60,26 @@ def _names(name: str, value: Iterable[str], *, at_least: int = 1) -> tuple[str, 
 
 @dataclass(frozen=True)
 class Link:
-    """One direction between two nodes.
+    """The behaviour of the network in one direction between two nodes.
 
-    Each message draws its own latency, so a later one may overtake, unless the link is `ordered` (FIFO): then it
-    arrives at the same time as the one before it, right behind it. A message that is not lost may be duplicated, once;
-    the copy draws its own latency, too.
+    Parameters
+    ----------
+    latency : Law
+        The distribution of a message's delay in seconds, sampled for each message. The default is a constant 1 ms.
+    loss_probability : float
+        The probability that a message is lost.
+    duplicate_probability : float
+        The probability that a message that wasn't lost is delivered twice. The duplicate has its own latency.
+    ordered : bool
+        If true, the link is FIFO: a message that would overtake an earlier one arrives immediately after it instead.
+
+    Examples
+    --------
+    >>> from distlib.mathematics.latency import Uniform
+    >>> from distlib.runtimes.faults import Link, Network
+    >>> lossy = Link(Uniform(0.01, 0.05), loss_probability=0.1)
+    >>> Network(lossy).link("a", "b").loss_probability
+    0.1
     """
 
     latency: Law = ONE_MILLISECOND
@@ -80,7 +95,25 @@ class Link:
 
 @dataclass(frozen=True)
 class Network:
-    """All links: a default, also from a node to itself, and those that differ, by (source, target)."""
+    """The links between all nodes. Pass it to :func:`~distlib.simulate` as ``network``.
+
+    Parameters
+    ----------
+    default : Link
+        The link between any two nodes, and from a node to itself. By default it takes 1 ms and loses nothing.
+    links : mapping
+        Exceptions to the default: a :class:`Link` for each ``(source, target)``. An entry affects only that direction.
+
+    Examples
+    --------
+    >>> from distlib.mathematics.latency import Constant
+    >>> from distlib.runtimes.faults import Link, Network
+    >>> network = Network(links={("a", "b"): Link(Constant(0.1))})
+    >>> network.link("a", "b").latency
+    Constant(seconds=0.1)
+    >>> network.link("b", "a").latency
+    Constant(seconds=0.001)
+    """
 
     default: Link = field(default_factory=Link)
     links: Mapping[Pair, Link] = field(default_factory=dict)
@@ -104,10 +137,31 @@ def _require_pair(name: str, pair: object) -> None:
 
 @dataclass(frozen=True)
 class Clock:
-    """A node's own clock: it reads ``(1 + drift) * true time + skew_seconds``, and its timers run at its rate.
+    """A node's local clock, which reads ``(1 + drift) * true_time + skew_seconds``.
 
-    A drift of 0.0001 gains 100 microseconds a second; it is above -1. A timer of duration d takes ``d / (1 + drift)``
-    of true time.
+    Parameters
+    ----------
+    skew_seconds : float
+        How far the clock is ahead at time 0. A negative value puts it behind.
+    drift : float
+        The error in its rate, greater than -1. With 0.0001 the clock gains 100 microseconds per second. Timers follow
+        the clock, so a timer of duration ``d`` fires after ``d / (1 + drift)`` of true time.
+
+    Examples
+    --------
+    A clock that runs twice as fast halves a timer's duration:
+
+    >>> from distlib import simulate
+    >>> from distlib.runtimes.faults import Clock
+    >>> from distlib.node import Node, SetTimer
+    >>> class Sleeper(Node):
+    ...     def on_start(self, saved):
+    ...         return self, (SetTimer("wake up", (10, 10)),)
+    ...     def on_timer(self, name):
+    ...         return self, ()
+    >>> fast = {"a": Clock(drift=1.0)}
+    >>> simulate({"a": Sleeper()}, seed=1, clocks=fast).time_seconds
+    5.0
     """
 
     skew_seconds: float = 0.0
@@ -122,9 +176,28 @@ class Clock:
 
 @dataclass(frozen=True)
 class Crash:
-    """A node loses its volatile state at an instant. If it is down already, nothing happens, and no restart follows.
+    """Crash a node at a given time. It loses its volatile state and its timers.
 
-    It stays down for `restart_after_seconds`; None: for good.
+    If the node is already down, nothing happens and this fault doesn't restart it.
+
+    Parameters
+    ----------
+    node : str
+        The node's name.
+    at_seconds : float
+        The time of the crash.
+    restart_after_seconds : float or None
+        How long the node stays down. With None it never restarts.
+
+    Examples
+    --------
+    >>> from distlib import simulate
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> from distlib.runtimes.faults import Crash
+    >>> crash = Crash("p1", at_seconds=0.5)
+    >>> run = simulate(tpc.banks(2), seed=1, faults=[crash])
+    >>> print(run.nodes["p1"])
+    None
     """
 
     node: str
@@ -140,10 +213,30 @@ class Crash:
 
 @dataclass(frozen=True)
 class CrashAfterEffect:
-    """A node crashes right after its k-th effect has applied, and before the next. So every crash point can be visited.
+    """Crash a node between two of its effects. Loop over `effect_number` to try every crash point.
 
-    Effects are counted from 1 over the whole run, restarts included. A forced save has applied when it is complete. 0:
-    the node crashes as it boots, before its first effect. In a run with fewer effects nothing happens; its counts tell.
+    Parameters
+    ----------
+    node : str
+        The node's name.
+    effect_number : int
+        The last effect to be applied, counted from 1 over the whole run, including restarts. A forced save counts once
+        it has completed. With 0 the node crashes while booting, before its first effect. If the run has fewer effects,
+        the node doesn't crash.
+    restart_after_seconds : float or None
+        How long the node stays down. With None it never restarts.
+
+    Examples
+    --------
+    The bank crashes after saving its promise, but before sending its vote:
+
+    >>> from distlib import simulate
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> from distlib.runtimes.faults import CrashAfterEffect
+    >>> crash = CrashAfterEffect("p1", 1)
+    >>> run = simulate(tpc.banks(2), seed=1, faults=[crash])
+    >>> print(run.saved["p1"])
+    t1 in doubt -1
     """
 
     node: str
@@ -159,10 +252,29 @@ class CrashAfterEffect:
 
 @dataclass(frozen=True)
 class Pause:
-    """A node stops handling stimuli for a while, without losing state; they queue. If it is down, nothing happens.
+    """Pause a node without losing its state, as a long garbage collection would.
 
-    It stands for a stopped process or a long garbage collection: messages wait in its buffers, timers that expire fire
-    at the end of the pause, and a write that the disk has begun completes. A crash ends it. Pauses may overlap.
+    Messages queue up, timers that expire fire when the pause ends, and a disk write in progress completes. Pauses may
+    overlap, and a crash ends them. Pausing a node that is down has no effect.
+
+    Parameters
+    ----------
+    node : str
+        The node's name.
+    at_seconds : float
+        When the pause starts.
+    duration_seconds : float
+        How long it lasts.
+
+    Examples
+    --------
+    >>> from distlib import simulate
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> from distlib.runtimes.faults import Pause
+    >>> pause = Pause("p1", at_seconds=0, duration_seconds=0.5)
+    >>> run = simulate(tpc.banks(2), seed=1, faults=[pause])
+    >>> round(run.time_seconds, 1)
+    0.5
     """
 
     node: str
@@ -177,13 +289,28 @@ class Pause:
 
 @dataclass(frozen=True)
 class Partition:
-    """Some links carry nothing for a while, or for good. Give either `groups` or `cut`.
+    """Cut some links, temporarily or permanently. Give either `groups` or `cut`.
 
-    No message passes from one of the groups to another, which are disjoint; nodes in no group keep all links. For a
-    partition that is not symmetric, `cut` has directed pairs (source, target).
+    A message is lost if its link is cut when it is sent or when it would arrive. A partition therefore also drops
+    messages in flight, unless it heals before they arrive. Partitions may overlap.
 
-    A message is lost if its link is cut when it is sent or when it would arrive. So a partition also swallows what is
-    in flight when it begins, except where it heals before the arrival. Partitions may overlap.
+    Parameters
+    ----------
+    at_seconds : float
+        When the partition starts.
+    until_seconds : float or None
+        When it heals. With None it never does.
+    groups : tuple of sets of str
+        Two or more disjoint groups of nodes that can't reach one another. A node in no group keeps all its links.
+    cut : set of (str, str)
+        The links to cut, each as ``(source, target)``. Use this for an asymmetric partition.
+
+    Examples
+    --------
+    >>> from distlib.runtimes.faults import Partition
+    >>> split = Partition(1.0, 5.0, groups=({"a"}, {"b", "c"}))
+    >>> sorted(split.pairs())
+    [('a', 'b'), ('a', 'c'), ('b', 'a'), ('c', 'a')]
     """
 
     at_seconds: float
@@ -211,7 +338,7 @@ class Partition:
             )
 
     def pairs(self) -> frozenset[Pair]:
-        """Return the links that it cuts."""
+        """Return the links that are cut, each as ``(source, target)``."""
         return frozenset(self.cut) or pairs_between(self.groups)
 
 
@@ -222,10 +349,31 @@ def pairs_between(groups: Iterable[Set[str]]) -> frozenset[Pair]:
 
 @dataclass(frozen=True)
 class CrashRandomly:
-    """Each of these nodes crashes and restarts, on and on: an alternating renewal process of its own.
+    """Crash and restart nodes repeatedly, each independently of the others.
 
-    One law says how long it is, in seconds, from the start or from a repair to the crash, the other from there to the
-    restart.
+    Random faults never stop, so :func:`~distlib.simulate` needs ``until_seconds``.
+
+    Parameters
+    ----------
+    nodes : iterable of str
+        The nodes' names.
+    time_to_failure : Law
+        The distribution of the time from a start or restart to the next crash, in seconds.
+    time_to_repair : Law
+        The distribution of the time from a crash to the restart, in seconds.
+
+    Examples
+    --------
+    >>> from distlib import simulate
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> from distlib.runtimes.faults import CrashRandomly
+    >>> from distlib.mathematics.latency import Constant, Exponential
+    >>> from distlib.runtimes.trace import Kind
+    >>> faults = [CrashRandomly(["p1"], Exponential(9), Constant(1))]
+    >>> run = simulate(
+    ...     tpc.banks(2), seed=1, faults=faults, until_seconds=100)
+    >>> len(run.trace.of(Kind.CRASH))
+    12
     """
 
     nodes: Iterable[str]
@@ -240,7 +388,26 @@ class CrashRandomly:
 
 @dataclass(frozen=True)
 class PauseRandomly:
-    """Each of these nodes pauses and resumes, on and on, at times of its own. Fields as in :class:`CrashRandomly`."""
+    """Pause and resume nodes repeatedly, each independently of the others.
+
+    Parameters
+    ----------
+    nodes : iterable of str
+        The nodes' names.
+    time_to_pause : Law
+        The distribution of the time that a node runs before its next pause, in seconds.
+    time_to_resume : Law
+        The distribution of the length of a pause, in seconds.
+
+    Examples
+    --------
+    A garbage collection of 200 ms, about once a minute:
+
+    >>> from distlib.mathematics.latency import Constant, Exponential
+    >>> from distlib.runtimes.faults import PauseRandomly
+    >>> PauseRandomly({"b", "a"}, Exponential(60), Constant(0.2)).nodes
+    ('a', 'b')
+    """
 
     nodes: Iterable[str]
     time_to_pause: Law
@@ -254,10 +421,28 @@ class PauseRandomly:
 
 @dataclass(frozen=True)
 class PartitionRandomly:
-    """These nodes are split in two and joined again, on and on.
+    """Repeatedly split some nodes into two groups and then heal the partition.
 
-    Each time, every way to split them into two groups that are not empty is equally likely. Other nodes keep all their
-    links. Fields as in :class:`CrashRandomly`.
+    Every split into two non-empty groups is equally likely. All other nodes keep their links.
+
+    Parameters
+    ----------
+    nodes : iterable of str
+        The names of at least two nodes.
+    time_to_partition : Law
+        The distribution of the time that the network stays whole, in seconds.
+    time_to_heal : Law
+        The distribution of the length of a partition, in seconds.
+
+    Examples
+    --------
+    A partition of five seconds, about once a minute:
+
+    >>> from distlib.mathematics.latency import Constant, Exponential
+    >>> from distlib.runtimes.faults import PartitionRandomly
+    >>> servers = ["s1", "s2", "s3"]
+    >>> PartitionRandomly(servers, Exponential(60), Constant(5)).nodes
+    ('s1', 's2', 's3')
     """
 
     nodes: Iterable[str]

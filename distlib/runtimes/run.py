@@ -19,11 +19,35 @@ than events, and most are never looked at."""
 
 @dataclass(frozen=True)
 class Run:
-    """What a run came to.
+    """The result of :func:`~distlib.simulate` or :func:`~distlib.deploy`: the final state and the events before it.
 
-    It `ended` "quiet" if nothing was left to happen, by "time" if `until_seconds` was reached, or by "events" if
-    `max_events` had happened and more was to come. `sent` counts messages by the name of their class. The `seed` is
-    None for processes, whose luck is real.
+    Attributes
+    ----------
+    seed : int or None
+        The simulation's seed, or None for a run on real processes.
+    ended : str
+        ``"quiet"`` if nothing was left to happen, ``"time"`` if the run reached ``until_seconds``, or ``"events"`` if
+        ``max_events`` cut it short.
+    time_seconds : float
+        When the run ended.
+    sent : mapping
+        The number of messages sent, by the name of their class.
+    world : World
+        The final global state.
+    names : tuple of str
+        The nodes' names.
+    records : tuple
+        The events in a compact form. Read :attr:`trace` instead.
+    initial : mapping
+        A simulation's nodes before they booted, by name.
+
+    Examples
+    --------
+    >>> from distlib import simulate
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> run = simulate(tpc.banks(2), seed=1)
+    >>> run.ended, run.time_seconds, run.sent["Vote"]
+    ('quiet', 0.004, 2)
     """
 
     seed: int | None
@@ -37,27 +61,47 @@ class Run:
 
     @cached_property
     def trace(self) -> Trace:
-        """Every event in order; empty if the run did not record. It is made when it is first asked for."""
+        """All events in order, as a :class:`~distlib.runtimes.trace.Trace`. It is empty with ``record=False``."""
         return Trace(tuple(Event(number, *record) for number, record in enumerate(self.records)), self.names)
 
     @property
     def nodes(self) -> Mapping[str, Node[Any, Any] | None]:
-        """The nodes by name, at the end; None for one that is down."""
+        """The final state of each node by name, or None if the node is down."""
         return self.world.nodes
 
     @property
     def saved(self) -> Mapping[str, Any]:
-        """The durable values by name, at the end; None before the first forced save."""
+        """The final durable value of each node by name, or None if it never completed a forced save."""
         return self.world.saved
 
     @property
     def history(self) -> tuple[tuple[str, Invoke | Complete], ...]:
-        """What the clients recorded, in order."""
+        """The operations that the clients recorded, ready for :func:`~distlib.judge.check_linearizable`."""
         return self.world.history
 
 
 class InvariantViolated(AssertionError):
-    """A predicate that had to hold after every event did not: its name, and the run up to then."""
+    """The AssertionError that :func:`~distlib.simulate` raises when an invariant in ``always`` doesn't hold.
+
+    Attributes
+    ----------
+    name : str
+        The invariant's name.
+    run : Run
+        The run up to the violation. You can draw it, or pass it to :func:`~distlib.shorten`.
+
+    Examples
+    --------
+    >>> from distlib import simulate
+    >>> from distlib.runtimes.run import InvariantViolated
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> always = {"p1 saves nothing": lambda w: not w.saved["p1"]}
+    >>> try:
+    ...     simulate(tpc.banks(2), seed=1, always=always)
+    ... except InvariantViolated as error:
+    ...     print(error.name, error.run.time_seconds)
+    p1 saves nothing 0.002
+    """
 
     def __init__(self, name: str, run: Run) -> None:
         super().__init__(name, run)

@@ -57,24 +57,48 @@ class Shortened:
 
     def __str__(self) -> str:
         count = len(self.choices)
-        return (
-            f'"{self.claim}" fails after {count} step{"s" * (count != 1)}: all that matters of {self.events:,} events.'
-        )
+        steps = "1 step" if count == 1 else f"{count} steps"
+        return f'"{self.claim}" fails after {steps}: all that matters of {self.events:,} events.'
 
     __repr__ = __str__
 
 
 def shorten(run: Run, *, always: Mapping[str, Predicate], messages: Network = "multiset") -> Shortened:
-    r"""Return the shortest way to the failure of a simulated run that leaving things out finds.
+    r"""Shrink a simulated run that violates an invariant to a few steps that still violate it.
 
-    The first claim of `always` that the run breaks is the one. `messages` are as in an exploration: in a "set", any
-    that was sent may arrive again and again, and stays in `World.in_flight`.
+    This uses delta debugging. No single step can be removed from the result, although a shorter counterexample may
+    exist. Durations are ignored, so a timer may fire earlier than a real clock would allow.
 
-    A node says that it has kept something before it has, and in one of many runs it crashes in between:
+    Parameters
+    ----------
+    run : Run
+        A simulated run with its trace.
+    always : mapping
+        Invariants by name. The run is shrunk for the first one that it violates.
+    messages : str
+        The network model, as for :func:`~distlib.explore`. With ``"set"``, a message stays in flight after delivery
+        and can arrive again.
+
+    Returns
+    -------
+    Shortened
+        An object with the violated invariant's name (``claim``), the remaining steps (``choices``), how each node
+        booted (``boots``), the number of events in the original run (``events``) and the new ``trace``. Pass it to
+        :func:`~distlib.spacetime` to draw it.
+
+    Raises
+    ------
+    ValueError
+        If the run has no trace or violates none of the invariants.
+
+    Examples
+    --------
+    The keeper acknowledges a request before saving it, and crashes in between:
 
     >>> from dataclasses import dataclass, replace
+    >>> from distlib import shorten, simulate
     >>> from distlib.node import Node, Save, Send, SetTimer
-    >>> from distlib.runtimes.simulator.simulation import CrashAfterEffect, simulate
+    >>> from distlib.runtimes.faults import CrashAfterEffect
     >>> class Keeper(Node):
     ...     def on_start(self, saved):
     ...         return self, ()
@@ -90,11 +114,14 @@ def shorten(run: Run, *, always: Mapping[str, Predicate], messages: Network = "m
     ...         return self, (Send("keeper", self.thing),)
     ...     def on_message(self, source, message):
     ...         return replace(self, is_calm=True), ()
-    >>> nodes = {"keeper": Keeper(), "ann": Owner("a key"), "bob": Owner("a ring"), "eve": Owner("a book")}
     >>> def kept(world):
-    ...     return world.saved["keeper"] is not None or not any(owner.is_calm for owner in world.of(Owner))
-    >>> night = simulate(nodes, seed=1, faults=[CrashAfterEffect("keeper", 1)])
-    >>> found = shorten(night, always={"kept": kept})
+    ...     calm = any(owner.is_calm for owner in world.of(Owner))
+    ...     return world.saved["keeper"] is not None or not calm
+    >>> nodes = {"keeper": Keeper(), "ann": Owner("a key"),
+    ...          "bob": Owner("a ring"), "eve": Owner("a book")}
+    >>> crash = CrashAfterEffect("keeper", 1)
+    >>> run = simulate(nodes, seed=1, faults=[crash])
+    >>> found = shorten(run, always={"kept": kept})
     >>> found
     "kept" fails after 3 steps: all that matters of 19 events.
     >>> print(*found.choices, sep="\n")

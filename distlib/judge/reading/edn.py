@@ -23,12 +23,12 @@ CLOSING: Final = {"(": ")", "[": "]", "{": "}", "#{": "}"}
 NAMED: Final = {"nil": None, "true": True, "false": False}
 
 
-def read_edn(text: str) -> Iterator[tuple[int, Any]]:
-    """Yield each value in a text with its line.
+def read_edn(text: str, first_line: int = 1) -> Iterator[tuple[int, Any]]:
+    """Yield each value in a text with its line number, counting from `first_line`.
 
     Vectors and lists become tuples, sets frozensets, keywords strings that begin with their colon. Tags are left out.
     """
-    line = 1
+    line = first_line
     open_now: list[tuple[str, int, list[Any]]] = []  # brackets, their lines, and what they hold so far
     for match in TOKEN.finditer(text):
         token, began = match[0], line

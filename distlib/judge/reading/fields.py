@@ -119,5 +119,6 @@ def _moment(
         raise ValueError(f"line {line}: {text}: {error}") from None
     since = whole - datetime(1970, 1, 1, tzinfo=UTC)
     moment = Moment((since.days * 86_400 + since.seconds) * 10**9 + int((part or "0").ljust(9, "0")))
-    moment.text, moment.form = text, "day" * bool(day) + "zone" * bool(zone)
+    moment.text = text
+    moment.form = ("day" if day else "") + ("zone" if zone else "")
     return moment

@@ -38,10 +38,7 @@ def _read_line(line: int, words: str) -> dict[str, Any] | None:
     if not match or match[1].startswith(":"):
         return None
     process, kind, f, rest = match.groups()
-    try:
-        # Behind the value there may be an error, which need not be EDN.
-        value = next(read_edn(rest), (line, None))[1]
-    except ValueError as error:
-        raise ValueError(f"line {line}: {str(error).partition(': ')[2]}") from None
+    # Behind the value there may be an error, which need not be EDN.
+    _, value = next(read_edn(rest, line), (line, None))
     who = None if process == "nil" else int(process) if process.isdigit() else process
     return {"process": who, "type": kind, "f": f, "value": value}

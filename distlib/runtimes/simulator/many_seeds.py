@@ -20,7 +20,14 @@ T = TypeVar("T")
 
 
 class ReplicationFailed(RuntimeError):
-    """A replication raised. Run its `seed` again to see it. Its own error is the `__cause__` of this one."""
+    """A run raised an exception, which is this one's `__cause__`. Repeat the run with `seed` to reproduce it.
+
+    >>> replicate(lambda seed: 1 / (seed - 3), [1, 2, 3])  # doctest: +NORMALIZE_WHITESPACE
+    Traceback (most recent call last):
+    ...
+    distlib.runtimes.simulator.many_seeds.ReplicationFailed: the run with seed 3 failed: ZeroDivisionError: division by
+    zero
+    """
 
     def __init__(self, seed: int, reason: str) -> None:
         super().__init__(seed, reason)
@@ -38,23 +45,37 @@ def replicate(
     executor: Executor | None = None,
     progress: bool | str = False,
 ) -> list[T]:
-    """Return ``[run(seed) for seed in seeds]``, where n seeds stand for 0, 1, …, n - 1.
+    """Call a function once for each seed, optionally in parallel, and collect the results.
 
-    The `executor` carries the runs out, such as a :class:`~concurrent.futures.ProcessPoolExecutor`, or
-    ``client.get_executor()`` for a cluster of Dask. It is not shut down. For processes `run` must be picklable, that is
-    a function of a module (or a :func:`functools.partial` of one), and so must its result: return the numbers wanted,
-    not a whole run. After the first run that raises, what has not begun is cancelled.
+    Parameters
+    ----------
+    run : callable
+        Takes a seed and returns a result. To run in other processes, both the function and its result must be
+        picklable: use a module-level function or a ``functools.partial`` of one, and return just the numbers you need.
+    seeds : int or iterable of int
+        Distinct non-negative seeds. A number ``n`` stands for ``range(n)``.
+    executor : concurrent.futures.Executor or None
+        Where to run the calls, such as a ``ProcessPoolExecutor`` or Dask's ``client.get_executor()``. It is left
+        running afterwards. By default the calls run one after another in this process.
+    progress : bool or str
+        Whether to draw a progress bar on standard error; a string also labels it. The bar appears only in a terminal.
 
-    `progress` draws a bar on standard error, and may say what to call it. None is drawn where that is not a terminal,
-    as in a notebook.
+    Returns
+    -------
+    list
+        The results, in the order of the seeds.
 
+    Raises
+    ------
+    ReplicationFailed
+        If a call raises an exception. Its ``seed`` attribute tells you which run to repeat, and calls that haven't
+        started are cancelled.
+
+    Examples
+    --------
+    >>> from distlib.runtimes.simulator.many_seeds import replicate
     >>> replicate(lambda seed: seed**2, 4)
     [0, 1, 4, 9]
-    >>> replicate(lambda seed: 1 / (seed - 3), [1, 2, 3])
-    Traceback (most recent call last):
-    ...
-    distlib.runtimes.simulator.many_seeds.ReplicationFailed: the run with seed 3 failed: ZeroDivisionError: division by
-    zero
     """
     chosen = _require_seeds(seeds)
     description = progress if isinstance(progress, str) else None

@@ -98,26 +98,55 @@ def simulate(
     always: Mapping[str, Predicate] = NOTHING,
     record: bool = True,
 ) -> Run:
-    """Run nodes in virtual time until nothing is left to happen, or a bound is reached.
+    """Run nodes in virtual time, until nothing is left to happen or a limit is reached.
 
-    The same nodes, options and seed, a whole number of at least 0, give the same run. Nodes boot at time 0, in this
-    order. By default every message takes a millisecond and none is lost, a save takes no time, and clocks are true.
+    The run is deterministic: the same nodes, options and seed always give the same events.
 
-    - `faults`: what goes wrong. See :mod:`distlib.runtimes.faults`.
-    - `save_latency`: the law of the time that a forced save takes, in seconds, for all nodes, or by name (others: 0).
-    - `until_seconds`: the run ends after the events of this instant.
-    - `max_events`: it ends after so many. A stimulus with its effects is one; so is a fault or the end of a save.
-    - `always`: predicates by name. If one does not hold after an event, that is an :class:`InvariantViolated`.
-    - `record`: whether to keep a trace. Without one a run is faster and takes less memory.
+    Parameters
+    ----------
+    nodes : mapping
+        The nodes by name. They boot at time 0, in this order.
+    seed : int
+        A non-negative seed for all random choices.
+    network : Network
+        The links between the nodes. By default every message takes 1 ms and none is lost.
+    faults : sequence
+        The crashes, pauses and partitions to inject, such as :class:`~distlib.runtimes.faults.Crash`.
+    save_latency : Law or mapping
+        The distribution of the time that a forced save takes, in seconds, either for all nodes or by name. By default
+        saving takes no time.
+    clocks : mapping
+        A :class:`~distlib.runtimes.faults.Clock` for each node whose clock is wrong, by name.
+    until_seconds : float or None
+        Stop after the events at this time. Random faults require it.
+    max_events : int
+        Stop after this many events. A handler's call with all its effects counts as one, and so does a fault or the
+        completion of a save.
+    always : mapping
+        Invariants by name. Each takes a :class:`~distlib.node.World` and is checked after every event.
+    record : bool
+        Whether to keep a trace. Without one the run is faster and needs less memory.
 
+    Returns
+    -------
+    Run
+        The final state and the trace.
+
+    Raises
+    ------
+    InvariantViolated
+        If an invariant doesn't hold.
+
+    Examples
+    --------
     >>> from dataclasses import dataclass, replace
+    >>> from distlib import simulate
     >>> from distlib.node import Node, Send
     >>> @dataclass(frozen=True)
     ... class Pinger(Node):
-    ...     peer: str
     ...     answers: int = 0
     ...     def on_start(self, saved):
-    ...         return self, (Send(self.peer, "ping"),)
+    ...         return self, (Send("b", "ping"),)
     ...     def on_message(self, source, message):
     ...         return replace(self, answers=self.answers + 1), ()
     >>> class Ponger(Node):
@@ -125,7 +154,8 @@ def simulate(
     ...         return self, ()
     ...     def on_message(self, source, message):
     ...         return self, (Send(source, "pong"),)
-    >>> run = simulate({"a": Pinger("b"), "b": Ponger()}, seed=1)
+    >>> nodes = {"a": Pinger(), "b": Ponger()}
+    >>> run = simulate(nodes, seed=1)
     >>> print(run.trace)
       0.000000  a  start
       0.000000  a  send ping to b
@@ -136,9 +166,10 @@ def simulate(
     >>> run.ended, run.nodes["a"].answers, run.sent
     ('quiet', 1, {'str': 2})
 
-    One fault, and nobody answers:
+    If ``b`` crashes while the ping is in flight, no answer comes:
 
-    >>> run = simulate({"a": Pinger("b"), "b": Ponger()}, seed=1, faults=[Crash("b", at_seconds=0.0005)])
+    >>> from distlib.runtimes.faults import Crash
+    >>> run = simulate(nodes, seed=1, faults=[Crash("b", 0.0005)])
     >>> run.ended, run.nodes["a"].answers
     ('quiet', 0)
     """

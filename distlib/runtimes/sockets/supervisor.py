@@ -62,11 +62,33 @@ def deploy(
     faults: Sequence[Crash | CrashAfterEffect] = (),
     until_seconds: float = 10.0,
 ) -> Run:
-    """Run nodes as processes of this machine until nothing is left to happen, or the time is over.
+    """Run each node as a real process on this machine, with messages sent over TCP.
 
-    Their classes, and those of what they send and save, are defined in a module or in a cell, not within a function.
-    The faults say who is killed, when, and after how long it is started again. If a handler fails, so does the run,
-    with its traceback.
+    A crash is a ``kill -9``. The run ends when nothing is left to happen or the time is up, and unlike a simulation
+    it can't be repeated exactly. If a handler raises an exception, this function fails with its traceback.
+
+    Parameters
+    ----------
+    nodes : mapping
+        The nodes by name. Define their classes, and those of their messages and durable values, at the top level of a
+        module or a notebook's cell, not inside a function.
+    faults : sequence of Crash or CrashAfterEffect
+        Which nodes to kill, when, and how soon to restart them. Other faults aren't supported.
+    until_seconds : float
+        The time limit, in real seconds.
+
+    Returns
+    -------
+    Run
+        The final state and the trace, as from a simulation.
+
+    Examples
+    --------
+    >>> from distlib import deploy
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> run = deploy(tpc.banks(2))
+    >>> run.ended, tpc.all_or_nothing(run.world)
+    ('quiet', True)
     """
     # The supervisor does without these and their numpy.
     from distlib.mathematics.latency import require_finite
