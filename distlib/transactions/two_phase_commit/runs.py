@@ -121,7 +121,7 @@ def crash_table(nodes, caption: str):
     effects = run(nodes).trace.of(Kind.SEND, Kind.SAVE, Kind.SET_TIMER, Kind.CANCEL_TIMER, node="coordinator")
     said = labels((event.value for event in effects), lambda words: len(words) < 8)
     acts = {number: f"{said[event.value]} → {event.peer or 'disk'}" if event.value else "nothing yet"
-            for number, event in enumerate(effects, 1) if "timer" not in event.kind.value}
+            for number, event in enumerate(effects, 1) if event.kind in (Kind.SEND, Kind.SAVE)}
     found = {act: ends(run(nodes, dies_after=number)) for number, act in acts.items()}
     cells = [[(state, TONES.get(state, "calm")) for state in row.values()] for row in found.values()]
     words = "; ".join(f"{act}: {', '.join(row.values())}" for act, row in found.items())
