@@ -5,26 +5,51 @@ It needs no numpy, so that models also run in the reader's browser.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Sized
 from functools import wraps
 from inspect import signature
 from numbers import Real
 from typing import Any, ParamSpec, TypeVar
+
+from distlib.mathematics._bounds import Elementwise, as_number, interval
 
 Given = ParamSpec("Given")
 Answer = TypeVar("Answer")
 
 
 def require(name: str, value: Any, bounds: Any) -> None:
-    """Refuse what is out of bounds: of a `range`, for whole numbers; of a pair, for all; of `any`, for a list."""
+    """Raise a ValueError if `value` is out of `bounds`.
+
+    The bounds are a `range` for a whole number, a pair for any number, or `any` for a collection that is not empty.
+    """
+    _checked(name, value, bounds)
+
+
+def _checked(name: str, value: Any, bounds: Any) -> Any:
+    """Check an argument as `require` does, and return it in the form that the model should receive."""
     if bounds is any:
-        if not (hasattr(value, "__len__") and len(value)):
+        is_filled = len(value) > 0 if isinstance(value, Sized) else isinstance(value, Iterable)
+        if not is_filled:
             raise ValueError(f"`{name}` must have at least one in it, got {value!r}")
-        return
-    whole = isinstance(bounds, range)
+        return value
+    if isinstance(bounds, Elementwise):
+        if isinstance(value, Real) or not hasattr(value, "__array__"):
+            return _checked(name, value, bounds.bounds)
+        for element in value.__array__().flat:
+            _checked(name, element, bounds.bounds)
+        return value
+    number = as_number(value)
     least, most = bounds[0], bounds[-1]
-    if not (isinstance(value, Real) and least <= value <= most and (not whole or value % 1 == 0)):
-        raise ValueError(f"`{name}` must be {'a whole number ' * whole}in [{least:,}, {most:,}], got {value!r}")
+    # As a plain number, because NumPy would first convert the bounds to a narrow type such as float32.
+    plain = number.item() if isinstance(number, Real) and hasattr(number, "item") else number
+    is_within = isinstance(number, Real) and least <= plain <= most
+    if isinstance(bounds, range):
+        if not (is_within and plain % 1 == 0):
+            raise ValueError(f"`{name}` must be a whole number in {interval(least, most)}, got {value!r}")
+        return int(plain)
+    if not is_within:
+        raise ValueError(f"`{name}` must be in {interval(least, most)}, got {value!r}")
+    return number
 
 
 def domain(**bounds: Any) -> Callable[[Callable[Given, Answer]], Callable[Given, Answer]]:
@@ -48,11 +73,12 @@ def domain(**bounds: Any) -> Callable[[Callable[Given, Answer]], Callable[Given,
             call = told.bind(*arguments, **options)
             for name, value in call.arguments.items():
                 if name in bounds and value is not told.parameters[name].default:
-                    require(name, value, bounds[name])
-                    if isinstance(bounds[name], range):
-                        call.arguments[name] = int(call.arguments[name])
+                    call.arguments[name] = _checked(name, value, bounds[name])
             return model(*call.args, **call.kwargs)
 
+        for method in ("cache_clear", "cache_info", "cache_parameters"):  # `wraps` doesn't copy those of a cached model
+            if hasattr(model, method):
+                setattr(refuses, method, getattr(model, method))
         return refuses
 
     return with_bounds

@@ -139,7 +139,8 @@ class Estimate:
             )
         # The first rank that has a share `q` of the samples. `count * q` may be a hair above a whole number.
         rank = math.ceil(count * q)
-        rank -= (rank - 1) / count >= q
+        if (rank - 1) / count >= q:
+            rank -= 1
         value = float(values[rank - 1])
 
         def deviation(predicted: float) -> float:

@@ -22,6 +22,8 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.special import ndtr, ndtri
 
+from distlib.mathematics._bounds import as_number
+
 __all__ = ["Constant", "Exponential", "Law", "LogNormal", "Uniform", "require_law"]
 
 Floats = NDArray[np.float64]
@@ -57,8 +59,9 @@ def require_law(name: str, law: object) -> Law:
 
 def require_finite(name: str, value: float, *, above: float | None = None, at_least: float | None = None) -> None:
     """Refuse what is no number, or out of its bound."""
-    least = at_least if above is None else above
-    if not isinstance(value, Real) or not least <= value < math.inf or value == above:
+    least: Any = at_least if above is None else above
+    number: Any = as_number(value) if getattr(value, "ndim", None) == 0 else value  # an array without axes counts
+    if not isinstance(number, Real) or not least <= number < math.inf or number == above:
         bound = f"above {above}" if above is not None else f"at least {at_least}"
         raise ValueError(f"`{name}` must be finite and {bound}, got {value!r}")
 

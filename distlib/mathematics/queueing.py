@@ -7,10 +7,11 @@ Source: L. Kleinrock, *Queueing Systems* I, 1975, section 3.5.
 
 from __future__ import annotations
 
+from distlib.mathematics._bounds import FINITE, feasible_count
 from distlib.mathematics.domain import domain
 
 
-@domain(worker_count=range(1, 10**6 + 1), offered_load=(0, 10**6))
+@domain(worker_count=feasible_count(1), offered_load=(0, FINITE))
 def queueing_probability(worker_count: int, offered_load: float) -> float:
     """Return the probability that all of c workers are busy when a job comes, Erlang's C, for a load of a = λ E[S] < c.
 

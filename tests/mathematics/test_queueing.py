@@ -23,8 +23,8 @@ def test_one_worker_is_busy_for_its_share_of_the_time(share: float) -> None:
     ("workers", "load", "message"),
     [
         (2, 2, r"`offered_load` must be in \[0, 2\), got 2"),
-        (0, 0, r"`worker_count` must be a whole number in \[1, 1,000,000\], got 0"),
-        (1.5, 1, r"`worker_count` must be a whole number in \[1, 1,000,000\], got 1.5"),
+        (0, 0, r"`worker_count` must be a whole number in \[1, 1,000,000,000,000\], got 0"),
+        (1.5, 1, r"`worker_count` must be a whole number in \[1, 1,000,000,000,000\], got 1.5"),
     ],
 )
 def test_what_is_out_of_range_is_named(workers: int, load: float, message: str) -> None:

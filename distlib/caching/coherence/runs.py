@@ -11,6 +11,7 @@ from distlib.caching.coherence.mistakes import PlainCache, SilentDatabase
 from distlib.caching.coherence.protocol import Cache, Database, Get, Hit, Reader, Write, WriteBackCache, stale
 from distlib.figures.interactive import dial
 from distlib.figures.spacetime import spacetime
+from distlib.mathematics._bounds import FINITE
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Exponential
 from distlib.node import Node, Send, SetTimer
@@ -100,7 +101,7 @@ def wrong_for(run: Run) -> float:
     return max([1000 * (time - sold) for time, old in hits(run) if old and time > sold], default=0.0)
 
 
-@domain(lives=(0, 10**9), changes_every=(0, 10**9))
+@domain(lives=(0, FINITE), changes_every=(0, FINITE))
 def stale_share(seed: int, *, lives: float, changes_every: float) -> float:
     """Return the share of old numbers among 1,000 or so that a cache gives out if nothing is deleted, only forgotten.
 
@@ -130,7 +131,7 @@ def lost(seed: int) -> int:
     return len(buyer.times) - run.saved["database"]
 
 
-@domain(pause=(0, 10**6))
+@domain(pause=(0, FINITE))
 def slow(pause: float, **parts) -> Run:
     """Run one sale while a reader that has asked for the old value pauses for so many ms; later it looks again."""
     nodes = shop(reader=Crowd((0.0, 0.0175)), buyer=Buyer((0.0025,)), patience=0.005, **parts)

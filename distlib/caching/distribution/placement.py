@@ -9,6 +9,7 @@ from __future__ import annotations
 from bisect import bisect
 from hashlib import blake2b
 
+from distlib.mathematics._bounds import feasible_count
 from distlib.mathematics.domain import domain
 
 
@@ -40,6 +41,5 @@ def on_ring(key, ring):
 
 
 # Not above each, where the chapter would show it.
-modulo, rendezvous, ring, on_ring = map(
-    domain(servers=any, ring=any, points=range(1, 10**6)), (modulo, rendezvous, ring, on_ring)
-)
+modulo, rendezvous, on_ring = map(domain(servers=any, ring=any), (modulo, rendezvous, on_ring))
+ring = domain(points=feasible_count(0))(ring)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import OrderedDict
 from functools import cache
 
@@ -9,7 +10,8 @@ import numpy as np
 
 from distlib.caching.distribution.model import zipf
 from distlib.caching.distribution.placement import hash_of, ring
-from distlib.mathematics.domain import domain
+from distlib.mathematics._bounds import feasible_count
+from distlib.mathematics.domain import domain, require
 
 KEYS = [f"product-{number}" for number in range(1, 20_001)]  # the most popular first
 TEN = [f"cache-{number}" for number in range(1, 11)]
@@ -17,7 +19,7 @@ ELEVEN = [*TEN, "cache-11"]
 ENTRIES = 500  # that each cache has room for
 
 
-@domain(count=range(10**8))
+@domain(count=feasible_count(0))
 def requests(count: int, seed: int) -> np.ndarray:
     """Draw who is asked for: the place of each product among the most popular, from 0."""
     return np.random.default_rng(seed).choice(len(KEYS), count, p=zipf(len(KEYS)))
@@ -42,7 +44,7 @@ def hits(asked, places, entries) -> np.ndarray:
     return found
 
 
-@domain(servers=range(1, 10**6), runs=range(1, 10**6))
+@domain(servers=range(1, 2**64), runs=feasible_count(0))
 def hit_samples(servers: int, runs: int = 10) -> list[float]:
     """Return the hit ratio of several caches together, in runs of 50,000 requests, each after as many to fill them."""
     places = (_hashes() % np.uint64(servers)).tolist()
@@ -50,9 +52,10 @@ def hit_samples(servers: int, runs: int = 10) -> list[float]:
     return [hits(keys, [places[key] for key in keys], ENTRIES)[50_000:].mean() for keys in asked]
 
 
-@domain(runs=range(1, 1001), before=range(5000, 10**7), after=range(10**7), window=range(1, 5001))
+@domain(runs=feasible_count(1), before=feasible_count(5000), after=feasible_count(0), window=feasible_count(1))
 def join(place, runs: int = 5, before: int = 60_000, after: int = 30_000, window: int = 500):
     """Let the eleventh cache join, and return how many thousand requests later which share reached the database."""
+    require("window", window, range(1, 5000 + after + 1))
     old, new = (np.array([servers.index(place(key, servers)) for key in KEYS]) for servers in (TEN, ELEVEN))
     missed = np.zeros(before + after)
     for seed in range(runs):
@@ -77,7 +80,7 @@ def passed_on(own: int) -> np.ndarray:
     return np.bincount(asked[missed], minlength=len(KEYS)) / len(asked)
 
 
-@domain(servers=range(1, 10**6), own=range(10**6))
+@domain(servers=feasible_count(1), own=(0, math.inf))
 def busiest_share(servers: int, seed: int, own: int = 0) -> float:
     """Return how many requests the busiest cache gets, per request of a customer.
 
@@ -87,14 +90,14 @@ def busiest_share(servers: int, seed: int, own: int = 0) -> float:
     return np.bincount(places.astype(int), passed_on(own)).max()
 
 
-@domain(servers=range(1, 10**6), own=range(10**6), runs=range(1, 10**6))
+@domain(servers=feasible_count(1), own=(0, math.inf), runs=feasible_count(1))
 @cache
 def work(servers: int, own: int = 0, runs: int = 40) -> float:
     """Return how many caches' work they do together when the busiest is at its limit."""
     return float(np.mean([1 / busiest_share(servers, seed, own) for seed in range(runs)]))
 
 
-@domain(points=range(1, 10**5 + 1))
+@domain(points=feasible_count(1))
 def fullest(points: int, seed: int) -> float:
     """Return the share of a ring that the fullest of ten servers holds, as a multiple of a tenth."""
     places, servers = zip(*ring([f"{seed}-{server}" for server in TEN], points), strict=True)
@@ -102,7 +105,7 @@ def fullest(points: int, seed: int) -> float:
     return 10 * max(arcs[np.array(servers) == server].sum() for server in set(servers))
 
 
-@domain(days=range(1, 1001), daily=range(1, 10**6 + 1))
+@domain(days=feasible_count(0), daily=feasible_count(0))
 def seasons(days: int = 25, daily: int = 20_000) -> np.ndarray:
     """Draw the requests of a shop in which 300 new products come every day, and are the most popular."""
     asked = requests(days * daily, seed=1)

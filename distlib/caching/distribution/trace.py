@@ -58,8 +58,8 @@ class Curve:
 
     def table(self, entries: Iterable[int] | None = None, entry_bytes: int = 1000) -> str:
         """Write the curve down, for some sizes or for three in each power of ten."""
-        if not entry_bytes >= 1:
-            raise ValueError(f"`entry_bytes` must be at least 1, got {entry_bytes}")
+        if not entry_bytes > 0:
+            raise ValueError(f"`entry_bytes` must be above 0, got {entry_bytes}")
         steps = [step * 10**power for power in range(12) for step in (1, 2, 5)]
         sizes = entries or [*(step for step in steps if self.keys / 100 <= step < self.keys), self.keys]
         followed = "" if self.share == 1 else f", of which one in {1 / self.share:.0f} was followed"

@@ -19,6 +19,7 @@ from distlib.caching.fault_tolerance.protocol import (
     all_there,
 )
 from distlib.figures.table import matrix
+from distlib.mathematics._bounds import FEASIBLE, FINITE, feasible_count
 from distlib.mathematics.domain import domain
 from distlib.node import Map
 from distlib.runtimes.simulator.simulation import Run, simulate
@@ -51,7 +52,7 @@ def site(cache, pages=1):
     return {**readers, "cache": cache, "database": Database(slices=1)}
 
 
-@domain(pages=range(1, 10**6), early=(0, 1000))
+@domain(pages=range(1, 2**63), early=(0, FINITE))
 def run(seed, cache=PLAIN, *, pages=1, crowd=((3, 20),), reader=Reader, early=0.0, faults=(), record=True, **options):
     """Simulate readers who find an empty cache.
 
@@ -94,7 +95,7 @@ def course(run: Run, node: str, field: str) -> tuple[np.ndarray, list[int]]:
     return times, [len(getattr(changes[number][1], field, ())) for number in latest]
 
 
-@domain(per_second=(0, 1000), runs=range(1, 10**6))
+@domain(per_second=(0, FEASIBLE), runs=feasible_count(1))
 def share_back(per_second, *, down=False, runs=40, **options) -> float:
     """Return in which share of runs the page is there at the end; `down` begins with a second of overload."""
     crowd = [(1, 40), (5, per_second)] if down else [(2, per_second)]

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import math
+
+from distlib.mathematics._bounds import ABOVE_ZERO, FINITE, Elementwise
 from distlib.mathematics.domain import domain, require
 
 
-@domain(serial=(0, 1), talk=(0, 1))
+@domain(machines=Elementwise((ABOVE_ZERO, math.inf)), serial=(0, 1), talk=(0, 1))
 def speed_up(machines: float, serial: float, talk: float = 0.0) -> float:
     """Return how many times faster than one machine several are.
 
@@ -13,11 +16,11 @@ def speed_up(machines: float, serial: float, talk: float = 0.0) -> float:
     machine costs every other one the share `talk`. Without it this is Amdahl's law (*Validity of the single processor
     approach to achieving large scale computing capabilities*, 1967), with it the universal scalability law of Gunther
     (*Guerrilla Capacity Planning*, 2007). Both shares are in [0, 1], and `machines`
-    is a number of at least 1, or an array of such.
+    is a positive number, or an array of such.
 
     >>> round(speed_up(64, serial=0.05), 2)
     15.42
     """
-    for count in getattr(machines, "flat", [machines]):
-        require("machines", count, (1, 10**12))
+    if talk == 0:  # the formula would multiply infinity by 0
+        require("machines", machines, Elementwise((ABOVE_ZERO, FINITE)))
     return 1 / (serial + (1 - serial) / machines + talk * (machines - 1))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import deque
 from heapq import heappop, heappush
 from typing import Any, NamedTuple
@@ -10,6 +11,7 @@ import numpy as np
 
 from distlib import explore
 from distlib.computing.scheduling.protocol import Worker, all_done, none_twice, shared
+from distlib.mathematics._bounds import any_count, feasible_count
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Exponential
 from distlib.runtimes.explorer.exploration import Exploration
@@ -24,7 +26,7 @@ class Job(NamedTuple):
     minutes: float
 
 
-@domain(busy=(0, 1000), count=range(10**8), machines=range(1, 10**6 + 1))
+@domain(busy=(0, math.inf), count=feasible_count(0), machines=any_count(1))
 def jobs(busy: float, seed: int = 1, count: int = 30_000, machines: int = 10) -> list[Job]:
     """Return jobs of one minute on average that come at random moments, and keep machines busy for that share."""
     if not busy:
@@ -51,16 +53,16 @@ def schedule(jobs, policy, machines=10):
     return plan
 
 
-schedule = domain(machines=range(1, 10**6 + 1))(schedule)  # not above it, where the chapter would show it
+schedule = domain(machines=feasible_count(1))(schedule)  # not above it, where the chapter would show it
 
 
-@domain(servers=range(1, 10**6 + 1))
+@domain(servers=any_count(1))
 def requests(count: int, seed: int = 1, servers: int = 100, busy: float = 0.9) -> list[tuple[float, float]]:
     """Return requests of 10 ms on average: when each comes, and how long it takes, in ms."""
     return [(10 * came, 10 * length) for came, length in jobs(busy, seed, count, servers)]
 
 
-@domain(age=(0, 10**9), servers=range(1, 10**6 + 1))
+@domain(age=(0, math.inf), servers=feasible_count(1))
 def balance(requests, choose, age=0, servers=100):
     """Return how long each request waits, in ms, if a policy chooses a server by loads that are up to `age` ms old."""
     free, load, leaving = [0.0] * servers, [0] * servers, []

@@ -8,6 +8,7 @@ from distlib.computing.task_recovery.protocol import BILLS, Coordinator, Done, R
 from distlib.figures.interactive import dial
 from distlib.figures.spacetime import spacetime
 from distlib.figures.table import matrix
+from distlib.mathematics._bounds import FINITE, feasible_count
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Constant, Exponential
 from distlib.node import Save, SetTimer
@@ -63,7 +64,7 @@ class SavingWorker(Worker):
         return node, effects if node.counts == self.counts else (Save(node.counts), *effects)
 
 
-@domain(hours=(0, 10**6), pieces=range(1, 1001), saving=(0, 10**6), fails_every=(0, 10**9))
+@domain(hours=(0, FINITE), pieces=feasible_count(1), saving=(0, FINITE), fails_every=(0, FINITE))
 def counting_hours(seed: int, hours: float, pieces=1, saving=0.0, fails_every=20.0) -> float:
     """Return how long a worker takes for so many hours of counting, if it fails now and then.
 
@@ -124,19 +125,24 @@ def copies_table(caption: str):
     """Return a table: how many minutes a job takes without copies and with them, by what makes it slow."""
     options = {"seconds": (MINUTE, MINUTE), "patience": (HOUR, HOUR)}
 
-    def minutes(coordinator, trouble):
-        if trouble == "a slow store":
-            nodes = job(0, 10, coordinator=coordinator, **options)
-            run = simulate(nodes, seed=1, save_latency={"store": Constant(MINUTE)}, until_seconds=HOUR)
-            return f"{first(run, Done) / MINUTE:.0f}"
-        worker = LopsidedWorker if trouble == "a large count" else Worker
-        nodes = job(10, 10, coordinator=coordinator, worker=worker, **options)
-        if trouble == "a slow worker":
-            nodes["w1"] = replace(nodes["w1"], seconds=(10 * MINUTE, 10 * MINUTE))
-        return f"{first(simulate(nodes, seed=1, until_seconds=HOUR), Run, BILLS) / MINUTE:.0f}"
+    def counting_seconds(nodes):
+        return first(simulate(nodes, seed=1, until_seconds=HOUR), Run, BILLS)
 
-    rows = {trouble: [minutes(coordinator, trouble) for coordinator in (OnceCoordinator, Coordinator)]
-            for trouble in ("a slow worker", "a large count", "a slow store")}
+    def slow_worker(coordinator):
+        nodes = job(10, 10, coordinator=coordinator, **options)
+        nodes["w1"] = replace(nodes["w1"], seconds=(10 * MINUTE, 10 * MINUTE))
+        return counting_seconds(nodes)
+
+    def large_count(coordinator):
+        return counting_seconds(job(10, 10, coordinator=coordinator, worker=LopsidedWorker, **options))
+
+    def slow_store(coordinator):
+        nodes = job(0, 10, coordinator=coordinator, **options)
+        return first(simulate(nodes, seed=1, save_latency={"store": Constant(MINUTE)}, until_seconds=HOUR), Done)
+
+    troubles = {"a slow worker": slow_worker, "a large count": large_count, "a slow store": slow_store}
+    rows = {trouble: [f"{seconds(coordinator) / MINUTE:.0f}" for coordinator in (OnceCoordinator, Coordinator)]
+            for trouble, seconds in troubles.items()}
     cells = [[(once, "calm"), (copied, tone(int(once), int(copied)))] for once, copied in rows.values()]
     words = "; ".join(f"{trouble}: {once} without copies, {copied} with" for trouble, (once, copied) in rows.items())
     return matrix([*rows], ["no copies", "copies"], cells, alt=words, caption=caption)

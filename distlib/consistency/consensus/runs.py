@@ -11,6 +11,7 @@ from distlib.consistency.consensus.paxos import Acceptor, Proposer
 from distlib.consistency.consensus.protocol import LEADER, Entry, Place, Server, answers, leaders
 from distlib.figures.table import matrix
 from distlib.judge.linearizability import check_linearizable, counter
+from distlib.mathematics._bounds import feasible_count
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Constant, Exponential
 from distlib.node import Complete, Map, Node, Save, SetTimer
@@ -45,13 +46,14 @@ class Customer(Client):
         return super().on_start(None) if name == "comes" else super().on_timer(name)
 
 
-@domain(count=range(1, 1001))
+@domain(count=feasible_count(0))
 def servers(count=3, server=Server, **options):
     """Return so many servers: `s1`, `s2` and so on."""
     names = [f"s{number}" for number in range(1, count + 1)]
     return {name: server(name, tuple(peer for peer in names if peer != name), **options) for name in names}
 
 
+@domain(count=feasible_count(1))
 def cluster(count=3, customers="a", *, every=0.01, server=Server, **options):
     """Return servers, of which the first has the least patience, and customers who come one after another."""
     nodes = servers(count, server, **options)

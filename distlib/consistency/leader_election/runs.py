@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from distlib.consistency import consensus as con
 from distlib.consistency.leader_election.protocol import Count, Disk, Granted, Lock, Read, Worker, Write
+from distlib.mathematics._bounds import FINITE, feasible_count
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Constant, Exponential
 from distlib.runtimes.faults import Link, Network, PauseRandomly
@@ -45,7 +46,7 @@ def lost(run) -> int:
     return disk.writes - disk.count
 
 
-@domain(spread_ms=(0, 10**4), message_ms=(0, 400), count=range(3, 100), least_ms=(1, 10**4))
+@domain(spread_ms=(0, FINITE), message_ms=(0, 500), count=feasible_count(3), least_ms=(0, FINITE))
 def elections(seed, spread_ms, message_ms=5.0, count=3, least_ms=150.0):
     """Let the leader of a cluster die, and return how many rounds it takes to elect another, and how many ms."""
     patience = (least_ms / 1000, (least_ms + spread_ms) / 1000)
@@ -54,7 +55,9 @@ def elections(seed, spread_ms, message_ms=5.0, count=3, least_ms=150.0):
     for until in (2.0, 11.0):  # few elections take longer than a second
         run = con.run(nodes, seed, leg=Constant(message_ms / 1000), dies_at=1.0, until=until)
         leaders = [event for event in run.trace if getattr(event.state, "role", "") == con.LEADER]
-        old = max(event.state.term for event in leaders if event.time_seconds <= 1.0)
+        old = max((event.state.term for event in leaders if event.time_seconds <= 1.0), default=None)
+        if old is None:
+            raise ValueError(f"no leader was elected before the crash at 1 s: try a `message_ms` below {message_ms}")
         new = next((event for event in leaders if event.state.term > old), None)
         if new:
             return new.state.term - old, 1000 * (new.time_seconds - 1.0)

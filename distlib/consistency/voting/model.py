@@ -2,29 +2,31 @@
 
 from __future__ import annotations
 
+import math
+
 import numpy as np
 from scipy.stats import binom
 
-from distlib.mathematics.domain import domain, require
+from distlib.mathematics._bounds import Elementwise, any_count, feasible_count
+from distlib.mathematics.domain import domain
 
 MINUTES = 365.25 * 24 * 60
 """In a year."""
 
 
-@domain(replicas=range(1, 10**9 + 1))
+@domain(replicas=Elementwise(any_count(1)))
 def majority(replicas: int) -> int:
     """Return the least number that is more than half."""
     return replicas // 2 + 1
 
 
-@domain(replicas=range(1, 10**9 + 1), up=(0, 1), together=(0, MINUTES))
+@domain(replicas=range(1, 2**63), answers=range(2**63), up=(0, 1), together=Elementwise((0, MINUTES)))
 def minutes_down(replicas: int, answers: int, up: float, together: float = 0) -> float:
     """Return the minutes a year without enough replicas, if for `together` of them all are down at once."""
-    require("answers", answers, range(1, replicas + 1))
     return together + (MINUTES - together) * float(binom.cdf(answers - 1, replicas, up))
 
 
-@domain(wait_ms=(0, 10**9), tries=range(1, 10**8))
+@domain(wait_ms=(0, math.inf), tries=feasible_count(1))
 def missed(wait_ms: float, tries: int = 100_000) -> float:
     """Return the share of reads that do not see the write before them, if one answer of three is enough for each.
 

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import numpy as np
 
 from distlib.consistency.voting.model import MINUTES, majority, minutes_down
-from distlib.consistency.voting.protocol import Client, Replica
+from distlib.consistency.voting.protocol import Answer, Client, Replica, Store
 from distlib.figures import svg
 from distlib.figures.figure import Figure
 from distlib.figures.interactive import dial
 from distlib.figures.spacetime import spacetime
 from distlib.judge.linearizability import linearizable
 from distlib.judge.linearizability import register as one_copy
+from distlib.mathematics._bounds import any_count, feasible_count
 from distlib.mathematics.domain import domain, require
 from distlib.mathematics.latency import Exponential
 from distlib.node import Complete
@@ -47,7 +50,7 @@ def reload_page(seed: int, client) -> list[bool]:
     return [result != value for value, result in zip(writes, results[1::2], strict=True)]
 
 
-@domain(replicas=range(1, 1001), answers=range(1, 1001), together=(0, MINUTES / 2), years=range(1, 10**5))
+@domain(replicas=feasible_count(1), answers=any_count(1), together=(0, MINUTES), years=feasible_count(1))
 def downtime(replicas=3, answers=None, *, up=0.99, together=0, years=3000, seed=1) -> np.ndarray:
     """Return for each year the minutes in which fewer than `answers` replicas are up; by default a majority.
 
@@ -85,7 +88,9 @@ def watch(trace, caption: str):
     """Draw how two replicas answer Bob."""
 
     def without_number(message):
-        return str(message).split(" (")[0]
+        if isinstance(message, Store | Answer):
+            message = replace(message, version=message.version.value)
+        return str(message)
 
     return spacetime(trace, caption, names=["r1", "r2", "bob"], message_label=without_number)
 

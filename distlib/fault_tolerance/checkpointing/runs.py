@@ -5,7 +5,8 @@ from __future__ import annotations
 import numpy as np
 
 from distlib.fault_tolerance.checkpointing.protocol import Branch, adds_up
-from distlib.mathematics.domain import domain
+from distlib.mathematics._bounds import feasible_count
+from distlib.mathematics.domain import domain, require
 from distlib.mathematics.latency import Exponential
 from distlib.runtimes.faults import Link, Network
 from distlib.runtimes.simulator.simulation import simulate
@@ -20,9 +21,11 @@ def bank(branch=Branch):
     }
 
 
-@domain(count=range(2, 1001), payments=range(10**6))
+@domain(count=feasible_count(1), payments=feasible_count(0))
 def run(seed, branch=Branch, count=10, payments=200):
     """Simulate branches with 100 each that pay each other, for a second, while one of them wants a snapshot."""
+    if payments:  # a payment needs a payer and a payee
+        require("count", count, feasible_count(2))
     luck = np.random.default_rng([seed, 1])
     names = [f"b{number}" for number in range(count)]
     pays: dict[str, list[tuple[float, str, int]]] = {name: [] for name in names}

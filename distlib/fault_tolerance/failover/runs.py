@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from distlib.fault_tolerance.failover.protocol import PRIMARY, STANDBY, Customer, Database, Monitor, told
+from distlib.mathematics._bounds import FEASIBLE, feasible_count
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Exponential
 from distlib.runtimes.faults import Link, Network, Partition
@@ -16,7 +17,7 @@ def pair(database=Database, monitor=Monitor, **customers):
     return nodes | {name: Customer(entries) for name, entries in customers.items()}
 
 
-@domain(entries=range(10**5), until=(0, 1000))
+@domain(entries=feasible_count(0), until=(0, FEASIBLE))
 def cut_off(seed, database=Database, entries=200, record=False, until=10.0):
     """Simulate a primary that only one customer can reach, from second 2 to 7; everybody else is on the other side."""
     customers = {name: tuple(f"{name} {number}" for number in range(entries)) for name in ("ann", "bob")}

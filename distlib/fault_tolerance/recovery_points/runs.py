@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 from random import Random
 
+from distlib.mathematics._bounds import ABOVE_ZERO
 from distlib.mathematics.domain import domain
 
 SERVICES = ("orders", "payments")
 
 
-@domain(saves_every=(1e-6, 10**9), talks_every=(1e-6, 10**9))
+@domain(saves_every=(ABOVE_ZERO, math.inf), talks_every=(ABOVE_ZERO, math.inf))
 def backwards(seed: int, saves_every=10, talks_every=1) -> Iterator[tuple[float, str, str]]:
     """Yield what happened, the last thing first: how many minutes ago, who, and whether it "saves" or "talks"."""
+    if saves_every == talks_every == math.inf:
+        raise ValueError("`saves_every` or `talks_every` must be finite, because otherwise nothing ever happens")
     luck, minutes = Random(seed), 0.0
     save, talk = 2 / saves_every, 2 / talks_every  # a minute, of both together
     while True:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+
 from numpy.random import default_rng
 
 from distlib.figures.interactive import dial
@@ -10,6 +12,7 @@ from distlib.file_systems.file_consistency.leases import Borrow, LendingServer, 
 from distlib.file_systems.file_consistency.merging import File, Laptop
 from distlib.file_systems.file_consistency.mistakes import LateReader
 from distlib.file_systems.file_consistency.protocol import Editor, Server
+from distlib.mathematics._bounds import ABOVE_ZERO, FINITE
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Constant, Exponential
 from distlib.runtimes.faults import Clock, Link, Network, Pause
@@ -53,7 +56,7 @@ def sleep_dial(caption: str, **parts):
     return dial(draw, "the laptop sleeps for", range(0, 25, 2), 16, unit="min")
 
 
-@domain(term=(0, 10**6), drift=(0, 0.1))
+@domain(term=(0, math.inf), drift=(-1, 1))
 def overlap(seed: int, *, reader=LateReader, term=10.0, drift=0.001) -> float:
     """Return for how many ms a reader holds its copy for good when the server has changed the file already.
 
@@ -69,7 +72,7 @@ def overlap(seed: int, *, reader=LateReader, term=10.0, drift=0.001) -> float:
     return 1000 * (run.world.nodes["reader"].until / (1 - drift) - changed)
 
 
-@domain(term=(0, 10**6), reads_per_second=(1e-6, 10**6))
+@domain(term=(0, FINITE), reads_per_second=(ABOVE_ZERO, math.inf))
 def asked_share(seed: int, *, term: float, reads_per_second: float) -> float:
     """Return which share of some 1,000 reads, at random moments, had to ask the server."""
     times = 20 + default_rng([seed, 1]).exponential(1 / reads_per_second, 1000).cumsum()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from distlib.file_systems.replication.fixed import Backup, Primary
 from distlib.file_systems.replication.mistakes import EagerPrimary
 from distlib.file_systems.replication.protocol import Broker, Controller, Producer, written
+from distlib.mathematics._bounds import feasible_count
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Exponential
 from distlib.node import Node, World
@@ -70,7 +71,7 @@ def run(nodes, seed=1):
     return simulate(nodes, seed=seed, network=Network(Link(LEG)), until_seconds=0.5)
 
 
-@domain(count=range(2, 101))
+@domain(count=feasible_count(2))
 def write_milliseconds(count: int, seed: int) -> float:
     """Return how long the producer waits until so many machines have its record."""
     told, *_ = run(fixed(count), seed).trace.of(Kind.DELIVER, node="producer")

@@ -12,17 +12,22 @@ from collections import defaultdict
 
 import numpy as np
 
+from distlib.mathematics._bounds import FINITE, Elementwise, any_count, feasible_count
 from distlib.mathematics.domain import domain, require
 
 BUSY = 0.1  # the chance that a request must wait
 WAIT = 100.0  # for how long, on average, if it must
 ALONE = 320.0  # how long one server sends the whole file: 64 MB at 200 MB/s
-MOST_SERVERS = 1_000_000
-LONGEST = 10**12  # 30 years
 NEGLIGIBLE = 1e-10  # a chance
+_PROBABILITIES = Elementwise((0, 1))
+_DURATIONS = Elementwise((0, math.inf))
+
+# The models accept larger values than these. The names remain for programs that import them.
+MOST_SERVERS = 1_000_000
+LONGEST = 10**12
 
 
-@domain(servers=range(1, MOST_SERVERS + 1), busy=(0, 1), wait=(0, LONGEST))
+@domain(servers=feasible_count(0), busy=_PROBABILITIES, wait=_DURATIONS)
 def longest_wait(servers: int, busy: float = BUSY, wait: float = WAIT) -> float:
     """Return the mean of the longest wait: the j-th server adds ``wait`` where it is the slowest of the first j.
 
@@ -34,13 +39,13 @@ def longest_wait(servers: int, busy: float = BUSY, wait: float = WAIT) -> float:
     return wait * sum((1 - (1 - busy) ** j) / j for j in range(1, servers + 1))
 
 
-@domain(servers=range(1, MOST_SERVERS + 1), busy=(0, 1), wait=(0, LONGEST), alone=(0, LONGEST))
+@domain(servers=feasible_count(1), busy=_PROBABILITIES, wait=_DURATIONS, alone=_DURATIONS)
 def read_time(servers: int, busy: float = BUSY, wait: float = WAIT, alone: float = ALONE) -> float:
     """Return the mean time until the last of the pieces has come."""
     return alone / servers + longest_wait(servers, busy, wait)
 
 
-@domain(busy=(0, 1), wait=(0, LONGEST), alone=(0, LONGEST))
+@domain(busy=(0, 1), wait=(0, math.inf), alone=(0, FINITE))
 def best_width(busy: float = BUSY, wait: float = WAIT, alone: float = ALONE) -> int:
     """Return the smallest number of servers to which one more would add as much as it saves.
 
@@ -56,12 +61,12 @@ def best_width(busy: float = BUSY, wait: float = WAIT, alone: float = ALONE) -> 
     most = 1
     while not is_enough(most):
         most *= 2
-        if most > 2**60:
+        if most > 2**62:  # the longest range that `bisect_left` can search
             raise ValueError(f"`busy` and `wait` must be larger, or more is nearly always better, got {busy}, {wait}")
     return bisect_left(range(most + 1), True, lo=1, key=is_enough)
 
 
-@domain(chunks=range(501), servers=range(1, 10_001))
+@domain(chunks=range(501), servers=feasible_count(1))
 def fullest(chunks: int, servers: int) -> float:
     """Return the mean number of chunks on the fullest server, if each goes to a random one.
 
@@ -82,7 +87,7 @@ def fullest(chunks: int, servers: int) -> float:
     return mean
 
 
-@domain(chunks=range(201), servers=range(1, MOST_SERVERS + 1), highest=range(1, 6))
+@domain(chunks=feasible_count(0), servers=any_count(1), highest=feasible_count(1))
 def fullest_of_two(chunks: int, servers: int, highest: int = 4) -> float:
     """Return the same if each chunk goes to the emptier of two random servers.
 

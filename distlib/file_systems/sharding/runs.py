@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, replace
 from itertools import pairwise
 
 import numpy as np
 
 from distlib.file_systems.sharding.protocol import SERVES, Answer, Client, Copy, Directory, Server, Write, words
+from distlib.mathematics._bounds import ABOVE_ZERO, feasible_count
 from distlib.mathematics.domain import domain
 from distlib.mathematics.latency import Constant, Exponential
 from distlib.node import CancelTimer, Node, Send, SetTimer
@@ -79,7 +81,7 @@ def longest_pause(run: Run) -> float:
     return 1000 * max(later - earlier for earlier, later in pairwise(times))
 
 
-@domain(servers=range(1, 10**4), copies=range(1, 101), others=(0.01, 100), reads=range(1, 10**6))
+@domain(servers=feasible_count(1), copies=feasible_count(1), others=(ABOVE_ZERO, math.inf), reads=feasible_count(0))
 def read_times(servers: int, copies: int = 1, others: int = 1, reads: int = 2_000, seed: int = 1) -> np.ndarray:
     """Return how long reads take, in ms, from servers that stand in line for others, too.
 

@@ -7,10 +7,13 @@ the slowest of n is F**n, and a mean is the area above a distribution function.
 
 from __future__ import annotations
 
+from typing import Any
+
 import numpy as np
 from scipy.signal import fftconvolve
 
-from distlib.mathematics.domain import domain
+from distlib.mathematics._bounds import any_count, as_number
+from distlib.mathematics.domain import require
 from distlib.mathematics.latency import Constant, Exponential, Law, LogNormal, require_law
 
 MILLISECOND = 1e-3
@@ -40,10 +43,22 @@ def round_trip(leg: Law, cells: int = 2**16, rarest: float = 1e-6) -> tuple[np.n
     return np.clip(times, 0, None), np.cumsum(sums) / sums.sum()
 
 
-@domain(banks=range(1, MOST_BANKS + 1))
+def _is_rarely_negative(leg: Any) -> bool:
+    """Return whether `leg` is a distribution with next to no probability below 0, such as a narrow normal one."""
+    has_parameters = not isinstance(leg, type) and not hasattr(leg, "freeze")
+    return has_parameters and hasattr(leg, "cdf") and hasattr(leg, "ppf") and leg.cdf(0.0) < 1e-6
+
+
 def commit_latency(banks: int, leg: Law = LEG) -> float:
-    """Return the mean seconds from the first request to the commit point, for 1 to a million banks."""
-    require_law("leg", leg)
+    """Return the mean seconds from the first request to the commit point.
+
+    There may be up to a million banks, or any number if the latency of a leg has an upper limit.
+    """
+    if not _is_rarely_negative(leg):
+        require_law("leg", leg)
+    is_limited = np.isfinite(leg.ppf(1.0))
+    require("banks", banks, any_count(1) if is_limited else range(1, MOST_BANKS + 1))
+    banks = as_number(banks)
     fixed = PROMISE_SECONDS + DECISION_SECONDS
     if isinstance(leg, Constant):
         return fixed + 2 * leg.seconds
