@@ -1,21 +1,26 @@
-"""Keep what a release promises: ``python -m tools.record_api``.
+"""Record what a release promises: ``python -m tools.record_api``.
 
-What somebody wrote for the book goes on working with every later one. So at each release this keeps the code of the
-notebooks with what it said, and how all that is public is called. The tests in `tests/promise/` hold the book to it.
+Code written for one release must keep working with every later one. A record holds the notebooks with their outputs,
+the signatures and constants that the API reference lists, the pages, and a sample of pickled objects. The tests in
+`tests/promise/` check the current code against every record, so a record is written once and never changed.
 """
 
 from __future__ import annotations
 
+import argparse
 import ast
 import base64
 import gzip
 import json
 import pickle
 import re
-from collections.abc import Iterator
+import runpy
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from dataclasses import fields, is_dataclass
 from enum import Enum
 from importlib import import_module
 from inspect import Parameter, Signature, getsource, isclass, isfunction, signature
+from numbers import Real
 from pathlib import Path
 from pkgutil import walk_packages
 from symtable import symtable
@@ -24,24 +29,44 @@ from typing import Any
 
 import distlib
 from distlib.exercise import Exercise
-from distlib.judge.history import Operation
-from distlib.node import Map
-from distlib.runtimes.trace import Event, Kind, Trace
 
 ROOT = Path(__file__).resolve().parents[1]
 PROMISES = ROOT / "tests/promise"
+_LONGEST_LISTED = 1000
 
 
-def main() -> None:
-    """Write what this release promises into a file that has its version."""
-    promise = {
+def main(arguments: Sequence[str] | None = None) -> None:
+    """Write the record of the current version, unless it already exists."""
+    parser = argparse.ArgumentParser(
+        "python -m tools.record_api", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("--folder", type=Path, default=PROMISES, help="where to write it (default: tests/promise)")
+    path = parser.parse_args(arguments).folder / f"{distlib.__version__}.json.gz"
+    if path.exists():
+        parser.exit(1, f"{path} already exists, and a record never changes. Raise `distlib.__version__` first.\n")
+    listed = {import_module(module): its_names for module, its_names in reference().items()}
+    record = {
         "notebooks": notebooks(),
-        "names": {module.__name__: names(module) for module in modules()},
+        "names": {module.__name__: names(module, its_names) for module, its_names in listed.items()},
+        "constants": {module.__name__: constants(module, its_names) for module, its_names in listed.items()},
         "pages": pages(),
         "saved": base64.b64encode(pickle.dumps(things_to_save(), protocol=4)).decode(),
     }
-    text = json.dumps(promise, ensure_ascii=False, sort_keys=True)
-    (PROMISES / f"{distlib.__version__}.json.gz").write_bytes(gzip.compress(text.encode(), mtime=0))
+    write(path, record)
+
+
+def write(path: Path, record: Mapping[str, Any]) -> None:
+    """Write a record as compressed JSON. Raise a FileExistsError rather than overwrite one."""
+    content = gzip.compress(json.dumps(record, ensure_ascii=False, sort_keys=True).encode(), mtime=0)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with path.open("xb") as file:
+        file.write(content)
+
+
+def reference() -> dict[str, list[str]]:
+    """Return the names that the API reference lists, by module."""
+    listed: dict[str, list[str]] = runpy.run_path(str(ROOT / "book/_ext/api_index.py"))["public_names"]()
+    return listed
 
 
 def notebooks() -> dict[str, list[tuple[str, str]]]:
@@ -71,6 +96,11 @@ def pages() -> list[str]:
 
 def things_to_save() -> list[Any]:
     """Return some of what a reader may keep in a file."""
+    # Imported here, so that `tests/promise/supplement.py` can load this file against a release with another layout.
+    from distlib.judge.history import Operation
+    from distlib.node import Map
+    from distlib.runtimes.trace import Event, Kind, Trace
+
     events = Event(0, 0.0, Kind.START, "a"), Event(1, 0.0, Kind.SEND, "a", "hello", "b", cause=0)
     operation = Operation("a", ("write", 1), None, 0, 2)
     return [Trace(events, ("a", "b")), operation, Map(a=1)]
@@ -84,10 +114,10 @@ def modules() -> Iterator[ModuleType]:
             yield import_module(found.name)
 
 
-def names(module: ModuleType) -> dict[str, str]:
-    """Return what is public in a module, and how it is called; "" for what is not."""
+def names(module: ModuleType, listed: Iterable[str] | None = None) -> dict[str, str]:
+    """Return the signature of each listed name and of its public members, or "" for one that can't be called."""
     found = {}
-    for name in public(module):
+    for name in public(module) if listed is None else listed:
         thing = getattr(module, name)
         found[name] = call_of(thing)
         if isclass(thing):
@@ -97,7 +127,10 @@ def names(module: ModuleType) -> dict[str, str]:
 
 
 def public(module: ModuleType) -> list[str]:
-    """Return the names that a module lists, or that a package imports; else the functions, classes and exercises."""
+    """Return the names that were recorded up to 0.5.0, before there was an API reference.
+
+    These are a module's `__all__`, everything that a package imports, or else the functions, classes and exercises.
+    """
     if hasattr(module, "__all__"):
         return list(module.__all__)
     symbols = symtable(getsource(module), module.__name__, "exec").get_symbols()
@@ -113,10 +146,53 @@ def public(module: ModuleType) -> list[str]:
     return [name for name in own if not name.startswith("_")]
 
 
+def constants(module: ModuleType, listed: Iterable[str]) -> dict[str, list[str]]:
+    """Return the `facts` about each of the listed names that has any."""
+    described = {name: sorted(set(facts(getattr(module, name)))) for name in listed}
+    return {name: its_facts for name, its_facts in described.items() if its_facts}
+
+
+def facts(value: Any) -> Iterator[str]:
+    """Yield what a program may rely on in a constant: its numbers, keys, members and one-word strings.
+
+    Longer strings are wording, which may change, unless they are keys. A collection may also gain members later.
+
+    >>> [*facts({"timeout": (0.15, 0.3), "hint": "Save, then send.", "roles": {"leader"}})]
+    ["['timeout']", "['timeout'][0] = 0.15", "['timeout'][1] = 0.3", "['hint']", "['roles']", "['roles'] has 'leader'"]
+    """
+    if literal := _literal(value):
+        yield f" = {literal}"
+    elif isinstance(value, Mapping):
+        for key, item in value.items():
+            if isinstance(key, str | int):
+                yield f"[{key!r}]"
+                yield from (f"[{key!r}]{fact}" for fact in facts(item))
+    elif isinstance(value, tuple | list) and len(value) > _LONGEST_LISTED:
+        yield f" has {len(value)} items, from {_literal(value[0])} to {_literal(value[-1])}"
+    elif isinstance(value, tuple | list) and all(isinstance(item, Real) for item in value):
+        yield from (f"[{index}] = {_literal(item)}" for index, item in enumerate(value))
+    elif isinstance(value, tuple | list | Set):
+        yield from (f" has {literal}" for literal in map(_literal, value) if literal)
+    elif isclass(value) and issubclass(value, Enum):
+        yield from (f".{member.name}.value = {member.value!r}" for member in value)
+    elif is_dataclass(value) and not isclass(value):
+        items = {field.name: getattr(value, field.name) for field in fields(value)}
+        yield from (f".{name} = {_literal(item)}" for name, item in items.items() if isinstance(item, Real))
+
+
+def _literal(value: Any) -> str:
+    """Return the text of a number or of a one-word string, or "" for any other value."""
+    if isinstance(value, Real):
+        return f"{float(value):.12g}"  # the last digits of a computed number depend on the processor
+    if isinstance(value, str) and re.fullmatch(r"\S+", value):
+        return repr(value)
+    return ""
+
+
 def call_of(thing: Any) -> str:
     """Return the parameters of a function or a class, with the defaults that can be written down; or ""."""
     thing = getattr(thing, "__func__", thing)
-    made_in_python = isclass(thing) and not issubclass(thing, Enum) and isfunction(thing.__init__ or thing.__new__)
+    made_in_python = isclass(thing) and not issubclass(thing, Enum) and isfunction(thing.__init__)
     if not (isfunction(thing) or made_in_python):
         return ""
     return str(Signature([plain(parameter) for parameter in signature(thing).parameters.values()]))

@@ -26,11 +26,26 @@ class Statement:
     """The same for two statements that are alike, with all that they depend on."""
 
 
-def cells_to_run(released: Sequence[str], todays: Sequence[str]) -> dict[int, str]:
-    """Return what to run of a released notebook, by cell: what differs whole, and of other cells what that needs."""
+def unchanged_cells(released: Sequence[str], todays: Sequence[str]) -> dict[int, int]:
+    """Map each released cell that is still a cell of today's notebook to its position there."""
+    positions = {identities: cell for cell, identities in identities_by_cell(todays).items()}
+    return {cell: positions[same] for cell, same in identities_by_cell(released).items() if same in positions}
+
+
+def identities_by_cell(cells: Sequence[str]) -> dict[int, tuple[int, ...]]:
+    """Return the identities of each cell's statements, apart from its imports, which print nothing."""
+    identities: dict[int, tuple[int, ...]] = {}
+    for statement in statements_of(cells):
+        if not isinstance(ast.parse(statement.source).body[0], ast.Import | ast.ImportFrom):
+            identities[statement.cell] = (*identities.get(statement.cell, ()), statement.identity)
+    return identities
+
+
+def cells_to_run(released: Sequence[str], todays: Sequence[str], also: Iterable[int] = ()) -> dict[int, str]:
+    """Return the code to run, by cell: each cell that differs or is in `also`, and what these need from other cells."""
     still_there = {statement.identity for statement in statements_of(todays)}
     statements = statements_of(released)
-    differ = {statement.cell for statement in statements if statement.identity not in still_there}
+    differ = {statement.cell for statement in statements if statement.identity not in still_there} | {*also}
     wanted = {place for place, statement in enumerate(statements) if statement.cell in differ}
     for place in range(len(statements) - 1, -1, -1):  # a statement needs only earlier ones
         if place in wanted:

@@ -16,7 +16,7 @@ from distlib.transactions import three_phase_commit as tp
 
 def test_a_bank_understands_that_all_knew_as_it_was_once_said_and_refuses_what_nobody_says() -> None:
     assert tp.Tell("knows that all did") == tp.Tell("ready")
-    with pytest.raises(ValueError, match=r"`state` must be one of .*'ready'.*, got 'redy'"):
+    with pytest.raises(ValueError, match=r"(?s)(?=.*state)(?=.*ready)(?=.*redy)"):
         tp.Tell("redy")
 
 

@@ -1,0 +1,204 @@
+"""The notebooks of every release still run, and their outputs still mean the same.
+
+A cell that is still in today's notebook isn't run here, because `pytest --nbval` checks its stored output. That output
+is compared with the release's instead. The other cells are run by the slow tests::
+
+    pytest tests/promise -m slow
+
+To run every cell of the old notebooks unchanged, however long that takes::
+
+    WHOLE_NOTEBOOKS=1 pytest tests/promise -m slow
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
+from collections.abc import Iterator
+from functools import cache
+from typing import Any
+
+import pytest
+from IPython.core.displayhook import DisplayHook
+from IPython.core.history import HistoryManager
+from IPython.core.interactiveshell import InteractiveShell
+from IPython.utils.capture import capture_output
+
+from tests.promise.differences import cells_to_run, unchanged_cells
+from tests.promise.meaning import change_in_meaning
+from tests.promise.records import RELEASES, promise_of
+from tests.repository import ROOT
+from tools.record_api import notebooks, said
+
+Cells = list[tuple[str, str]]
+"""The source and the output of each code cell."""
+
+CHAPTERS = [(release, chapter) for release in RELEASES for chapter in promise_of(release)["notebooks"]]
+
+CORRECTED = {
+    'claim("no lasting mistake, one sale",': "where the only reader's only question is lost, no new number gets in",
+    "days = [le.lost(le.day(seed, message_seconds=0.3, **careful)) for seed in range(100)]": (
+        "the lock lost an acknowledged job when a worker restarted, and the corrected protocol runs differently"
+    ),
+}
+"""A line of each cell of 0.4.0 whose result was wrong, with the reason."""
+
+STATES = re.compile(r"(\d[\d,]*)(?=\s+(?:\w+\s+)?states)")
+MOST_STATES = 100_000
+"""A cell that explores more states takes too long, unless whole notebooks are asked for."""
+
+todays_notebooks = cache(notebooks)
+
+
+class ShownAtTheEnd(DisplayHook):
+    """Shows what the last line of a cell comes to as a notebook does, and not as a terminal."""
+
+    def write_output_prompt(self) -> None:
+        """Write none."""
+
+    def write_format_data(self, format_dict: dict[str, Any], md_dict: object = None) -> None:
+        self.shell.display_pub.publish(format_dict)
+
+
+class Notebook(InteractiveShell):
+    """Runs cells."""
+
+    displayhook_class = ShownAtTheEnd
+
+    def init_history(self) -> None:
+        """Keep none."""
+        self.history_manager = HistoryManager(shell=self, parent=self, enabled=False)
+
+
+@pytest.fixture
+def shell(monkeypatch: pytest.MonkeyPatch) -> Iterator[InteractiveShell]:
+    """Return what runs cells as a notebook does."""
+    monkeypatch.setitem(sys.modules, "__main__", sys.modules["__main__"])  # the shell puts its own there
+    yield Notebook.instance()
+    Notebook.clear_instance()
+
+
+def run(shell: InteractiveShell, source: str) -> str:
+    """Run a cell, and return what it says."""
+    with capture_output() as captured:
+        shell.run_cell(source).raise_error()
+    printed = {"output_type": "stream", "text": captured.stdout}
+    return said([printed, *({"output_type": "display_data", "data": output.data} for output in captured.outputs)])
+
+
+def change(released: Cells, number: int, now: str, release: str = "") -> str:
+    """Describe how the output `now` differs in meaning from that of a released cell, or return ""."""
+    source, was = released[number]
+    if is_corrected(source, release) or "source(" in source:  # the library's code, which `source` shows, may change
+        return ""
+    if release == "0.4.0":  # 0.5.0 corrected several protocols, which changed their numbers of states
+        was, now = STATES.sub("all", was), STATES.sub("all", now)
+    found = change_in_meaning(was, now, [source for source, _ in released[: number + 1]])
+    return f"{source}\n{found}\n--- released\n{was}\n--- today\n{now}" if found else ""
+
+
+def is_corrected(source: str, release: str) -> bool:
+    return release == "0.4.0" and any(line in CORRECTED for line in source.splitlines())
+
+
+def sources(cells: Cells) -> list[str]:
+    return [source for source, _ in cells]
+
+
+def changes_in_stored_outputs(released: Cells, todays: Cells, release: str = "") -> list[str]:
+    """Compare the output of each unchanged cell, as it is stored in today's notebook, with that of the release."""
+    unchanged = unchanged_cells(sources(released), sources(todays))
+    found = [change(released, number, todays[position][1], release) for number, position in unchanged.items()]
+    return [*filter(None, found)]
+
+
+def changed_code(released: Cells, todays: Cells) -> dict[int, str]:
+    """Return the code whose results today's notebook doesn't show, by cell."""
+    unchanged = unchanged_cells(sources(released), sources(todays))
+    # If cells were split or merged, their statements still exist, but there is no stored output to compare with.
+    regrouped = [number for number, (_, output) in enumerate(released) if output and number not in unchanged]
+    code = cells_to_run(sources(released), sources(todays), regrouped)
+    return {number: source for number, source in code.items() if most_states(released[number][1]) <= MOST_STATES}
+
+
+def most_states(output: str) -> int:
+    return max((int(count.replace(",", "")) for count in STATES.findall(output)), default=0)
+
+
+def faults(shell: InteractiveShell, released: Cells, code: dict[int, str], release: str = "") -> list[str]:
+    """Run code from a released notebook, and describe each cell that fails or whose output has changed in meaning."""
+    found = []
+    for number, source in code.items():
+        try:
+            now = run(shell, source)
+        except Exception as error:
+            # A claim that was too weak may fail now.
+            if not (is_corrected(source, release) and isinstance(error, AssertionError)):
+                found.append(f"{source}\n{type(error).__name__}: {error}")
+            continue
+        if source == released[number][0]:
+            found.append(change(released, number, now, release))
+    return [*filter(None, found)]
+
+
+@pytest.mark.parametrize(("release", "chapter"), CHAPTERS)
+def test_the_stored_output_of_an_unchanged_cell_means_the_same(release: str, chapter: str) -> None:
+    released = promise_of(release)["notebooks"][chapter]
+    found = changes_in_stored_outputs(released, todays_notebooks().get(chapter, []), release)
+    assert not found, "\n\n".join(found)
+
+
+@pytest.mark.slow
+@pytest.mark.filterwarnings("default")
+@pytest.mark.parametrize(("release", "chapter"), CHAPTERS)
+def test_a_released_notebook_runs_and_its_outputs_mean_the_same(
+    release: str, chapter: str, shell: InteractiveShell, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir((ROOT / "chapters" / chapter).parent)
+    released = promise_of(release)["notebooks"][chapter]
+    if os.environ.get("WHOLE_NOTEBOOKS"):
+        code = dict(enumerate(sources(released)))
+    else:
+        code = changed_code(released, todays_notebooks().get(chapter, []))
+    found = faults(shell, released, code, release)
+    assert not found, "\n\n".join(found)
+
+
+@pytest.mark.parametrize(
+    ("cell", "told"),
+    [
+        ("print(size + 1)", []),
+        ("print(size)", ["no longer prints: 3\n--- released\n3\n--- today\n2"]),
+        ("from distlib.node import gone", ["ImportError: cannot import name 'gone'"]),
+        ("size + 1", []),
+        ("list.append(numbers, 4); print(numbers)", ["--- today\n[1, 2, 4]"]),
+    ],
+)
+def test_a_cell_that_fails_or_says_something_else_is_found(cell: str, told: list[str], shell: InteractiveShell) -> None:
+    above = [("numbers = [1, 2]", ""), ("size = len(numbers)", "")]
+    released = [*above, (cell, "3")]
+    found = faults(shell, released, changed_code(released, above))
+    assert len(found) == len(told)
+    assert all(part in fault for part, fault in zip(told, found, strict=True))
+
+
+def test_a_changed_number_in_an_unchanged_cell_is_found_without_running_it() -> None:
+    released = [("from model import rate", ""), ("print(rate())", "0.25")]
+    todays = [("from model import rate, other", ""), ("print('new')", "new"), ("print(rate())  # per second", "0.35")]
+    assert changed_code(released, todays) == {}
+    (found,) = changes_in_stored_outputs(released, todays)
+    assert "no longer prints: 0.25" in found
+
+
+def test_a_cell_that_was_split_is_run_because_it_has_no_stored_output() -> None:
+    released = [("print(1)\nprint(2)", "1\n2")]
+    assert changed_code(released, [("print(1)", "1"), ("print(2)", "2")]) == {0: "print(1)\nprint(2)"}
+
+
+def test_only_what_differs_runs_with_what_it_needs() -> None:
+    released = ["import math, json", "dice = [1]\nluck = 2", "dice.append(2)", "print(luck)", "print(dice)", "luck = 3"]
+    todays = ["import math", "luck = 2\ndice = [1]", "print(luck)", "print(dice)", "luck = 3"]
+    assert cells_to_run(released, todays) == {
+        0: "import math, json", 1: "dice = [1]", 2: "dice.append(2)", 4: "print(dice)"
+    }  # fmt: skip
