@@ -20,10 +20,10 @@ def majority(replicas: int) -> int:
     return replicas // 2 + 1
 
 
-@domain(replicas=range(1, 2**63), answers=range(2**63), up=(0, 1), together=Elementwise((0, MINUTES)))
+@domain(replicas=any_count(1), answers=any_count(0), up=(0, 1), together=Elementwise((0, MINUTES)))
 def minutes_down(replicas: int, answers: int, up: float, together: float = 0) -> float:
     """Return the minutes a year without enough replicas, if for `together` of them all are down at once."""
-    return together + (MINUTES - together) * float(binom.cdf(answers - 1, replicas, up))
+    return together + (MINUTES - together) * float(binom.cdf(float(answers - 1), float(replicas), up))
 
 
 @domain(wait_ms=(0, math.inf), tries=feasible_count(1))
