@@ -92,7 +92,7 @@ def test_the_models_have_the_reference_values():
 
 @pytest.mark.parametrize("machines", [0, -2, np.inf, np.nan, np.array([1, 0])])
 def test_a_job_needs_a_machine(machines):
-    with pytest.raises(ValueError, match=r"`machines` must be in \[1, 1,000,000,000,000\], got"):
+    with pytest.raises(ValueError, match=r"`machines` must be in \(0, inf[\])], got"):
         part.speed_up(machines, 0.1)
 
 

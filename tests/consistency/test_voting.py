@@ -77,11 +77,11 @@ def test_what_nobody_would_miss():
 @pytest.mark.parametrize(
     ("call", "told"),
     [
-        (lambda: vote.minutes_down(-1, 1, 0.99), "`replicas` must be a whole number in [1, 1,000,000,000], got -1"),
-        (lambda: vote.minutes_down(3, 4, 0.99), "`answers` must be a whole number in [1, 3], got 4"),
+        (lambda: vote.minutes_down(-1, 1, 0.99), "`replicas` must be a whole number in [1, inf), got -1"),
+        (lambda: vote.minutes_down(3, -1, 0.99), "`answers` must be a whole number in [0, inf), got -1"),
         (lambda: vote.minutes_down(3, 2, 99), "`up` must be in [0, 1], got 99"),
         (lambda: vote.minutes_down(3, 2, 0.99, -60), "`together` must be in"),
-        (lambda: vote.missed(-1), "`wait_ms` must be in [0, 1,000,000,000], got -1"),
+        (lambda: vote.missed(-1), "`wait_ms` must be in [0, inf], got -1"),
         (lambda: vote.majority(0), "`replicas` must be a whole number in"),
     ],
 )
