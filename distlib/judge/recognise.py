@@ -150,7 +150,7 @@ def _refuse_strangers(records: Sequence[Record], kind: str) -> None:
         if name == "compare_and_set":
             if not (isinstance(asked, tuple) and len(asked) == 2):
                 raise ValueError(f"line {record.line}: a cas must have [old new], got {asked}")
-            if record.outcome is Outcome.OK and got not in (None, True, False, asked):
+            if record.outcome is Outcome.OK and got not in (None, True, False, asked, "ok", "OK"):
                 raise ValueError(f"{_where(record)}: the answer to a cas must be true or false, got {got}")
         elif name != "read" and got is False and asked is not False and record.outcome is Outcome.OK:
             told = f"{_where(record)}: the answer to {record.f} is false"
@@ -197,7 +197,7 @@ def find_questions(records: Sequence[Record], nil: str | None, failed_cas: str |
 def as_transaction(record: Record) -> Transaction:
     """Return a transaction. What it read is known if it ended OK; what it wrote was asked for."""
     done = record.got if record.outcome is Outcome.OK else record.asked
-    if not is_transaction(done):
+    if done != () and not is_transaction(done):
         raise ValueError(f"{_where(record)}: a transaction must be [[:r key value] …], got {show(done)}")
     operations = [(NAMES.get(did, did), key, value) for did, key, value in map(_step, done)]
     if record.asked and [_request(step) for step in record.asked] != [_request(step) for step in done]:

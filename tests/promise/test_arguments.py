@@ -8,17 +8,19 @@ from __future__ import annotations
 import inspect
 import math
 from decimal import Decimal
+from fractions import Fraction
 
 import numpy as np
 import pytest
 from scipy import stats
 
-from distlib import simulate
+from distlib import explore, simulate
 from distlib.caching import coherence, distribution, fault_tolerance
 from distlib.computing import partitioning, scheduling, task_recovery
 from distlib.consistency import consensus, leader_election, timestamps, voting
 from distlib.fault_tolerance import checkpointing, failover, recovery_points
 from distlib.file_systems import file_consistency, replication, sharding
+from distlib.judge import judge
 from distlib.mathematics.latency import Constant, Exponential, Uniform
 from distlib.mathematics.queueing import queueing_probability
 from distlib.transactions import two_phase_commit as tpc
@@ -26,6 +28,8 @@ from distlib.transactions import two_phase_commit as tpc
 NINE_KEYS = distribution.zipf(9)
 ONE_JOB = [scheduling.Job(0, 1)]
 REQUESTS = [(1, 1), (1.5, 1), (3, 1)]
+CAS_ANSWERED_OK = '0 :invoke :cas [1 2]\n0 :ok :cas "OK"'
+EMPTY_TRANSACTION = "{:process 0 :type :invoke :f :txn :value []} {:process 0 :type :ok :f :txn :value []}"
 
 
 def near(expected):
@@ -117,6 +121,11 @@ ANSWERED = [
     (lambda: queueing_probability(np.array(2), np.array(0.5)), near(0.1)),
     (lambda: Exponential(np.array(2.0)).cdf(1), near(0.39346934)),
     (lambda: simulate(tpc.banks(1), seed=1, until_seconds=np.array(0.001)).ended, "time"),
+    (lambda: explore(tpc.banks(1), always=[("atomic", tpc.all_or_nothing)]).verdict.name, "HOLDS"),
+    (lambda: explore(tpc.banks(1), always=[]).verdict.name, "HOLDS"),
+    (lambda: explore(tpc.banks(1), clock_readings=[Fraction(1, 2)]).verdict.name, "HOLDS"),
+    (lambda: judge(CAS_ANSWERED_OK).verdict.answer, "linearizable"),
+    (lambda: len(judge(EMPTY_TRANSACTION).verdict.anomalies), 0),
 ]
 
 MEANINGLESS = [

@@ -320,7 +320,9 @@ def explore(
     require_by_name("nodes", nodes, "{'a': Server(), 'b': Server()}")
     claims = {"always": always, "sometimes": sometimes, "eventually_possible": eventually_possible}
     for kind, named in claims.items():
-        require_by_name(kind, named, "{'agree': agree}")
+        if isinstance(named, list | tuple) and all(isinstance(pair, tuple) and len(pair) == 2 for pair in named):
+            claims[kind] = dict(named)  # pairs of a name and a predicate
+        require_by_name(kind, claims[kind], "{'agree': agree}")
     require_nodes(nodes)
     rules = Rules(
         names=tuple(nodes),

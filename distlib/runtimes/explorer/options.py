@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Mapping
 from dataclasses import dataclass
+from numbers import Real
 from typing import Any, TypeAlias
 
 from distlib.node import Map, Step
@@ -85,7 +86,8 @@ class Rules:
             told += [f"each timer {_times(self.timers)}" if self.timers else "no timers"]
         if self.clock_readings:
             count = len(self.clock_readings)
-            shown = " or ".join(f"{seconds:g} s" for seconds in self.clock_readings)
+            readings = [f"{float(time):g}" if isinstance(time, Real) else str(time) for time in self.clock_readings]
+            shown = " or ".join(f"{reading} s" for reading in readings)
             told += [f"clocks that show {shown if count <= 3 else f'one of {count} times'}"]
         instance = join(self.names)
         if self.start:
