@@ -44,7 +44,7 @@ from dataclasses import dataclass, field
 from types import EllipsisType, ModuleType
 from typing import Any
 
-from distlib.runtimes.explorer.exploration import Exploration, Verdict
+from distlib.runtimes.explorer.exploration import Exploration, Limit, Verdict
 from distlib.runtimes.validation import quoted
 
 __all__ = ["Check", "Exercise", "choice", "exercises_of", "number", "unproved"]
@@ -208,7 +208,7 @@ def unproved(*explorations: Exploration) -> str | None:
     for found in explorations:
         if found.verdict is Verdict.VIOLATED:
             return f"{found}"
-        if found.verdict is Verdict.BOUNDS_REACHED and found.bound != "within":
+        if found.verdict is Verdict.BOUNDS_REACHED and found.stopped_by is not Limit.WITHIN:
             told = f"Nothing went wrong in {found.states:,} states.\nBut there are more, so this proves nothing."
             if found.growing:
                 told += f"\n{found.growing} so far. Must it remember that?"

@@ -32,7 +32,7 @@ from typing import TypeAlias
 
 from distlib.mathematics.domain import require
 from distlib.mathematics.latency import Constant, Law, require_finite, require_law
-from distlib.runtimes.explorer.options import require_count
+from distlib.runtimes.validation import require_count
 
 ONE_MILLISECOND = Constant(0.001)
 

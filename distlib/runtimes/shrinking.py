@@ -28,11 +28,11 @@ from typing import TypeAlias
 
 from distlib.node import World
 from distlib.runtimes.choices import Choice, choices_of
-from distlib.runtimes.explorer.options import Network, join
 from distlib.runtimes.manual_run import Play
 from distlib.runtimes.progress import Progress
 from distlib.runtimes.run import Run
 from distlib.runtimes.trace import Kind, Trace
+from distlib.runtimes.validation import Network, join
 
 __all__ = ["Shortened", "shorten", "shorten_choices"]
 

@@ -49,7 +49,6 @@ import numpy as np
 
 from distlib.mathematics.latency import Constant, Law, require_finite, require_law
 from distlib.node import Node, World, require_nodes
-from distlib.runtimes.explorer.options import require_count
 from distlib.runtimes.faults import (
     Clock,
     Crash,
@@ -70,7 +69,7 @@ from distlib.runtimes.simulator import random_streams
 from distlib.runtimes.simulator.event_queue import Timeline
 from distlib.runtimes.simulator.machine import Channel, Machine
 from distlib.runtimes.trace import Kind
-from distlib.runtimes.validation import require_by_name, require_several
+from distlib.runtimes.validation import require_by_name, require_count, require_several
 
 __all__ = [
     "Clock", "Crash", "CrashAfterEffect", "CrashRandomly", "InvariantViolated", "Link", "Network", "Partition",
