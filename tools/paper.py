@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from posixpath import dirname, join, normpath
 
-from bs4 import BeautifulSoup
+from bs4 import BeautifulSoup, Tag
 
 from tools.translate import pages_of_book
 
@@ -15,33 +15,42 @@ HTML = ROOT / "build" / "_build" / "html"
 
 def main() -> None:
     """Make the page, and say where it is."""
-    print(one_page(HTML, [name.rpartition(".")[0] for name in pages_of_book()]))
+    print(one_page(HTML, printed_pages()))
+
+
+def printed_pages() -> list[str]:
+    """Return the pages to print. The reference's long lists of names are for searching, so they are left out."""
+    return [name.rpartition(".")[0] for name in pages_of_book() if not name.startswith("book/reference_")]
 
 
 def one_page(folder: Path, names: list[str]) -> Path:
     """Write the text of these pages into `whole_book.html`, each on a new sheet."""
-    whole = None
-    for name in names:
-        page = BeautifulSoup((folder / f"{name}.html").read_text(encoding="utf-8"), "html.parser")
-        for sign in page.select("a.headerlink"):
-            sign.decompose()
-        for link in page.select("article a[href]"):
-            if ":" not in link["href"]:  # on paper it leads nowhere
-                link.unwrap()
-        for attribute in ("src", "href"):
-            for element in page.select(f"[{attribute}]"):
-                if ":" not in element[attribute] and element[attribute][0] != "#":
-                    element[attribute] = normpath(join(dirname(name), element[attribute]))
-        article = page.select_one("article")
-        article["style"] = "break-after: page"
-        if whole is None:
-            whole, last = page, article
-        else:
-            last.insert_after(article)
-            last = article
+    whole, last = _for_paper(folder, names[0])
+    for name in names[1:]:
+        _, article = _for_paper(folder, name)
+        last.insert_after(article)
+        last = article
     path = folder / "whole_book.html"
     path.write_text(str(whole), encoding="utf-8")
     return path
+
+
+def _for_paper(folder: Path, name: str) -> tuple[BeautifulSoup, Tag]:
+    """Return a page and its article, without links inside the book and with paths relative to `folder`."""
+    page = BeautifulSoup((folder / f"{name}.html").read_text(encoding="utf-8"), "html.parser")
+    for sign in page.select("a.headerlink"):
+        sign.decompose()
+    for link in page.select("article a[href]"):
+        if ":" not in link["href"]:  # on paper it leads nowhere
+            link.unwrap()
+    for attribute in ("src", "href"):
+        for element in page.select(f"[{attribute}]"):
+            address = str(element[attribute])
+            if ":" not in address and address[0] != "#":
+                element[attribute] = normpath(join(dirname(name), address))
+    article = page.select("article")[0]
+    article["style"] = "break-after: page"
+    return page, article
 
 
 if __name__ == "__main__":

@@ -7,9 +7,9 @@ makes pages of them, JupyterLab opens them, and readers download them. They come
 English pages.
 
 A page is offered in Chinese if nearly all of it (:data:`ENOUGH`) can be shown in Chinese. Where it is not, its Chinese
-address leads to the English page. A sentence that has changed in English since it was translated is shown as it was,
-as long as its links, numbers and names are those of today. So no page changes its language in the middle, and none is
-lost by a comma.
+address leads to the English page, and the table of contents says so. A sentence that has changed in English since it
+was translated is shown as it was, as long as its links, numbers and names are those of today. So no page changes its
+language in the middle, and none is lost by a comma.
 """
 
 from __future__ import annotations
@@ -31,19 +31,21 @@ from distlib.browser.translation import HAN, Say, Words, in_html, spaced
 from tools import bundle_python
 from tools.translate import (
     CATALOGUES,
+    IN_ENGLISH,
     ROOT,
     SCRIPTS,
     SETTINGS,
     SITE,
+    entries_of,
+    file_of,
     in_settings,
-    in_style,
     pages_of_book,
     path_of,
     table_of,
     text_of,
 )  # fmt: skip
 from tools.translation.catalogue import read
-from tools.translation.segments import in_markdown, in_notebook, in_script, prints
+from tools.translation.segments import in_markdown, in_notebook, in_script, in_style, prints
 
 SOURCES = ROOT / "build" / "zh"
 PAGES = ROOT / "build" / "zh_pages"
@@ -106,6 +108,7 @@ def write_sources() -> None:
     write("distlib/figures/figure.css", text_of("distlib/figures/figure.css"))
     write("book/_static/edition.css", (CATALOGUES / "edition.css").read_text(encoding="utf-8"))
     config, toc = (in_settings(yaml.safe_load(text_of(name)), site.get) for name in SETTINGS)
+    mark_english_pages(toc, site)
     config["sphinx"]["local_extensions"]["translated"] = "book/_ext"
     settings = config["sphinx"]["config"]
     settings["extensions"].append("translated")
@@ -120,6 +123,21 @@ def write_sources() -> None:
         if not is_newer(said, [*tools, ROOT / name, path_of(name)]):
             write_page(name, shared)
             said.touch()
+
+
+def mark_english_pages(toc: dict[str, Any], site: dict[str, str]) -> None:
+    """Add "in English" to the title of each untranslated page in a table of contents."""
+    for entry in entries_of(toc):
+        name = file_of(entry["file"])
+        if not is_offered(name):
+            title = entry.get("title") or title_of(name)
+            entry["title"] = site.get(IN_ENGLISH, IN_ENGLISH).format(title=title)
+
+
+def title_of(name: str) -> str:
+    """Return the first heading of an English page."""
+    text = text_of(name) if name.endswith(".md") else "".join(json.loads(text_of(name))["cells"][0]["source"])
+    return next(line.removeprefix("# ") for line in text.splitlines() if line.startswith("# "))
 
 
 def write_page(name: str, shared: dict[str, str]) -> None:
