@@ -19,6 +19,7 @@ latex:
 
 sphinx:
   local_extensions:
+    api_pages: book/_ext
     bets: book/_ext
     chapters: book/_ext
     figure_style: book/_ext
@@ -40,6 +41,9 @@ sphinx:
       - sphinx_book_theme
       - sphinx_exercise
       - sphinx_proof
+      - sphinx.ext.autodoc
+      - sphinx.ext.napoleon
+      - api_pages
       - bets
       - chapters
       - figure_style
@@ -74,6 +78,20 @@ sphinx:
     proof_minimal_theme: true
     togglebutton_hint: "Show"
     togglebutton_hint_hide: "Hide"
+    # The API reference, which book/_ext/api_pages.py generates. In a docstring, `name` is code.
+    default_role: literal
+    autodoc_member_order: bysource
+    autodoc_inherit_docstrings: false
+    autodoc_typehints: none
+    napoleon_google_docstring: false
+    napoleon_attr_annotations: false
+    napoleon_use_param: false
+    napoleon_use_rtype: false
+    napoleon_preprocess_types: true
+    napoleon_custom_sections: [[Attributes, params_style]]
+    toc_object_entries_show_parents: hide
+    add_function_parentheses: false
+    html_domain_indices: false
     html_context:
       default_mode: auto
     html_theme_options:

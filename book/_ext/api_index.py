@@ -87,7 +87,7 @@ OTHER_PAGES: Final[dict[str, Names]] = {
     "project": {
         "distlib.project": ["Server", *(f"step_{number}" for number in range(1, len(PROJECT.steps) + 1))],
         "distlib.project.messages": ["Request", "Answer", "RequestVote", "Vote", "Entry", "AppendEntries", "Appended"],
-        "distlib.project.grader.scenarios": ["one_leads", "true"],
+        "distlib.project.grader.scenarios": ["one_leads", "is_linearizable", "true"],
         "distlib.project.job": ["Run", "Done", "Create", "Written", "Rename", "Ready", "Copy"],
     },
 }
@@ -142,5 +142,6 @@ def _exported(package: str) -> list[str]:
 
 def _belongs_to(package: str, value: object) -> bool:
     if isclass(value) or isroutine(value):
-        return value.__module__.startswith(f"{package}.")
+        is_closure = "<locals>" in value.__qualname__  # such as an invariant that `linearizable` made
+        return is_closure or value.__module__.startswith(f"{package}.")
     return not ismodule(value) and value is not annotations

@@ -1,5 +1,6 @@
 /* The search of Sphinx, with four habits of its own: it forgives a wrong letter and a word too many, it puts first what has
- * all words in its title, and it opens at the passage and not at the top of the page. */
+ * all words in its title, and it opens at the passage and not at the top of the page. The API reference ranks below the
+ * chapters unless the query looks like code. */
 "use strict";
 
 /* A page that was opened from the disk may not fetch its neighbours: search there without the excerpts. */
@@ -45,22 +46,50 @@ document.addEventListener("DOMContentLoaded", () => {
     return [words, new Set(searched), excluded, new Set([...highlighted, ...corrected]), objects];
   };
 
-  /* Find the pages that have all words or, if there is none, most of them. */
+  const isReference = ([page]) => page.startsWith("book/reference");
+
+  /* Find the pages that have all words or, if there is none, most of them. The reference doesn't raise that bar. */
   const having = Search.performTermsSearch;
   Search.performTermsSearch = (stems, excluded) => {
     const pages = {};
     for (const stem of stems) {
       for (const result of having(new Set([stem]), excluded)) (pages[result[0]] ??= []).push(result);
     }
-    const most = Math.max(...Object.values(pages).map((results) => results.length));
+    const most = Math.max(...Object.values(pages).map((results) => (isReference(results[0]) ? 1 : results.length)));
     const best = (one, other) => (other[4] > one[4] ? other : one);
-    return Object.values(pages).filter((results) => results.length === most).map((results) => results.reduce(best));
+    return Object.values(pages).filter((results) => results.length >= most).map((results) => results.reduce(best));
   };
 
   Scorer.score = ([, title, anchor, , score]) => {
     const words = title.toLowerCase();
     const isExplanation = anchor.startsWith("#term-"); // in the glossary: a chapter about the word comes first
     return score + (searched.every((stem) => words.includes(stem)) ? 20 : 0) - (isExplanation ? 1 : 0);
+  };
+
+  /* Return the reference's entries for exactly this name, best first. Qualifiers such as `tpc.` count only if they match. */
+  const entriesNamed = (query) => {
+    const wanted = query.trim().replace(/\(\)$/, "");
+    const name = wanted.split(".").at(-1).toLowerCase();
+    const found = Search.performObjectSearch(name, new Set([name])).filter(([, title]) => title.toLowerCase().endsWith(`.${name}`));
+    const qualified = found.filter(([, title]) => `.${title}`.endsWith(`.${wanted}`));
+    const depth = ([, title]) => title.split(".").length;
+    const isMain = ([page]) => page === "book/reference";
+    return (qualified.length ? qualified : found).sort((one, other) => isMain(other) - isMain(one) || depth(one) - depth(other));
+  };
+
+  /* Sphinx would list every name that contains a word, often above the chapters. Its results come worst first. */
+  const CHAPTERS_FIRST = 3;
+  const search = Search._performSearch;
+  Search._performSearch = (query, ...parsed) => {
+    const results = search(query, ...parsed).reverse();
+    const text = results.filter((result) => !isReference(result));
+    const pages = results.filter((result) => isReference(result) && !result[2].startsWith("#distlib."));
+    const entries = entriesNamed(query);
+    if (/\bapi\b|\bdistlib\b/i.test(query)) return [...entries, ...pages, ...text].reverse();
+    const looksLikeCode = /\w[_.]\w|\(\)|^[A-Z][a-z]+[A-Z][a-z]/.test(query);
+    const early = looksLikeCode ? entries : entries.filter(([page]) => page === "book/reference").slice(0, 1);
+    text.splice(looksLikeCode ? 0 : CHAPTERS_FIRST, 0, ...early);
+    return [...text, ...entries.filter((entry) => !early.includes(entry)), ...pages].reverse();
   };
 
   /* Under what it finds, show the passage and not the buttons above it, and let the link lead there. */

@@ -1,10 +1,10 @@
-"""What a Chinese reader types leads to the right page first."""
+"""A search leads to the right page first, whether it is for Chinese words, English words or a name in the code."""
 
 from __future__ import annotations
 
 import pytest
 
-from tests.book.reader import Reader
+from tests.book.reader import DESK, Reader
 
 pytestmark = pytest.mark.browser
 
@@ -30,3 +30,40 @@ def test_what_a_chinese_reader_types_leads_to_the_right_page_first(reader: Reade
     assert {words: page.evaluate(search, words) for words in FIRST} == {
         words: f"chapters/{chapter}" for words, chapter in FIRST.items()
     }
+
+
+RANKED = "words => Search._performSearch(...Search._parseQuery(words)).reverse().map(found => found[0] + found[2])"
+NAMES = {
+    "leave_out": "book/reference#distlib.leave_out",
+    "SetTimer": "book/reference#distlib.node.SetTimer",
+    "distlib.explore": "book/reference#distlib.explore",
+    "simulate()": "book/reference#distlib.simulate",
+    "tpc.all_or_nothing": "book/reference_transactions#distlib.transactions.two_phase_commit.all_or_nothing",
+}
+TOPICS = ["consensus", "crash", "partition", "lock", "clock drift", "cache", "two-phase commit", "linearizable", "Raft"]
+
+
+@pytest.mark.parametrize("address", ["search.html", "zh/search.html"])
+def test_a_name_from_the_code_leads_to_its_entry_in_the_reference_first(reader: Reader, address: str) -> None:
+    page = reader.open(address)
+    page.wait_for_function("Search.hasIndex()")
+    assert {name: page.evaluate(RANKED, name)[0] for name in NAMES} == NAMES
+
+
+def test_the_reference_displaces_none_of_the_first_three_results_for_ordinary_words(reader: Reader) -> None:
+    page = reader.open("search.html")
+    page.wait_for_function("Search.hasIndex()")
+    for words in TOPICS:
+        ranked = page.evaluate(RANKED, words)
+        best = [found for found in ranked if not found.startswith("book/reference")][:3]
+        assert best, words
+        assert ranked[: len(best)] == best, words
+    assert "book/reference#distlib.explore" in page.evaluate(RANKED, "explore")[:4]
+
+
+@pytest.mark.parametrize("reader", [("http", "light", DESK)], indirect=True, ids=["http"])
+def test_an_entry_of_the_reference_is_opened_from_the_results_by_keyboard(reader: Reader) -> None:
+    page = reader.open("search.html?q=CancelTimer")
+    page.locator("#search-results li a").first.press("Enter")
+    assert "CancelTimer(name)" in page.locator("dt:target").inner_text()
+    assert reader.complaints == []
