@@ -86,5 +86,7 @@ EXPLORE = Hook()
 """For `explore`."""
 SPACETIME = Hook()
 """For `spacetime`."""
+DIAL_FIGURE = Hook()
+"""For the HTML of a figure with dials."""
 RANDOM_FRACTIONS = Hook()
 """For the simulator's streams of uniform random numbers."""

@@ -410,6 +410,10 @@ class Node(ABC, Generic[MessageT, SavedT]):
         return ""
 
 
+AnyNode: TypeAlias = Node[Any, Any]
+"""A node of any protocol."""
+
+
 @cache
 def handler_of(kind: type) -> str:
     """Return the name of the method that takes messages of this class."""

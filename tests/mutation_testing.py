@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from distlib.analysis.mutants import AnyNode
 from distlib.analysis.mutation_testing import leave_out
+from distlib.node import AnyNode
 
 Claims = Mapping[str, tuple[Mapping[str, AnyNode], Mapping[str, Any]]]
 """By what they say: the nodes, and what is claimed of them."""

@@ -36,12 +36,12 @@ from distlib.figures.svg import escape
 from distlib.figures.system_state import Step, moment
 from distlib.node import Node, World, require_nodes
 from distlib.runtimes.explorer.breadth_first import Bounds, Search
-from distlib.runtimes.explorer.options import Rules, join
+from distlib.runtimes.explorer.options import Rules
 from distlib.runtimes.explorer.path_to_trace import choice_of
 from distlib.runtimes.explorer.state_space import FIELD, FIELD_BITS, Move, Space
 from distlib.runtimes.explorer.world_view import HistoryIsReadError
 from distlib.runtimes.trace import Kind
-from distlib.runtimes.validation import require_by_name, require_several
+from distlib.runtimes.validation import join, require_by_name, require_several
 
 Sentence: TypeAlias = Callable[[World], bool]
 

@@ -25,9 +25,8 @@ from dataclasses import field, make_dataclass, replace
 from operator import call
 from typing import Any, TypeAlias
 
-from distlib.node import Effect, Message, Node, Save, Send, Step, handler_of, spaced
+from distlib.node import AnyNode, Effect, Message, Save, Send, Step, handler_of, spaced
 
-AnyNode: TypeAlias = Node[Any, Any]
 Change: TypeAlias = Callable[[Any, str, tuple[Any, ...], Step[Any]], Step[Any]]
 """From a node, the name of its handler, the stimulus, and the step that it would take, to the step that it takes."""
 

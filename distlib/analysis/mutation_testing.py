@@ -21,8 +21,8 @@ from typing import Any, NamedTuple
 
 from distlib import _hooks
 from distlib.analysis.effect_sites import OPTIONAL, Place, Places
-from distlib.analysis.mutants import LEFT_OUT, USELESS, AnyNode, altered, leaving_out, named
-from distlib.node import Effect, World, handler_of
+from distlib.analysis.mutants import LEFT_OUT, USELESS, altered, leaving_out, named
+from distlib.node import AnyNode, Effect, World, handler_of
 from distlib.runtimes.explorer._limits import Limit
 from distlib.runtimes.explorer.breadth_first import Bounds, Search
 from distlib.runtimes.explorer.exploration import Exploration, explore
@@ -47,6 +47,21 @@ class Omissions:
 
     The mutants are model-checked when the result is first read. Pass it to `source` as `left_out` to mark the lines
     that the claims depend on.
+
+    Attributes
+    ----------
+    nodes
+        The unchanged nodes, by name.
+    options
+        The claims, the fault model and the limits with which each mutant is checked.
+
+    Examples
+    --------
+    >>> from distlib import leave_out
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> mutations = leave_out(tpc.banks(1), always={"atomic": tpc.all_or_nothing})
+    >>> "a Bank that does nothing" in mutations.unnoticed
+    True
     """
 
     nodes: Mapping[str, AnyNode]
@@ -124,6 +139,7 @@ def leave_out(nodes: Mapping[str, AnyNode], **options: Any) -> Omissions:
     Examples
     --------
     >>> from dataclasses import dataclass, replace
+    >>> from distlib import leave_out
     >>> from distlib.node import Message, Node, Save, Send
     >>> @dataclass(frozen=True)
     ... class Take(Message):

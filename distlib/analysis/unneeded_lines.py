@@ -13,8 +13,8 @@ from functools import cached_property, wraps
 from typing import Any
 
 from distlib import _hooks
-from distlib.analysis.mutants import AnyNode
 from distlib.analysis.mutation_testing import EITHER, needed_places
+from distlib.node import AnyNode
 from distlib.runtimes.explorer import exploration
 
 MOST_STATES = 1_000

@@ -37,6 +37,7 @@ from functools import cache
 from importlib import import_module
 from typing import Any
 
+from distlib._hooks import DIAL_FIGURE
 from distlib.figures.figure import Figure, Frame, Shown, inline, resource, scroll_box, stylesheet, taken
 from distlib.figures.svg import escape
 
@@ -171,6 +172,7 @@ class Interactive(Shown):
         script = f"<script>{_script().replace('IDENTIFIER', self.identifier)}</script>"
         return self._figure(default, height, max(summaries, key=len), controls, _data(table) + script)
 
+    @DIAL_FIGURE.attach
     def _figure(self, frame: Frame, height: float, longest: str, controls: str = "", scripts: str = "") -> str:
         """Put the parts together, with room for the tallest picture and for the longest summary."""
         picture = (f'<g class="ds-frame">{frame.drawing.body}</g>',)

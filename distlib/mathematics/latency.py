@@ -31,7 +31,17 @@ Floats = NDArray[np.float64]
 
 @runtime_checkable
 class Law(Protocol):
-    """What a law must answer: the part of a frozen :mod:`scipy.stats` distribution that the book uses."""
+    """The interface of a probability distribution. Any frozen ``scipy.stats`` distribution satisfies it.
+
+    A distribution of durations must never produce a negative value.
+
+    Examples
+    --------
+    >>> from scipy import stats
+    >>> from distlib.mathematics.latency import Law
+    >>> isinstance(stats.gamma(2, scale=0.01), Law)
+    True
+    """
 
     def cdf(self, x: Any) -> Any:
         """Return P(X <= x), elementwise."""
@@ -68,7 +78,19 @@ def require_finite(name: str, value: float, *, above: float | None = None, at_le
 
 @dataclass(frozen=True)
 class Constant:
-    """Always the same. `seconds` >= 0."""
+    """A duration that is always the same.
+
+    Parameters
+    ----------
+    seconds : float
+        The duration, at least 0.
+
+    Examples
+    --------
+    >>> from distlib.mathematics.latency import Constant
+    >>> Constant(0.01).rvs(size=2).tolist()
+    [0.01, 0.01]
+    """
 
     seconds: float
 
@@ -87,7 +109,21 @@ class Constant:
 
 @dataclass(frozen=True)
 class Uniform:
-    """Anything between `shortest_seconds` and `longest_seconds`, alike. 0 <= shortest < longest."""
+    """A duration that is uniformly distributed between two bounds.
+
+    Parameters
+    ----------
+    shortest_seconds : float
+        The lower bound, at least 0.
+    longest_seconds : float
+        The upper bound, which must be greater than the lower.
+
+    Examples
+    --------
+    >>> from distlib.mathematics.latency import Uniform
+    >>> float(Uniform(1, 3).ppf(0.5))
+    2.0
+    """
 
     shortest_seconds: float
     longest_seconds: float
@@ -109,7 +145,21 @@ class Uniform:
 
 @dataclass(frozen=True)
 class Exponential:
-    """Memoryless: however long it took, the rest is as long as at the start. `mean_seconds` > 0."""
+    """An exponentially distributed duration. It is memoryless: the time already spent says nothing about the rest.
+
+    Parameters
+    ----------
+    mean_seconds : float
+        The mean, greater than 0.
+
+    Examples
+    --------
+    The 99th percentile is 4.6 times the mean:
+
+    >>> from distlib.mathematics.latency import Exponential
+    >>> round(float(Exponential(1).ppf(0.99)), 1)
+    4.6
+    """
 
     mean_seconds: float
 
@@ -129,7 +179,23 @@ class Exponential:
 
 @dataclass(frozen=True)
 class LogNormal:
-    """A product of many small delays: `median_seconds` > 0, and `sigma` > 0, the deviation of the logarithm."""
+    """A duration whose logarithm is normally distributed, which gives it a long tail.
+
+    Parameters
+    ----------
+    median_seconds : float
+        The median, greater than 0.
+    sigma : float
+        The standard deviation of the logarithm, greater than 0.
+
+    Examples
+    --------
+    With a median of 10 ms, the 99th percentile is about 100 ms:
+
+    >>> from distlib.mathematics.latency import LogNormal
+    >>> round(float(LogNormal(0.01, sigma=1).ppf(0.99)), 2)
+    0.1
+    """
 
     median_seconds: float
     sigma: float

@@ -9,6 +9,7 @@ servers that lack a rule, and for no others. Or they get on paper what is missin
 
 from __future__ import annotations
 
+import argparse
 import json
 import subprocess
 import sys
@@ -135,5 +136,16 @@ def main(name: str, seed: str, *paths: str) -> None:
             print(f"    {says}")
 
 
+def _command() -> None:
+    parser = argparse.ArgumentParser(
+        prog="python -m distlib.project.exam", description="Grade students' invariants against ten protocol variants."
+    )
+    parser.add_argument("subject", choices=SUBJECTS, help="the chapter that the exam is about")
+    parser.add_argument("seed", type=int, help="the number that selects the ten variants")
+    parser.add_argument("files", nargs="*", help="the students' files")
+    chosen = parser.parse_args()
+    main(chosen.subject, str(chosen.seed), *chosen.files)
+
+
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    _command()

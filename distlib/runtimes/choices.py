@@ -37,6 +37,8 @@ class Choice(NamedTuple):
 
     Examples
     --------
+    >>> from distlib.runtimes.manual_run import Choice
+    >>> from distlib.runtimes.trace import Kind
     >>> print(Choice(Kind.DELIVER, "server", "lock", "client", effects=1))
     server gets lock from client, and crashes after effect 1
     """

@@ -89,6 +89,8 @@ class Play:
 
     Examples
     --------
+    >>> from distlib.runtimes.manual_run import Choice, Play
+    >>> from distlib.runtimes.trace import Kind
     >>> from distlib.transactions import two_phase_commit as tpc
     >>> play = Play(tpc.banks(2))
     >>> play.take(Choice(Kind.CRASH, "coordinator"))

@@ -81,6 +81,15 @@ class Event:
         A detail, such as the reason why a message was lost.
     state
         The node after the handler for a START, DELIVER, TIMER or CLOCK event has run.
+
+    Examples
+    --------
+    >>> from distlib import simulate
+    >>> from distlib.runtimes.trace import Kind
+    >>> from distlib.transactions import two_phase_commit as tpc
+    >>> first = simulate(tpc.banks(2), seed=1).trace.of(Kind.SEND)[0]
+    >>> first.node, first.peer
+    ('customer', 'coordinator')
     """
 
     number: int
@@ -109,6 +118,7 @@ class Trace(Sequence[Event]):
 
     Examples
     --------
+    >>> from distlib.runtimes.trace import Event, Kind, Trace
     >>> start = Event(0, 0.0, Kind.START, "a")
     >>> trace = Trace((start, Event(1, 0.0, Kind.SEND, "a", "hello", "b", cause=0)), ("a", "b"))
     >>> print(trace)

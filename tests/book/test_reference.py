@@ -1,12 +1,14 @@
 """The API reference lists everything that the book uses, documents it fully, and gives no answers away."""
 
 import ast
+import builtins
 import doctest
 import inspect
 import re
 from enum import Enum
 from importlib import import_module
 from pkgutil import resolve_name
+from symtable import symtable
 
 import pytest
 import yaml
@@ -15,6 +17,7 @@ from book._ext.api_index import MAIN_PAGE, chapter_packages, public_names
 from distlib.__main__ import _COMMANDS
 from tests.book.page_rules import anchors, parse
 from tests.repository import NOTEBOOKS, ROOT, code_cells, pages_in_order, python_of, read, short, source_of
+from tools.bundle_python import used
 from tools.paper import printed_pages
 from tools.translate import SITE, entries_of, table_of
 from tools.translation.build import mark_english_pages
@@ -174,6 +177,21 @@ def test_a_function_on_the_main_page_documents_its_parameters_its_result_and_an_
 )
 def test_a_class_on_the_main_page_documents_its_parameters_or_attributes_and_an_example(name):
     assert gaps(MAIN[name]) == []
+
+
+@pytest.mark.parametrize("name", [name for name, value in MAIN.items() if ">>> " in (value.__doc__ or "")])
+def test_an_example_on_the_main_page_imports_what_it_uses(name):
+    """A doctest can see its module's names, but a reader who pastes the example cannot."""
+    examples = doctest.DocTestParser().get_examples(MAIN[name].__doc__)
+    assert (
+        used("".join(example.source for example in examples)) - set(dir(builtins)) - imported_or_bound(examples)
+        == set()
+    )
+
+
+def imported_or_bound(examples):
+    tables = [symtable(example.source, "example", "exec") for example in examples]
+    return {each.get_name() for table in tables for each in table.get_symbols() if each.is_local()}
 
 
 def test_each_gap_in_a_docstring_is_found():

@@ -10,10 +10,10 @@ import json
 import os
 import sys
 import warnings
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from distlib._hooks import DIAL_FIGURE
 from distlib.browser.translation import Say, Words, in_lines
 from distlib.figures.interactive import Interactive
 from tools.translation.segments import in_output
@@ -38,7 +38,9 @@ def speak(shell: Any, tables: str) -> None:
     say = Words(json.loads(table.read_text(encoding="utf-8"))["words"]).say
 
     _translate_displays(shell, say)
-    _patch_outputs_without_hooks(say)
+    _translate_printed_text(say)
+    # A dial redraws itself by updating a widget, which bypasses the display hooks.
+    DIAL_FIGURE.install(lambda *arguments: in_output(Interactive._figure(*arguments), say))
     # The browser writes the labels of a plot, in its own font. Matplotlib need not have the characters.
     warnings.filterwarnings("ignore", "Glyph .* missing from font")
 
@@ -68,12 +70,9 @@ def _translate_displays(shell: Any, say: Say) -> None:
     register_in_this_thread()
 
 
-def _patch_outputs_without_hooks(say: Say) -> None:
-    """Translate printed text and the live view of a dial by replacing the methods that produce them."""
+def _translate_printed_text(say: Say) -> None:
+    """Translate printed text by replacing the `write` method of standard output."""
     write = sys.stdout.write
-    figure: Callable[..., str] = Interactive._figure
     # The stream's own hook runs in ipykernel's I/O thread on whatever has accumulated since the last flush. It would
     # cut and join sentences depending on timing, so we translate each write instead.
     sys.stdout.write = lambda text: write(in_lines(text, say))  # type: ignore[method-assign]
-    # A dial redraws itself by updating a widget, and ipywidgets has no hook for outgoing updates.
-    Interactive._figure = lambda *frame: in_output(figure(*frame), say)  # type: ignore[method-assign]

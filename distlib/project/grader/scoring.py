@@ -149,8 +149,8 @@ class Project:
         student.stop()
         points = sum(result.points for _, result in results)
         every = sum(check.points for checks in self.steps.values() for check in checks)
-        total = f"{points} of {every} points."
-        print(f"{total} Done: it never lies." if points == every else total)
+        praise = " Done: it never lies." if points == every else ""
+        print(f"{points} of {every} points." + praise)
         return results
 
     def __getattr__(self, name: str) -> Any:

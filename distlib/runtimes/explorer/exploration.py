@@ -87,6 +87,7 @@ class Exploration:
 
     Examples
     --------
+    >>> from distlib import explore
     >>> from distlib.transactions import two_phase_commit as tpc
     >>> found = explore(tpc.banks(2), crashes=1, always={"atomic": tpc.all_or_nothing})
     >>> found.verdict, found.states, found.violations
@@ -290,6 +291,7 @@ def explore(
     Two clients ask for a lock. The server keeps the lock's state in memory, so a crash makes it grant the lock twice:
 
     >>> from dataclasses import dataclass, replace
+    >>> from distlib import explore
     >>> from distlib.node import Node, Send
     >>> @dataclass(frozen=True)
     ... class Server(Node):

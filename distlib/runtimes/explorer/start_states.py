@@ -52,6 +52,7 @@ def begun(
     --------
     >>> from dataclasses import dataclass, replace
     >>> from distlib.node import Node, Save, Send, SetTimer
+    >>> from distlib.runtimes.explorer.start_states import begun
     >>> @dataclass(frozen=True)
     ... class Sleeper(Node):
     ...     asleep: bool = False

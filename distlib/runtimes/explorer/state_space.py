@@ -27,11 +27,11 @@ from collections import Counter
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, TypeAlias
 
-from distlib.node import Complete, Invoke, NodeT, World
+from distlib.node import AnyNode, Complete, Invoke, NodeT, World
 from distlib.runtimes.equality import Exactly, exactly, same
 from distlib.runtimes.explorer.history_order import extend, linear_order
 from distlib.runtimes.explorer.options import Rules
-from distlib.runtimes.explorer.transitions import AnyNode, Local, Reaction, Reactions
+from distlib.runtimes.explorer.transitions import Local, Reaction, Reactions
 from distlib.runtimes.explorer.world_view import Looks, View
 from distlib.runtimes.trace import Kind
 

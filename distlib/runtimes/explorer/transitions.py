@@ -9,14 +9,14 @@ from __future__ import annotations
 import math
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from distlib.node import (
+    AnyNode,
     Complete,
     Effect,
     Effects,
     Invoke,
-    Node,
     ReadClock,
     SetTimer,
 )
@@ -29,7 +29,6 @@ from distlib.runtimes.purity import require_pure as require_pure
 from distlib.runtimes.trace import Kind
 from distlib.runtimes.validation import require_step as require_step
 
-AnyNode: TypeAlias = Node[Any, Any]
 READINGS_LIMIT = 100
 """How many clock readings the model checker allows in one step. Each one multiplies the number of branches."""
 
