@@ -155,7 +155,8 @@ class Machine(Interpreter):
 
     def apply(self, remaining: Iterator[Effect], cause: int | None) -> None:
         """Apply effects in order, then hand over the readings of the clock, until the node has to wait or crashes."""
-        for _ in range(READINGS_AT_ONE_INSTANT):
+        readings_taken = 0
+        while readings_taken < READINGS_AT_ONE_INSTANT:  # a `range` here would slow every message by a few per cent
             for effect in remaining:
                 if type(effect) is Send:  # the same as `_transmit`, inlined because it is the hot path
                     channel = self.channels.get(effect.target) or self.connect(self, effect.target)
@@ -174,6 +175,7 @@ class Machine(Interpreter):
             reading = (name, seconds)
             effects, cause = self.stimulate("on_clock", reading, Kind.CLOCK, reading, None, asked)
             remaining = iter(effects)
+            readings_taken += 1
         raise self._endless_readings()
 
     def begin_save(self, effect: Save, seconds: float, remaining: Iterator[Effect], cause: int | None) -> None:
