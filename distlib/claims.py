@@ -49,8 +49,9 @@ def claim(what: str, *, unit: str = "", within: float = 0.05, **ways: Any) -> No
     """Check that results obtained in different ways agree, and display them in one line.
 
     The first result that you name is the reference, and the others are compared with it. An estimate must lie within
-    three standard errors of the reference, and a measured number may instead differ by the fraction `within`. Other
-    values must be equal, up to rounding. An exploration or an explanation must have found that its properties hold.
+    three standard errors of the reference, and a `measured` value passes if its relative error is at most `within`.
+    Other values must be equal, up to rounding. A result from `explore` or `explain` must report that every property
+    holds.
 
     Parameters
     ----------
@@ -59,7 +60,7 @@ def claim(what: str, *, unit: str = "", within: float = 0.05, **ways: Any) -> No
     unit : str
         The unit to print after each value.
     within : float
-        A fraction of the value. It limits both the half-width of a confidence interval and the error of a measurement.
+        The relative tolerance. It limits both the half-width of a confidence interval and the error of a measurement.
     **ways
         One or more of ``predicted``, ``simulated``, ``checked``, ``explained`` and ``measured``. Each is a number, a
         string, a sequence of samples, an :class:`~distlib.mathematics.estimates.Estimate` or the result of
@@ -74,8 +75,8 @@ def claim(what: str, *, unit: str = "", within: float = 0.05, **ways: Any) -> No
     Raises
     ------
     AssertionError
-        If two results disagree, or a confidence interval is too wide to tell. Under ``make lab`` the failure is
-        printed instead, so that you can keep experimenting.
+        If two results disagree, or a confidence interval is too wide to support a comparison. Under ``make lab`` the
+        failure is printed instead, so that you can keep experimenting.
 
     Examples
     --------

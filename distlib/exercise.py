@@ -55,7 +55,7 @@ Check = Callable[[Any], str | None]
 
 @dataclass(frozen=True)
 class Exercise:
-    """A question that checks your answer. Each chapter's package has its own in the module ``exercises``.
+    """An exercise that checks your answer. Each chapter defines its exercises in its ``exercises`` module.
 
     Parameters
     ----------

@@ -10,7 +10,7 @@ Every runtime follows the same contract:
 1. **Effects are applied in order, one at a time.** A node can crash between any two of them. If a :class:`Send`
    makes a promise, the :class:`Save` that backs it must come earlier in the tuple, or in an earlier step.
 2. **A save replaces the node's whole durable value.** A forced save (the default) reaches the disk before the next
-   effect is applied. A crash can lose an unforced save until a forced one follows it: the simulator always loses it,
+   effect is applied. An unforced save isn't durable until the next forced one: a simulated crash always loses it,
    and the model checker tries both outcomes.
 3. **Only the durable value survives a crash.** Recovery passes it to :meth:`Node.on_start` of the *initial* node,
    so volatile state can't leak through. A crash also cancels all the node's timers.

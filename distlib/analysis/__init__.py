@@ -3,5 +3,6 @@
 - `induction` has `explain`, which checks that a set of invariants is inductive.
 - `mutation_testing` has `leave_out`, which removes one effect at a time and reports the removals that no claim detects.
   `mutants` builds the altered node classes, and `effect_sites` finds the source line of each effect.
-- `unneeded_lines` adds that report to the result of `explore` when the protocol was written by the reader.
+- `explore` has the public `explore`, which runs the model checker and adds that report for a small user-defined
+  protocol.
 """

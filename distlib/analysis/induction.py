@@ -36,7 +36,7 @@ from distlib.figures.svg import escape
 from distlib.figures.system_state import Step, moment
 from distlib.node import Node, World, require_nodes
 from distlib.runtimes.explorer.breadth_first import Bounds, Search
-from distlib.runtimes.explorer.options import Rules
+from distlib.runtimes.explorer.fault_model import Rules
 from distlib.runtimes.explorer.path_to_trace import choice_of
 from distlib.runtimes.explorer.state_space import FIELD, FIELD_BITS, Move, Space
 from distlib.runtimes.explorer.world_view import HistoryIsReadError
@@ -99,12 +99,12 @@ def explain(
     because: Sequence[Sentence] = (),
     **rules: Any,
 ) -> Explanation:
-    """Test whether invariants, together with some supporting conditions, are inductive.
+    """Test whether invariants, together with some auxiliary conditions, are inductive.
 
-    Conditions are *inductive* if no step breaks them from any state that satisfies them, whether or not that state is
-    reachable. This function first checks them on up to 50,000 reachable states. It then combines parts of those states
-    into new ones and tries every step from each. If there are too many combinations it takes a sample, and the result
-    says that it is not a proof.
+    Conditions are *inductive* if every step from a state that satisfies them leads to another such state, whether or
+    not that state is reachable. This function first checks them on up to 50,000 reachable states. It then combines
+    parts of those states into new ones and tries every step from each. If there are too many combinations it takes a
+    sample, and the result says that it is not a proof.
 
     Parameters
     ----------
@@ -114,7 +114,7 @@ def explain(
         The invariants to explain, by name. Each takes a :class:`~distlib.node.World` and returns True or False. It
         must not read ``world.history``.
     because : sequence of callable
-        The supporting conditions, in the same form. Each is reported by the first line of its docstring, or else by
+        The auxiliary invariants, in the same form. Each is reported by the first line of its docstring, or else by
         its name.
     **rules
         The fault model, such as ``crashes`` and ``timers``, as for :func:`~distlib.explore`. ``messages`` can only be
@@ -123,7 +123,8 @@ def explain(
     Returns
     -------
     Explanation
-        Either a confirmation, a condition that is false, or a state and a step that break a condition.
+        One of three results: a confirmation, a condition that fails in a reachable state, or a counterexample to
+        induction.
 
     Examples
     --------

@@ -26,7 +26,7 @@ from distlib.node import AnyNode, Effect, World, handler_of
 from distlib.runtimes.explorer._limits import Limit
 from distlib.runtimes.explorer.breadth_first import Bounds, Search
 from distlib.runtimes.explorer.exploration import Exploration, explore
-from distlib.runtimes.explorer.options import Rules
+from distlib.runtimes.explorer.fault_model import Rules
 from distlib.runtimes.explorer.state_space import Move, Space
 from distlib.runtimes.explorer.transitions import Reading
 from distlib.runtimes.trace import Kind
@@ -81,12 +81,12 @@ class Omissions:
         return changes
 
     def without(self, what: str) -> dict[str, Any]:
-        """Return the keyword arguments with which `explore` checks the mutant that `what` describes."""
+        """Return the `explore` keyword arguments for the mutant named by `what`."""
         return _instead(dict(self.changes)[what], self.nodes, **self.options)
 
     @cached_property
     def tried(self) -> tuple[Omission, ...]:
-        """The mutations that change some run, each with whether a claim detects it."""
+        """The mutations that affect at least one run, each with a flag that says whether a claim detected it."""
         answers = [
             Omission(what, _is_noticed(_explore(others, self.nodes, **self.options))) for what, others in self.changes
         ]
@@ -113,7 +113,7 @@ class Omissions:
 
 
 def leave_out(nodes: Mapping[str, AnyNode], **options: Any) -> Omissions:
-    """Test the claims by mutation: remove one effect at a time, and report the removals that no claim detects.
+    """Run mutation testing on the claims: remove one effect at a time, and report the mutants that survive.
 
     It also tries five broken versions of each node class, such as one that does nothing and one that never saves.
     A mutation that goes undetected means either that the claims are too weak or that the protocol doesn't need the

@@ -24,7 +24,7 @@ from types import ModuleType
 from typing import Any
 
 from distlib import _hooks
-from distlib.analysis import unneeded_lines
+from distlib.analysis.explore import OwnExploration, about
 from distlib.browser.game import Game
 from distlib.browser.translation import in_its_language, words_of
 from distlib.figures.figure import Shown
@@ -109,7 +109,7 @@ def explore(*arguments: Any, **named: Any) -> exploration.Exploration:
         raise Played(nodes, named)
     named["max_states"] = min(named.get("max_states", MOST_STATES), MOST_STATES)
     found = exploration.explore(nodes, **named)
-    last[:] = [unneeded_lines.about(found, nodes, named)]
+    last[:] = [about(found, nodes, named)]
     return found
 
 
@@ -220,7 +220,7 @@ def look_ahead() -> str:
 @in_its_language
 def look_back() -> str:
     """Return what the claims of the last exploration do not need of the reader's protocol, as HTML."""
-    spare = last[0].spare if last and isinstance(last[0], unneeded_lines.OwnExploration) else ""
+    spare = last[0].spare if last and isinstance(last[0], OwnExploration) else ""
     return f"<pre>{escape(spare)}</pre>" if spare else ""
 
 

@@ -43,7 +43,7 @@ from distlib.figures.svg import escape
 from distlib.figures.wording import words
 from distlib.node import Node, World, require_nodes
 from distlib.runtimes.explorer.breadth_first import Bounds, Predicate, Search
-from distlib.runtimes.explorer.options import Rules
+from distlib.runtimes.explorer.fault_model import Rules
 from distlib.runtimes.explorer.path_to_trace import replay
 from distlib.runtimes.explorer.state_space import Move, Space
 from distlib.runtimes.explorer.world_view import HistoryIsReadError

@@ -281,7 +281,7 @@ def dial(
     values : sequence
         The slider's positions: between 2 and 1,000 distinct values.
     start : object
-        The value that is shown first, and on paper.
+        The value that is shown initially and in print.
     unit : str
         The unit to print after the value.
 

@@ -77,7 +77,7 @@ def source(*objects: Any, methods: bool = True, left_out: Omissions | None = Non
     *objects
         What to show, in order. Give at least one.
     methods : bool
-        If false, classes are shown without their methods. This has no effect together with `left_out`.
+        If false, classes are shown without their methods. This is ignored if `left_out` is given.
     left_out : Omissions or None
         The result of :func:`~distlib.leave_out`. Lines with an effect that a property depends on get a check mark.
 
@@ -89,9 +89,9 @@ def source(*objects: Any, methods: bool = True, left_out: Omissions | None = Non
     Examples
     --------
     >>> from distlib import source
-    >>> from distlib.node import words
-    >>> str(source(words)).splitlines()[0]
-    'def words(name: Hashable) -> str:'
+    >>> from distlib.node import Send
+    >>> str(source(Send)).splitlines()[1]
+    'class Send:'
     """
     if not objects:
         raise ValueError("`objects` must name at least one class or function to show, got none")

@@ -66,7 +66,7 @@ def spacetime(
         The text under the diagram.
     names : sequence of str or None
         The nodes that get a lane, from left to right. Messages from other nodes come in from the side. By default every
-        node gets a lane, except one that has no message handler and sends a single message.
+        node gets a lane, except nodes that only send one message and have no message handler.
     start_seconds, end_seconds : float or None
         The part of the run to draw. For a trace from an exploration, these count steps.
     message_label : callable or None

@@ -66,14 +66,14 @@ class Verdict:
     history : History
         The history that was checked.
     witness : tuple of Operation
-        For a linearizable history, a valid order of the operations that took effect.
+        For a linearizable history, a linearization of the operations that took effect.
     conflict : tuple of Operation
-        For a history that isn't linearizable, a minimal set of operations that no order explains, whichever of the
-        others took effect.
+        For a history that isn't linearizable, a minimal set of operations that can't be linearized, regardless of which
+        other operations took effect.
     key : hashable
         With a :func:`~distlib.judge.by_key` model, the key that has the conflict or remained undecided.
     tried : int
-        For an unknown answer, the number of partial orders that were tried.
+        For an unknown answer, the number of partial linearizations that were tried.
 
     Examples
     --------
@@ -129,14 +129,14 @@ def check_linearizable(history: Iterable[Any], model: Model, budget: int = 200_0
     history : iterable
         :class:`~distlib.judge.Operation` objects, or the ``history`` of a run.
     model : Model
-        The object that the clients should have seen, such as :func:`~distlib.judge.register`.
+        The sequential specification to check against, such as :func:`~distlib.judge.register`.
     budget : int
-        How many partial orders to try for each object before answering ``"unknown"``. It must be at least 1.
+        How many partial linearizations to try for each object before answering ``"unknown"``. It must be at least 1.
 
     Returns
     -------
     distlib.judge.Verdict
-        The answer, with either a valid order or the conflicting operations.
+        The answer, with either a linearization or the conflicting operations.
 
     Examples
     --------
@@ -181,7 +181,7 @@ def linearizable(model: Model, budget: int = 200_000) -> Callable[[World], bool]
     Parameters
     ----------
     model : Model
-        The object that the clients should see.
+        The sequential specification to check against.
     budget : int
         The search limit, as for :func:`~distlib.judge.check_linearizable`. If it runs out, the invariant raises a
         RuntimeError.

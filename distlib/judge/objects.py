@@ -87,7 +87,7 @@ class Model:
     begins_anywhere : bool
         Whether `initial` may be :data:`~distlib.judge.ANYTHING`.
     shows : callable
-        Another aid to the search, for calls whose order becomes visible only later, such as enqueues. It takes the
+        A search heuristic for operations, such as enqueues, whose order only later results reveal. It takes the
         calls and maps each to the range of times or positions at which its value is seen.
 
     Examples
@@ -311,12 +311,12 @@ def list_append(initial: tuple[Hashable, ...] | str = ()) -> Model:
     Parameters
     ----------
     initial : tuple or str
-        The initial contents. A tuple gives a list and a string gives a text.
+        The initial contents. Pass a tuple to model a list, or a string to model a string.
 
     Returns
     -------
     Model
-        Its operations are ``("read",)`` and ``("append", element)``. A text can also be replaced with
+        Its operations are ``("read",)`` and ``("append", element)``. A string can also be overwritten with
         ``("write", text)``.
 
     Examples

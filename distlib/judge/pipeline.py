@@ -56,8 +56,8 @@ def judge(
     nil : str or None
         What a read of nil means: that the object was empty (``"value"``), or that the result is unknown (``"unseen"``).
     failed_cas : str or None
-        What a failed compare-and-swap means: that it found a different value (``"compared"``), or nothing about the
-        value (``"unseen"``).
+        Whether a failed compare-and-swap shows that the value differed (``"compared"``) or reveals nothing
+        (``"unseen"``).
     ties : str or None
         Whether events with equal timestamps happened in the order of their lines (``"lines"``) or in any order
         (``"concurrent"``).
@@ -66,7 +66,7 @@ def judge(
     budget : int
         The search limit, as for :func:`~distlib.judge.check_linearizable`.
     columns : mapping or None
-        The file's names for fields that aren't recognized, as in ``{"process": "who"}``.
+        Maps standard field names to the names that the file uses, as in ``{"process": "who"}``.
 
     Returns
     -------

@@ -117,7 +117,7 @@ class IsolationVerdict:
     violated : frozenset of str
         The weakest isolation levels that the history violates. It violates all stronger levels too.
     is_complete : bool
-        False if there were too many possible orders of writes to try, so that an anomaly may have been missed.
+        False if there were too many possible version orders to try, so that an anomaly may have been missed.
 
     Examples
     --------
@@ -165,9 +165,9 @@ def check_serializability(transactions: Iterable[Any], initial: Hashable = None)
     Parameters
     ----------
     transactions : iterable
-        :class:`~distlib.judge.Transaction` objects, or a history whose operations are transactions. Such an operation
-        requests several steps, as in ``(("append", key, element), ("read", key))``, and its result has one value for
-        each read. A key can be appended to or written, but not both.
+        :class:`~distlib.judge.Transaction` objects, or a history whose operations are transactions. Each such operation
+        is a tuple of steps, as in ``(("append", key, element), ("read", key))``, and its result has one value for each
+        read. A key can be appended to or written, but not both.
     initial : hashable
         The value of each key before its first write.
 

@@ -145,7 +145,7 @@ class Uniform:
 
 @dataclass(frozen=True)
 class Exponential:
-    """An exponentially distributed duration. It is memoryless: the time already spent says nothing about the rest.
+    """An exponentially distributed duration. It is memoryless: the time spent says nothing about the time left.
 
     Parameters
     ----------

@@ -7,7 +7,7 @@
 
 Every runtime records a `trace` of events, and a finished `run` also holds the final state. The three folders never
 import one another. They share the modules beside them: `validation` of arguments, the `purity` check for handlers,
-type-exact `equality`, and the `progress` display.
+type-exact `equality`, and the `progress_bar`.
 """
 
 from types import ModuleType

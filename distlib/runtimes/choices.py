@@ -30,10 +30,11 @@ class Choice(NamedTuple):
     source
         The sender of the message.
     effects
-        If given, the node crashes after this many of the handler's effects, provided that there are more. Cancelling
-        a timer and reading the clock don't count.
+        If given, the node crashes after this many of the handler's effects, unless the handler has no further effects.
+        Cancelling a timer and reading the clock don't count.
     readings
-        What the clock shows, in seconds, each time the handler reads it. By default it repeats its last reading.
+        What the clock shows, in seconds, each time the handler reads it. By default the clock repeats its previous
+        reading.
 
     Examples
     --------

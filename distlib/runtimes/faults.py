@@ -144,7 +144,7 @@ class Clock:
     skew_seconds : float
         How far the clock is ahead at time 0. A negative value puts it behind.
     drift : float
-        The error in its rate, greater than -1. With 0.0001 the clock gains 100 microseconds per second. Timers follow
+        The error in its rate, greater than -1. A drift of 0.0001 gains 100 microseconds per second. Timers follow
         the clock, so a timer of duration ``d`` fires after ``d / (1 + drift)`` of true time.
 
     Examples
@@ -187,7 +187,7 @@ class Crash:
     at_seconds : float
         The time of the crash.
     restart_after_seconds : float or None
-        How long the node stays down. With None it never restarts.
+        How long the node stays down. If None, it never restarts.
 
     Examples
     --------
@@ -221,10 +221,10 @@ class CrashAfterEffect:
         The node's name.
     effect_number : int
         The last effect to be applied, counted from 1 over the whole run, including restarts. A forced save counts once
-        it has completed. With 0 the node crashes while booting, before its first effect. If the run has fewer effects,
+        it has completed. If 0, the node crashes while booting, before its first effect. If the run has fewer effects,
         the node doesn't crash.
     restart_after_seconds : float or None
-        How long the node stays down. With None it never restarts.
+        How long the node stays down. If None, it never restarts.
 
     Examples
     --------
@@ -299,7 +299,7 @@ class Partition:
     at_seconds : float
         When the partition starts.
     until_seconds : float or None
-        When it heals. With None it never does.
+        When it heals. If None, it never does.
     groups : tuple of sets of str
         Two or more disjoint groups of nodes that can't reach one another. A node in no group keeps all its links.
     cut : set of (str, str)
@@ -430,7 +430,7 @@ class PartitionRandomly:
     nodes : iterable of str
         The names of at least two nodes.
     time_to_partition : Law
-        The distribution of the time that the network stays whole, in seconds.
+        The distribution of the time between partitions, in seconds.
     time_to_heal : Law
         The distribution of the length of a partition, in seconds.
 

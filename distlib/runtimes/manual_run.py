@@ -83,9 +83,9 @@ class Play:
         The network model. With ``"multiset"`` each message arrives once, in any order, with ``"fifo"`` every link
         preserves its order, and with ``"set"`` a message can be delivered any number of times.
     start
-        Steps, by node name, that replace the first boot, as for `explore`.
+        Starting states, by node name, to use instead of booting, as for `explore`.
     boots
-        START choices for nodes that crash or read their clock while they boot.
+        Choices of kind START that specify a crash point or clock readings for a node's first boot.
 
     Examples
     --------
@@ -141,7 +141,7 @@ class Play:
         return Trace(tuple(events), tuple(self._initial), dict(self._durations))
 
     def choices(self) -> list[Choice]:
-        """Return every possible next step. To crash a node in the middle of one, set the choice's `effects`."""
+        """Return every possible next step. To crash a node partway through a step, set its `effects`."""
         found: list[Choice] = []
         for name, node in self._nodes.items():
             if node is None:
@@ -267,7 +267,7 @@ class Play:
         raise machine._endless_readings()
 
     def crash(self, name: str) -> None:
-        """Crash a node as part of the latest step, unless it is already down."""
+        """Crash a node without starting a new step, unless it is already down."""
         if self._nodes[name] is not None:
             self._machines[name]._lose_volatile_state()
             self._nodes[name] = None

@@ -26,7 +26,7 @@ class Run:
     seed : int or None
         The simulation's seed, or None for a run on real processes.
     ended : str
-        ``"quiet"`` if nothing was left to happen, ``"time"`` if the run reached ``until_seconds``, or ``"events"`` if
+        ``"quiet"`` if no events were pending, ``"time"`` if the run reached ``until_seconds``, or ``"events"`` if
         ``max_events`` cut it short.
     time_seconds : float
         When the run ended.

@@ -29,7 +29,7 @@ from typing import TypeAlias
 from distlib.node import World
 from distlib.runtimes.choices import Choice, choices_of
 from distlib.runtimes.manual_run import Play
-from distlib.runtimes.progress import Progress
+from distlib.runtimes.progress_bar import Progress
 from distlib.runtimes.run import Run
 from distlib.runtimes.trace import Kind, Trace
 from distlib.runtimes.validation import Network, join
@@ -106,17 +106,17 @@ def shorten(run: Run, *, always: Mapping[str, Predicate], messages: Network = "m
     ...         return self, (Send(source, "kept"), Save(message))
     >>> @dataclass(frozen=True)
     ... class Owner(Node):
-    ...     thing: str
-    ...     is_calm: bool = False
+    ...     value: str
+    ...     acknowledged: bool = False
     ...     def on_start(self, saved):
     ...         return self, (SetTimer("remember", (1.0, 9.0)),)
     ...     def on_timer(self, name):
-    ...         return self, (Send("keeper", self.thing),)
+    ...         return self, (Send("keeper", self.value),)
     ...     def on_message(self, source, message):
-    ...         return replace(self, is_calm=True), ()
+    ...         return replace(self, acknowledged=True), ()
     >>> def kept(world):
-    ...     calm = any(owner.is_calm for owner in world.of(Owner))
-    ...     return world.saved["keeper"] is not None or not calm
+    ...     acked = any(owner.acknowledged for owner in world.of(Owner))
+    ...     return world.saved["keeper"] is not None or not acked
     >>> nodes = {"keeper": Keeper(), "ann": Owner("a key"),
     ...          "bob": Owner("a ring"), "eve": Owner("a book")}
     >>> crash = CrashAfterEffect("keeper", 1)

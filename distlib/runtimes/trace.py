@@ -80,7 +80,7 @@ class Event:
     note
         A detail, such as the reason why a message was lost.
     state
-        The node after the handler for a START, DELIVER, TIMER or CLOCK event has run.
+        For START, DELIVER, TIMER and CLOCK events, the node's state after the handler ran.
 
     Examples
     --------
@@ -146,7 +146,7 @@ class Trace(Sequence[Event]):
         return iter(self.events)
 
     def of(self, *kinds: Kind, node: str | None = None, where: Callable[[Event], bool] | None = None) -> list[Event]:
-        """Return the events that have one of these kinds, happened at `node` and satisfy `where`, as far as given."""
+        """Return the events that match all the given filters: `kinds`, `node` and the predicate `where`."""
         return [
             event
             for event in self.events
@@ -156,7 +156,7 @@ class Trace(Sequence[Event]):
         ]
 
     def why(self, event: Event) -> list[Event]:
-        """Return the chain of causes that ends in `event`, first cause first."""
+        """Return the causal chain leading to `event`, earliest first."""
         chain = [event]
         while (cause := chain[-1].cause) is not None:
             chain.append(self.events[cause])

@@ -26,7 +26,8 @@ def in_the_simulator(node):
 
 
 def in_the_model_checker(node):
-    found = explore({"a": node}, timers=0, clock_readings=[0.0], sometimes={"booted": lambda world: True})
+    booted = {"booted": lambda world: True}
+    found = explore({"a": node}, messages="multiset", timers=0, clock_readings=[0.0], sometimes=booted)
     return found.witnesses["booted"]
 
 
@@ -78,6 +79,12 @@ CASES = {
 def test_every_runtime_records_the_same_events(case, run):
     node, expected = CASES[case]
     assert events_after_boot(run(node)) == expected
+
+
+@pytest.mark.parametrize("run", RUNTIMES)
+def test_every_runtime_sends_a_message_in_its_place_among_the_effects(run):
+    events = events_after_boot(run(scripted(start=(Save(1), Send("a", "hello"), Save(2)))))
+    assert events[:3] == ["save 1", "send 'hello'", "save 2"]
 
 
 @pytest.mark.parametrize("run", RUNTIMES)

@@ -2,7 +2,7 @@
 
 Start with `exploration`, which has `explore` and its result. Below it:
 
-- `options` validates the fault model: crashes, restarts, timers and the kind of network.
+- `fault_model` validates the options for crashes, restarts, timers and the kind of network.
 - `transitions` lists what one node can do next, and `state_space` packs global states into integers.
 - `breadth_first` is the search. `covering_search` and `novelty_search` take over when there are too many states.
 - `world_view` and `history_order` are what an invariant sees of a packed state.

@@ -17,7 +17,7 @@ from distlib.node import World
 from distlib.runtimes.explorer._limits import Limit
 from distlib.runtimes.explorer.path_to_trace import replay
 from distlib.runtimes.explorer.state_space import Space
-from distlib.runtimes.progress import Progress
+from distlib.runtimes.progress_bar import Progress
 from distlib.runtimes.trace import Trace
 from distlib.runtimes.validation import require_count
 

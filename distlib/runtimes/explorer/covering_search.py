@@ -25,8 +25,8 @@ from heapq import heappop, heappush
 
 from distlib.runtimes.explorer._limits import Limit
 from distlib.runtimes.explorer.breadth_first import Search
-from distlib.runtimes.explorer.options import Rules
-from distlib.runtimes.progress import Progress
+from distlib.runtimes.explorer.fault_model import Rules
+from distlib.runtimes.progress_bar import Progress
 
 
 class Cover(Search):

@@ -36,8 +36,8 @@ from distlib.node import Map, Node, Step, require_nodes
 from distlib.runtimes.explorer._limits import Limit as Limit
 from distlib.runtimes.explorer.breadth_first import Bounds, Predicate, Search, SearchAfterLoss
 from distlib.runtimes.explorer.covering_search import Cover, can_cover
+from distlib.runtimes.explorer.fault_model import Rules, TimerLimits
 from distlib.runtimes.explorer.novelty_search import dive, shortest
-from distlib.runtimes.explorer.options import Rules, TimerLimits
 from distlib.runtimes.explorer.state_explosion import what_is_many
 from distlib.runtimes.explorer.state_space import Space
 from distlib.runtimes.explorer.timer_feasibility import fits_clocks
@@ -53,7 +53,7 @@ class Verdict(Enum):
     """The overall outcome of an exploration."""
 
     HOLDS = "holds"
-    """Every reachable state was visited, and every claim holds."""
+    """Every reachable state was visited or covered, and every claim holds."""
     VIOLATED = "violated"
     """At least one claim is false, whether or not the search was complete."""
     BOUNDS_REACHED = "bounds reached"
@@ -75,7 +75,7 @@ class Exploration:
     unwitnessed
         The names of the `sometimes` claims that no visited state satisfies.
     stuck
-        For each `eventually_possible` claim that fails, a run to a state from which it can no longer be reached.
+        For each `eventually_possible` claim that fails, a run to a state from which the goal is unreachable.
     states
         The number of distinct states visited.
     generated
@@ -115,13 +115,13 @@ class Exploration:
 
     @property
     def stopped_by(self) -> Limit | None:
-        """The limit that cut the search short, or None if every reachable state was visited."""
+        """The limit that cut the search short, or None if the search was complete."""
         # Results saved by earlier releases have only `bound`, which always begins with the name of the argument.
         return None if self.bound is None else Limit(self.bound.partition("=")[0])
 
     @property
     def tried(self) -> str:
-        """How many states of what instance were tried, in words."""
+        """A description of the configuration that was checked and the number of states visited."""
         if self.is_covered:
             all_of = "all that `within` lets in," if self.stopped_by is Limit.WITHIN else "all"
             return f"{self.states:,} states that cover {all_of} of {self.instance}"
@@ -246,7 +246,8 @@ def explore(
         Claims that must hold in at least one state, by name. They show that the protocol does something at all.
     eventually_possible
         Goals, by name, that must stay reachable from every state without a further fault. Where messages can be lost,
-        a goal must also be reachable after everything in flight is lost. This doesn't prove that it will be reached.
+        a goal must also be reachable after everything in flight is lost. This is weaker than liveness, because the goal
+        may never actually be reached.
     repair
         Whether a restart may be used to reach an `eventually_possible` goal. By default it counts as a fault.
     messages
@@ -258,11 +259,11 @@ def explore(
     restarts
         How many restarts a run may contain. None means that every crashed node may restart.
     timers
-        How often each timer may fire: one number for all timers, or a mapping whose keys are node names or
+        How many times each timer may fire: one number for all timers, or a mapping whose keys are node names or
         ``(node, timer)`` pairs. Timers that aren't listed have no limit.
     start
-        Steps, by node name, that replace the first boot. Each is a pair of the node's state and the effects it has
-        already had. `begun` builds this argument.
+        Starting states, by node name, to use instead of booting. Each is a pair ``(node, effects)``, and the effects
+        are applied before the search begins. `begun` builds this argument.
     clock_readings
         The values, in seconds, that a clock may show each time a node reads it.
     record_history
@@ -271,8 +272,8 @@ def explore(
     within
         A predicate that bounds the search. States that don't satisfy it are skipped, along with their successors.
     max_states
-        How many distinct states the breadth-first search may visit. Beyond that, `explore` tries a covering search,
-        which can still prove the claims, and then deep runs, which can only refute them.
+        How many distinct states the breadth-first search may visit. Beyond that, `explore` tries a search that skips
+        subsumed states, which can still prove the claims, and then a heuristic search, which can only refute them.
     max_depth
         How many levels the search may visit, counting the initial states as the first.
     crash_between_effects

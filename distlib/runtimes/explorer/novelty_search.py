@@ -28,10 +28,10 @@ from typing import Any
 from distlib.node import Node
 from distlib.runtimes.choices import choices_of
 from distlib.runtimes.explorer.breadth_first import Bounds, Predicate, Search
-from distlib.runtimes.explorer.options import Rules
+from distlib.runtimes.explorer.fault_model import Rules
 from distlib.runtimes.explorer.state_space import FIELD, FIELD_BITS, Space
 from distlib.runtimes.manual_run import Play
-from distlib.runtimes.progress import Progress
+from distlib.runtimes.progress_bar import Progress
 from distlib.runtimes.shrinking import first_to_fail, shorten_choices
 from distlib.runtimes.trace import Trace
 

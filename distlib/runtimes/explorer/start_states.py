@@ -11,8 +11,8 @@ from typing import Any
 
 from distlib.node import Effect, Node, Save, SetTimer, Step, words
 from distlib.runtimes.equality import Exactly, same
+from distlib.runtimes.explorer.fault_model import Rules
 from distlib.runtimes.explorer.novelty_search import NoveltySearch
-from distlib.runtimes.explorer.options import Rules
 from distlib.runtimes.explorer.state_space import Space
 from distlib.runtimes.validation import join
 
@@ -26,7 +26,7 @@ def begun(
 ) -> dict[str, Step[Any]]:
     """Build the `start` argument of `explore`, so that some nodes begin in a later state instead of booting.
 
-    Each node is given the saved value and the pending timers that it has whenever it reaches that state in a real run.
+    Each node is given the saved value and the pending timers that it would have on reaching that state normally.
     None of its earlier messages are in flight.
 
     Parameters
@@ -41,7 +41,7 @@ def begun(
     Returns
     -------
     dict
-        For each chosen node, its state and the effects that put its disk and timers in place.
+        For each chosen node, its state and the effects that restore its durable value and timers.
 
     Raises
     ------

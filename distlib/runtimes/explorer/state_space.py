@@ -29,8 +29,8 @@ from typing import Any, NamedTuple, TypeAlias
 
 from distlib.node import AnyNode, Complete, Invoke, NodeT, World
 from distlib.runtimes.equality import Exactly, exactly, same
+from distlib.runtimes.explorer.fault_model import Rules
 from distlib.runtimes.explorer.history_order import extend, linear_order
-from distlib.runtimes.explorer.options import Rules
 from distlib.runtimes.explorer.transitions import Local, Reaction, Reactions
 from distlib.runtimes.explorer.world_view import Looks, View
 from distlib.runtimes.trace import Kind
@@ -298,19 +298,19 @@ class Space:
 
     def successors(self, state: int) -> tuple[list[int], list[int]]:
         """Return the states one step on, one for each step: by ordinary steps, and by others."""
-        ordinary: list[int] = []
-        others: list[int] = []
+        ordinary: list[Any] = []
+        others: list[Any] = []
         for node, mask in enumerate(self._masks):
             part = state & mask
-            found = self._steps[node].get(part) or self._compile(node, part)
-            if self.linear:
-                ordinary += [(state + delta) | added for delta, added in found[0]]
-                if found[1]:
-                    others += [(state + delta) | added for delta, added in found[1]]
-            else:
-                ordinary += [self.apply(state, move) for move in found[0]]
-                others += [self.apply(state, move) for move in found[1]]
-        return ordinary, others
+            its_ordinary, its_others = self._steps[node].get(part) or self._compile(node, part)
+            ordinary += its_ordinary
+            others += its_others
+        if not self.linear:
+            return [self.apply(state, move) for move in ordinary], [self.apply(state, move) for move in others]
+        return (
+            [(state + delta) | added for delta, added in ordinary],
+            [(state + delta) | added for delta, added in others],
+        )
 
     def _compile(self, node: int, part: int) -> tuple[Sequence[Any], Sequence[Any]]:
         """Remember and return a node's steps, ordinary ones and others: as (delta, added) if no step can need more."""

@@ -22,8 +22,8 @@ from distlib.node import (
 )
 from distlib.runtimes._effects import Interpreter
 from distlib.runtimes.equality import exactly, same
+from distlib.runtimes.explorer.fault_model import Rules
 from distlib.runtimes.explorer.history_order import Recorded
-from distlib.runtimes.explorer.options import Rules
 from distlib.runtimes.purity import ask as ask
 from distlib.runtimes.purity import require_pure as require_pure
 from distlib.runtimes.trace import Kind

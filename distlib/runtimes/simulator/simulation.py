@@ -97,7 +97,7 @@ def simulate(
     always: Mapping[str, Predicate] = NOTHING,
     record: bool = True,
 ) -> Run:
-    """Run nodes in virtual time, until nothing is left to happen or a limit is reached.
+    """Run nodes in virtual time, until no events are pending or a limit is reached.
 
     The run is deterministic: the same nodes, options and seed always give the same events.
 
@@ -119,7 +119,7 @@ def simulate(
     until_seconds : float or None
         Stop after the events at this time. Random faults require it.
     max_events : int
-        Stop after this many events. A handler's call with all its effects counts as one, and so does a fault or the
+        Stop after this many events. A handler call and its effects count as one event, and so does a fault or the
         completion of a save.
     always : mapping
         Invariants by name. Each takes a :class:`~distlib.node.World` and is checked after every event.

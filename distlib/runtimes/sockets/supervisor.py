@@ -64,13 +64,13 @@ def deploy(
 ) -> Run:
     """Run each node as a real process on this machine, with messages sent over TCP.
 
-    A crash is a ``kill -9``. The run ends when nothing is left to happen or the time is up, and unlike a simulation
+    A crash is a ``kill -9``. The run ends when the system is quiescent or the time is up, and unlike a simulation
     it can't be repeated exactly. If a handler raises an exception, this function fails with its traceback.
 
     Parameters
     ----------
     nodes : mapping
-        The nodes by name. Define their classes, and those of their messages and durable values, at the top level of a
+        The nodes by name. Define the classes of nodes, messages and durable values, at the top level of a
         module or a notebook's cell, not inside a function.
     faults : sequence of Crash or CrashAfterEffect
         Which nodes to kill, when, and how soon to restart them. Other faults aren't supported.

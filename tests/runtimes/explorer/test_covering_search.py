@@ -14,7 +14,7 @@ from distlib.node import Node, World
 from distlib.runtimes.explorer.breadth_first import Bounds, Search
 from distlib.runtimes.explorer.covering_search import Cover
 from distlib.runtimes.explorer.exploration import Verdict, explore
-from distlib.runtimes.explorer.options import Rules
+from distlib.runtimes.explorer.fault_model import Rules
 from distlib.runtimes.explorer.state_space import Space
 from distlib.transactions import two_phase_commit as tpc
 from tests.runtimes.explorer.example_nodes import RandomTable, Tabled

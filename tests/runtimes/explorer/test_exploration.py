@@ -19,7 +19,7 @@ from hypothesis import strategies as st
 
 from distlib.node import Complete, Invoke, Node, Send, SetTimer, Step, World
 from distlib.runtimes.explorer.exploration import Exploration, Verdict, explore
-from distlib.runtimes.explorer.options import Rules
+from distlib.runtimes.explorer.fault_model import Rules
 from distlib.runtimes.explorer.state_space import Space
 from distlib.runtimes.trace import Kind
 from tests.runtimes.explorer.example_nodes import (
@@ -617,7 +617,7 @@ class Terminal(StringIO):
 
 
 def test_progress_is_shown_to_somebody_who_waits_and_leaves_nothing_behind(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("distlib.runtimes.progress.PATIENCE_SECONDS", 0.0)
+    monkeypatch.setattr("distlib.runtimes.progress_bar.PATIENCE_SECONDS", 0.0)
     for stream, is_shown in ((Terminal(), True), (StringIO(), False)):
         monkeypatch.setattr(sys, "stderr", stream)
         explore(two_phase(3))

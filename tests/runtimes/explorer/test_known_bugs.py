@@ -6,8 +6,8 @@ from typing import Any
 
 from distlib.consistency import consensus
 from distlib.runtimes.explorer.exploration import explore
+from distlib.runtimes.explorer.fault_model import Rules
 from distlib.runtimes.explorer.novelty_search import dive
-from distlib.runtimes.explorer.options import Rules
 from tests.runtimes.explorer import viewstamped
 from tests.runtimes.explorer.known_bugs import Holder, Lock, committed_once, late_reader, one_holds, two_changes
 

@@ -10,8 +10,8 @@ import pytest
 from distlib.node import Node, Send, SetTimer
 from distlib.runtimes.choices import choices_of
 from distlib.runtimes.explorer.exploration import explore
+from distlib.runtimes.explorer.fault_model import Rules
 from distlib.runtimes.explorer.novelty_search import dive, shortest
-from distlib.runtimes.explorer.options import Rules
 from distlib.runtimes.manual_run import Play
 from tests.runtimes.explorer.example_nodes import keeping, kept_if_answered
 

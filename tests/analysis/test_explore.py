@@ -8,7 +8,6 @@ from typing import Any
 import pytest
 
 from distlib import explore, leave_out, source
-from distlib.analysis import unneeded_lines
 from distlib.analysis.mutation_testing import needed_places
 from distlib.node import Message, Node, Save, Send, SetTimer, World
 from distlib.transactions import two_phase_commit as tpc
@@ -103,7 +102,7 @@ def test_one_line_that_two_classes_share_is_left_out_for_both() -> None:
 def test_a_large_search_says_how_to_ask(monkeypatch: pytest.MonkeyPatch) -> None:
     states = explore(NODES, **CLAIMS).states
     for most_states in (states, states + 1):  # too few for the search itself, and for what comes then
-        monkeypatch.setattr(unneeded_lines, "MOST_STATES", most_states)
+        monkeypatch.setattr("distlib.analysis.explore.MOST_STATES", most_states)
         last = str(explore(NODES, **CLAIMS)).splitlines()[-1]
         assert last.startswith("Would it also hold without some of the lines? `leave_out` tells")
 

@@ -1,8 +1,7 @@
-"""Explore, and say of a protocol that is the reader's own which of its lines the claims do not need.
+"""The public `explore`: run the model checker, then report the lines of a user's protocol that no claim needs.
 
-"Always holds" says little if it holds without half of the protocol, too. Where that is found out in a moment, it is
-said at once; otherwise, how to ask. It is found out when the answer is read: who only asks for the verdict does not
-wait.
+"Always holds" means little if it would also hold without half of the protocol. The report is computed only when the
+result is printed, and only for small state spaces. For larger ones, the result suggests `leave_out` instead.
 """
 
 from __future__ import annotations
