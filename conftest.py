@@ -1,6 +1,10 @@
-"""Make `pytest --nbval` compare a notebook's outputs with `tools.outputs` instead of byte by byte."""
+"""Set up `pytest --nbval`: compare outputs with `tools.outputs` instead of byte by byte, and tune the kernels."""
 
 from __future__ import annotations
+
+import os
+import runpy
+from pathlib import Path
 
 import pytest
 from nbval.plugin import IPyNbCell
@@ -16,6 +20,13 @@ class NotebookCell(IPyNbCell):
         first_difference = difference(old, new)
         self.comparison_traceback = [first_difference]
         return not first_difference
+
+
+def pytest_configure() -> None:
+    """Run the startup file here, and have IPython run it in every kernel."""
+    startup = str(Path(__file__).parent / "tests" / "startup.py")
+    runpy.run_path(startup)
+    os.environ["PYTHONSTARTUP"] = startup
 
 
 @pytest.hookimpl(tryfirst=True)
