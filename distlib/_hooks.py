@@ -1,4 +1,4 @@
-"""Hooks through which a host, such as a page of the book, changes what a few functions do.
+"""Hooks through which the book's pages and the Chinese kernel change what a few functions do.
 
 A page has to cap the size of an exploration, remember its result, and draw random numbers without numpy. It installs a
 replacement in the hook of the function concerned, so it makes no difference when or by which name that function was
