@@ -116,12 +116,10 @@ class EtcdCluster(AbstractContextManager["EtcdCluster"]):
         self.heartbeat_ms, self.election_ms = heartbeat_ms, election_ms
         folder = data_folder("etcd-", in_memory=True)  # a forced write costs no disk
         names = [f"m{number}" for number in range(1, member_count + 1)]
-        ports = free_ports(2 * member_count)
-        own = dict(zip(names, ports[:member_count], strict=True))
-        client = dict(zip(names, ports[member_count:], strict=True))
+        ports = free_ports(3 * member_count)  # in one call, because two calls may return the same port
+        own, client, advertised = (dict(zip(names, ports[start::3], strict=True)) for start in range(3))
         self._numbers: dict[int, str] = {}
         self.proxies: dict[str, Proxy] = {}
-        advertised = dict(zip(names, free_ports(member_count), strict=True))
         peers = ",".join(f"{name}=http://{LOOPBACK}:{advertised[name]}" for name in names)
         self.members: dict[str, Etcd] = {}
         for name in names:
