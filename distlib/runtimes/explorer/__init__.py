@@ -4,7 +4,8 @@ Start with `exploration`, which has `explore` and its result. Below it:
 
 - `fault_model` validates the options for crashes, restarts, timers and the kind of network.
 - `transitions` lists what one node can do next, and `state_space` packs global states into integers.
-- `breadth_first` is the search. `covering_search` and `novelty_search` take over when there are too many states.
+- `breadth_first` is the search. `covering_search` and `novelty_search` take over when there are too many states,
+  and `_goal_search` when there are too many after a message loss.
 - `world_view` and `history_order` are what an invariant sees of a packed state.
 - `path_to_trace` turns a path into a counterexample, and `timer_feasibility` checks it against the timer durations.
 - `start_states` lets a search begin in the middle of a run, and `state_explosion` explains why one gave up.

@@ -33,6 +33,7 @@ from typing import Any
 
 from distlib import _hooks
 from distlib.node import Map, Node, Step, require_nodes
+from distlib.runtimes.explorer._goal_search import goals_survive_loss
 from distlib.runtimes.explorer._limits import Limit as Limit
 from distlib.runtimes.explorer.breadth_first import Bounds, Predicate, Search, SearchAfterLoss
 from distlib.runtimes.explorer.covering_search import Cover, can_cover
@@ -370,7 +371,8 @@ def _explore(nodes: Any, rules: Rules, claims: Mapping[str, Mapping[str, Predica
         later.run()
         stuck_by_loss = later.stuck_runs()
         after_loss = "tried"
-        if later.bound and not bound:
+        is_undecided = later.bound and not bound
+        if is_undecided and (stuck or stuck_by_loss or not goals_survive_loss(search)):
             after_loss, bound = CUT_SHORT, later.bound
             advice, growing = _advise(later)
     unwitnessed = tuple(name for name in search.claims["sometimes"] if name not in search.witnessed)
