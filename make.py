@@ -1,7 +1,8 @@
 """Run the book's tasks on Linux, macOS or Windows: ``python make.py TASK... [VARIABLE=VALUE]...``.
 
 Without a task, the script lists them all. The Makefile passes its targets to this script, so ``make book`` and
-``python make.py book`` do the same thing.
+``python make.py book`` do the same thing. With ``-k`` or ``--keep-going``, a failure stops only the tasks that
+depend on the one that failed.
 
 The virtual environment is created in .venv from the pinned requirements.txt, and updated when that file changes.
 Nothing outside this directory is modified.
@@ -55,6 +56,9 @@ STEPS = ("bytecode", "pages", "live", "chinese", "install-labs")
 """The intermediate steps, which can also be requested by name."""
 INHERITED = "BOOK_TASK_VARIABLES"
 """The environment variable that passes the command line's variables to nested runs, such as the tests' build."""
+_KEEP_GOING = ("-k", "--keep-going")
+_interruptions: "list[int]" = []
+"""The signals that arrived while the latest command was running."""
 
 
 def say(text: str) -> None:
@@ -72,11 +76,19 @@ def run(*command: object, echo: bool = False, check: bool = True) -> int:
         process = subprocess.Popen(words)
     except OSError as error:
         sys.exit(f"{words[0]} could not be started: {error.strerror}. Run the task `clean`, and then try again.")
-    previous = signal.signal(signal.SIGTERM, lambda *_: process.terminate())
+
+    def terminate(*_: object) -> None:
+        _interruptions.append(signal.SIGTERM)
+        process.terminate()
+
+    _interruptions.clear()
+    previous = signal.signal(signal.SIGTERM, terminate)
     while process.returncode is None:
         # The command receives Ctrl-C too, and decides for itself whether to stop. JupyterLab asks first.
-        with suppress(KeyboardInterrupt):
+        try:
             process.wait()
+        except KeyboardInterrupt:
+            _interruptions.append(signal.SIGINT)
     signal.signal(signal.SIGTERM, previous)
     if check and process.returncode:
         sys.exit(process.returncode)
@@ -128,6 +140,7 @@ class Tasks:
 
         self.always = always
         self.done: set[str] = set()
+        self.failed: set[str] = set()
         self.environment = path("ENVIRONMENT", ".venv")
         self.bin = path("BIN", self.environment / ("Scripts" if IS_WINDOWS else "bin"))
         self.python = str(self.bin / ("python.exe" if IS_WINDOWS else "python"))
@@ -145,11 +158,31 @@ class Tasks:
         self.translated = path("CHINESE", "build/.chinese")
 
     def need(self, *names: str) -> None:
-        """Run each of these tasks or steps, unless it has already run."""
+        """Run each of these tasks or steps, unless it has already run. Exit if one fails, or failed earlier."""
         for name in names:
+            if name in self.failed:
+                sys.exit(1)
             if name not in self.done:
-                self.done.add(name)
+                self.failed.add(name)  # until it returns
                 getattr(self, name.replace("-", "_"))()
+                self.failed.remove(name)
+                self.done.add(name)
+
+    def keep_going(self, *names: str) -> None:
+        """Run each of these tasks even if an earlier one fails, and then exit with a list of those that failed."""
+        unfinished = []
+        for name in names:
+            try:
+                _check_name(name)
+                self.need(name)
+            except (SystemExit, OSError) as error:
+                if _interruptions:
+                    raise
+                if isinstance(error, OSError) or isinstance(error.code, str):
+                    print(error, file=sys.stderr)
+                unfinished.append(name)
+        if unfinished:
+            sys.exit(f"These tasks failed, or need a step that failed: {', '.join(unfinished)}.")
 
     def changed(self, target: Path, *sources: "str | Path") -> "list[Path]":
         """Return the sources that are newer than a target, which is all of them if the target doesn't exist."""
@@ -378,22 +411,36 @@ def invocation() -> str:
     return "py make.py" if IS_WINDOWS else "python3 make.py"
 
 
+def _check_name(name: str) -> None:
+    """Exit with an explanation unless a task or a step has this name."""
+    if name not in TASKS and name not in STEPS:
+        say(f"There is no task named {name}. Run  {invocation()} help  to list the tasks.")
+        sys.exit(2)
+
+
 def main(arguments: "list[str]") -> None:
     """Run the tasks that the arguments name, with the variables that they set."""
     variables = json.loads(os.environ.get(INHERITED, "{}"))
     variables.update(argument.split("=", 1) for argument in arguments if "=" in argument)
     names = ["help" if name in ("-h", "--help") else name for name in arguments if "=" not in name]
-    for name in names:
-        if name not in TASKS and name not in STEPS:
-            say(f"There is no task named {name}. Run  {invocation()} help  to list the tasks.")
-            sys.exit(2)
+    # Make passes on its one-letter options as the first word of MAKEFLAGS.
+    word = os.environ.get("MAKEFLAGS", "").partition(" ")[0]
+    flags = word if word.isalpha() else ""
+    keep_going = "k" in flags or any(name in _KEEP_GOING for name in names)
+    names = [name for name in names if name not in _KEEP_GOING] or ["help"]
+    if not keep_going:
+        for name in names:
+            _check_name(name)
     os.chdir(ROOT)
     os.environ.update(variables)
     os.environ[INHERITED] = json.dumps(variables)
     if IS_WINDOWS:  # Jupyter Book prints characters that the default code page can't encode.
         os.environ.setdefault("PYTHONUTF8", "1")
-    flags = os.environ.get("MAKEFLAGS", "").partition(" ")[0]
-    Tasks(variables, always=flags.isalpha() and "B" in flags).need(*(names or ["help"]))
+    tasks = Tasks(variables, always="B" in flags)
+    if keep_going:
+        tasks.keep_going(*names)
+    else:
+        tasks.need(*names)
 
 
 if __name__ == "__main__":

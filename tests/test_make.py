@@ -3,6 +3,7 @@
 import ast
 import os
 import shutil
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -28,6 +29,7 @@ SOURCES = [
 EVERYTHING = ["jupyter-book", "tools.bundle_python", "tools.translation.build"]
 DOCTREES = Path("build/_build/.doctrees")
 BUNDLE = Path("build/_build/html/_static/live/distlib.zip")
+REAL_RUN = make.run
 NEEDS_MAKE = pytest.mark.skipif(os.name == "nt" or not shutil.which("make"), reason="needs make and a POSIX shell")
 
 
@@ -131,7 +133,8 @@ def test_an_old_python_can_parse_the_runner():
     assert "__future__" not in {node.module for node in tree.body if isinstance(node, ast.ImportFrom)}
 
 
-def test_an_unknown_task_is_refused_before_any_task_runs(capsys):
+def test_an_unknown_task_is_refused_before_any_task_runs(capsys, monkeypatch):
+    monkeypatch.delenv("MAKEFLAGS", raising=False)
     with pytest.raises(SystemExit, match="2"):
         make.main(["help", "boook"])
     assert capsys.readouterr().out.startswith("There is no task named boook.")
@@ -145,3 +148,56 @@ def test_make_passes_its_targets_and_variables_to_the_runner_in_one_call(tmp_pat
     environment = {name: value for name, value in os.environ.items() if not name.startswith("MAKE")}
     printed = subprocess.check_output(command, cwd=tmp_path, env=environment, text=True)
     assert ast.literal_eval(printed) == [*make.TASKS, "pages", "NAME=it's here"]
+
+
+def test_keeping_going_neither_repeats_a_failed_step_nor_runs_the_tasks_that_need_it(project):
+    Path("book/index.md").touch()
+    project.commands, project.failing = [], "jupyter-book"
+    with pytest.raises(SystemExit, match=r"failed: book, read\.$"):
+        make.Tasks({}).keep_going("book", "read", "quick")
+    assert project.commands == ["jupyter-book", "compileall", "pytest"]
+
+
+def run_in_copy(folder, *command):
+    """Run a command beside copies of the Makefile and the runner, in a folder whose environment is up to date."""
+    for name in ("Makefile", "make.py", "requirements.txt"):
+        shutil.copy(ROOT / name, folder)
+    (folder / ".venv").mkdir()
+    (folder / ".venv/.installed").write_bytes(os.fsencode(folder.resolve()) + b"\n")
+    environment = {name: value for name, value in os.environ.items() if not name.startswith(("MAKE", make.INHERITED))}
+    return subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
+
+
+@pytest.mark.parametrize("runner", [pytest.param(["make"], marks=NEEDS_MAKE), [sys.executable, "make.py"]])
+@pytest.mark.parametrize(
+    ("arguments", "continues"),
+    [(["chapter"], False), (["-k", "chapter"], True), (["--keep-going", "boook"], True)],
+)
+def test_a_task_runs_after_a_failed_one_only_with_keep_going(tmp_path, runner, arguments, continues):
+    result = run_in_copy(tmp_path, *runner, *arguments, "help", "NAME=")
+    assert result.returncode != 0
+    assert (make.TASKS["help"] in result.stdout) == continues
+
+
+@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
+def test_an_interruption_stops_the_runner_despite_keep_going(project, monkeypatch, capsys, number):
+    class Interrupted(subprocess.Popen):
+        """A failing command, during which the runner receives the signal."""
+
+        def __init__(self, words):
+            super().__init__([sys.executable, "-c", "raise SystemExit(3)"])
+
+        def wait(self):
+            super().wait()
+            signal.raise_signal(number)
+
+    monkeypatch.setattr(make, "run", REAL_RUN)
+    monkeypatch.setattr(make, "_interruptions", [])
+    monkeypatch.setattr(subprocess, "Popen", Interrupted)
+    previous = signal.signal(signal.SIGINT, signal.default_int_handler)  # A background job ignores Ctrl-C.
+    try:
+        with pytest.raises(SystemExit, match=r"^3$"):
+            make.Tasks({}).keep_going("check", "help")
+    finally:
+        signal.signal(signal.SIGINT, previous)
+    assert make.TASKS["help"] not in capsys.readouterr().out
