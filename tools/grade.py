@@ -3,25 +3,34 @@
 The submitted file must be named after the project, as in `my_store.py`. An output file named `result.json` is written
 in Classroom 50's format, and any other in Gradescope's. The script needs only Python and a copy of `distlib` in the
 same directory. If `rsvg-convert` is installed, the Gradescope report also includes a diagram of each counterexample.
+
+All checks share one time budget, and the output file is replaced after each check. With `--user NAME`, a grader that
+runs as root runs the student's code as that user.
 """
 
 from __future__ import annotations
 
-import json
+import argparse
+import math
 import os
 import re
 import subprocess
 import sys
+import time
 from base64 import b64encode
+from collections.abc import Callable
 from datetime import UTC, datetime
 from html import escape
 from importlib import import_module
 from pathlib import Path
-from shutil import which
+from shutil import copyfile, which
 from tempfile import TemporaryDirectory
 from typing import Any, TypeAlias
 
+from distlib.project.grader._limits import USER_VARIABLE
+from distlib.project.grader._results_file import BUDGET_SECONDS, write_results
 from distlib.project.grader.scoring import Result, first_failed
+from distlib.project.grader.student_process import NOT_JUDGED
 
 Results: TypeAlias = list[tuple[int, Result]]
 SAID_BY_CLASSROOM = {
@@ -33,27 +42,81 @@ SAID_BY_CLASSROOM = {
     "submission": "SUBMISSION_TAG",
 }
 """The fields that Classroom 50 expects in a result, and the environment variable that supplies each one."""
+DRAWING_SECONDS = 30.0
+"""The time for all diagrams together, which are drawn after the last check."""
+SAME_USER = "Note: the student's code runs as the same user as the grader, so it could tamper with the results."
+TRIAL = """\
+import os, sys
+from distlib.project.grader import _limits
+_limits.limit_resources(1 << 30)
+submission, results = sys.argv[1:]
+for path in (os.__file__, _limits.__file__, submission):
+    if not os.access(path, os.R_OK):
+        sys.exit(f"that user can't read {path}")
+package = os.path.dirname(sys.modules["distlib"].__file__)
+inside = [os.path.join(folder, name) for folder, _, names in os.walk(package) for name in ("", *names)]
+for path in (results, os.path.dirname(results), os.path.dirname(package), *inside):
+    if os.access(path, os.W_OK):
+        sys.exit(f"that user can write to {path}")
+"""
+"""A program that switches users as the student's process does, and fails if that user has too little or much access."""
 
 
-def judge(name: str, folder: Path) -> Results:
+def judge(
+    name: str,
+    folder: Path,
+    seconds: float = math.inf,
+    report: Callable[[Results], None] = lambda results: None,
+) -> Results:
     """Run every check of the project `name` on the file `my_<name>.py` in `folder`, and return the results."""
     project = import_module(f"distlib.project.{name}").PROJECT
     path = folder / f"my_{name}.py"
     if path.exists():
-        results: Results = project.judge(path, to_the_end=True)
+        results: Results = project.judge(path, to_the_end=True, seconds=seconds, report=report)
         return results
     there = ", ".join(sorted(each.name for each in folder.glob("*.py"))) or "none"
-    most = sum(check.points for checks in project.steps.values() for check in checks)
     missing = f"Your submission must contain a file named {path.name}. Python files found: {there}."
-    return [(1, Result("the submission contains the required file", 0, most, missing))]
+    return no_points(name, "the submission contains the required file", missing)
 
 
-def for_gradescope(results: Results) -> dict[str, Any]:
-    """Return the results in Gradescope's format, with a diagram for each failure if one can be rendered."""
-    tests = []
+def no_points(name: str, title: str, reason: str) -> Results:
+    """Return a single result that stands for all the checks of a project, none of which could run."""
+    project = import_module(f"distlib.project.{name}").PROJECT
+    return [(1, Result(title, 0, sum(check.points for checks in project.steps.values() for check in checks), reason))]
+
+
+def judge_as(
+    user: str, name: str, folder: Path, target: Path, seconds: float, report: Callable[[Results], None]
+) -> Results:
+    """Grade a readable copy of the submission as `user`. If that user is unsuitable, run none of the student's code."""
+    os.environ[USER_VARIABLE] = user
+    try:
+        with TemporaryDirectory() as readable:
+            copy = Path(readable, f"my_{name}.py")
+            copyfile(folder / copy.name, copy)
+            copy.chmod(0o644)
+            copy.parent.chmod(0o755)
+            command = [sys.executable, "-c", TRIAL, str(copy), str(target.resolve())]
+            trial = subprocess.run(command, capture_output=True, encoding="utf-8", errors="replace", check=False)
+            if not trial.returncode:
+                return judge(name, copy.parent, seconds, report)
+    finally:
+        del os.environ[USER_VARIABLE]
+    cause = trial.stderr.strip().rpartition("\n")[2]
+    reason = (
+        f"{NOT_JUDGED} The autograder can't run your code as the user {user!r} ({cause}). This isn't a mistake in your "
+        "submission, so please tell your instructor."
+    )
+    print(reason)
+    return no_points(name, "the autograder is set up correctly", reason)
+
+
+def for_gradescope(results: Results, drawing_seconds: float = DRAWING_SECONDS) -> dict[str, Any]:
+    """Return the results in Gradescope's format, with a diagram for each failure that can be rendered in time."""
+    tests, end = [], time.monotonic() + drawing_seconds
     for step, result in results:
         test = result.for_gradescope(step)
-        if not result.points and (image := as_image(result)):
+        if not result.points and time.monotonic() < end and (image := as_image(result)):
             test |= {"output_format": "html", "output": f"<pre>{escape(test['output'])}</pre>{image}"}
         tests.append(test)
     return {"tests": tests}
@@ -89,7 +152,11 @@ def as_image(result: Result) -> str:
     with TemporaryDirectory() as folder:
         text = picture.save(Path(folder, "run.svg")).read_text(encoding="utf-8")
     command = ["rsvg-convert", "--zoom", "2"]
-    drawn = subprocess.run(command, input=plain(text).encode(), capture_output=True, check=True).stdout
+    try:
+        svg = plain(text).encode()
+        drawn = subprocess.run(command, input=svg, capture_output=True, check=True, timeout=DRAWING_SECONDS).stdout
+    except subprocess.SubprocessError:
+        return ""
     return f'<img width="100%" alt="{escape(picture.alt)}" src="data:image/png;base64,{b64encode(drawn).decode()}">'
 
 
@@ -101,18 +168,36 @@ def plain(svg: str) -> str:
     return re.sub(r"var\((--d-\w+)\)", lambda name: colours[name[1]], svg)
 
 
-def main(name: str, folder: str, target: str) -> None:
+def main(name: str, folder: str, target: str, seconds: float = BUDGET_SECONDS, user: str | None = None) -> None:
     """Grade a submission and write the results to `target`, whose file name selects the format."""
-    results = judge(name, Path(folder))
-    if Path(target).name == "result.json":
-        record = for_classroom_50(results)
-        failed = first_failed(results)
-        if picture := failed and failed.picture():
-            picture.save(Path(folder, f"my_{name}.html"))
+    output, submission = Path(target), Path(folder, f"my_{name}.py")
+    is_classroom = output.name == "result.json"
+    is_root = sys.platform != "win32" and os.geteuid() == 0
+
+    def report(results: Results) -> None:
+        record = for_classroom_50(results) if is_classroom else for_gradescope(results, drawing_seconds=0)
+        write_results(output, record, is_final=False)
+
+    if user and is_root and submission.is_file():
+        results = judge_as(user, name, submission.parent, output, seconds, report)
     else:
-        record = for_gradescope(results)
-    Path(target).write_text(json.dumps(record, indent=1, ensure_ascii=False), encoding="utf-8")
+        if submission.exists():
+            print(SAME_USER, end="\n\n")
+        results = judge(name, submission.parent, seconds, report)
+    record = for_classroom_50(results) if is_classroom else for_gradescope(results)
+    failed = first_failed(results)
+    if not (failed or is_classroom):  # Gradescope hides the grader's standard output from students
+        record["output"] = import_module(f"distlib.project.{name}").PROJECT._summary(results, only=None)
+    write_results(output, record)
+    if picture := is_classroom and failed and failed.picture():
+        picture.save(submission.with_suffix(".html"))
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    parser = argparse.ArgumentParser(description="Grade a submission on a course platform.")
+    parser.add_argument("name", choices=("store", "job"), help="the project")
+    parser.add_argument("folder", help="the directory that contains the submission")
+    parser.add_argument("target", help="the file for the results")
+    parser.add_argument("--seconds", type=float, default=BUDGET_SECONDS, help="the time for all checks together")
+    parser.add_argument("--user", help="the unprivileged user who runs the student's code, if the grader is root")
+    main(**vars(parser.parse_args()))

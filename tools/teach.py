@@ -19,6 +19,7 @@ from shutil import copy, copytree, ignore_patterns, make_archive, rmtree
 
 from distlib._console import tolerate_any_encoding
 from distlib.project.exam import SUBJECTS, ten
+from distlib.project.grader._results_file import BUDGET_SECONDS
 
 ROOT = Path(__file__).parents[1]
 PROJECTS = ("store", "job")
@@ -37,12 +38,23 @@ set -e
 apt-get update
 apt-get install --yes librsvg2-bin
 python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))' || apt-get install --yes python3.11
+# The student's code runs as this user, who owns no files.
+id student >/dev/null 2>&1 || useradd --no-create-home --shell /usr/sbin/nologin student
 """
 RUN = """\
 #!/usr/bin/env bash
 # Gradescope runs this for each student.
+set -e
 cd /autograder/source
-$(command -v python3.11 || command -v python3) grade.py {name} ../submission ../results/results.json
+# The student's code may import distlib, but it can't change the grader or open the results.
+chmod -R go-w .
+chmod -R o+rX distlib
+chmod o+x . ..
+chmod go-w ..
+chmod go= ../results
+# If you raise the assignment's timeout above ten minutes, you can raise --seconds by as much.
+python=$(command -v python3.11 || command -v python3)
+"$python" grade.py {name} ../submission ../results/results.json --seconds {seconds:g} --user student
 """
 AUTOGRADER = '''\
 """Classroom 50 runs this in each student's repository."""
@@ -114,7 +126,8 @@ def pack(name: str, folder: Path) -> None:
     # Only the legacy JUnit format allows per-test properties, which is where the points are recorded.
     suite = {f"test_{name}.py": SUITE, "pytest.ini": "[pytest]\njunit_family = legacy\n"}
     for file, text in {"setup.sh": SETUP, "run_autograder": RUN, "autograder.py": AUTOGRADER, **suite}.items():
-        (folder / file).write_text(text.format(name=name), encoding="utf-8", newline="\n")  # they run on Linux
+        script = text.format(name=name, seconds=BUDGET_SECONDS)
+        (folder / file).write_text(script, encoding="utf-8", newline="\n")  # they run on Linux
         (folder / file).chmod(0o755)
     make_archive(str(folder), "zip", folder)
 

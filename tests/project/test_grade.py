@@ -6,6 +6,7 @@ import subprocess
 import sys
 import xml.etree.ElementTree as ElementTree
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from zipfile import ZipFile
 
 import pytest
@@ -51,10 +52,62 @@ def test_the_gradescope_archive_runs_and_writes_results(grader, tmp_path):
     (tmp_path / "submission" / "my_store.py").write_text(NOTHING, "utf-8")
     # Run the script unchanged, except for its root directory.
     script = (tmp_path / "source" / "run_autograder").read_text("utf-8").replace("/autograder/", f"{tmp_path}/")
-    run(["bash", "-c", script])
+    run(["bash", "-c", script.replace(" --user student", "")])  # only `setup.sh` creates that user
     tests = json.loads((tmp_path / "results" / "results.json").read_text("utf-8"))["tests"]
     assert sum(test["max_score"] for test in tests) == MOST
     assert {test["score"] for test in tests} == {0}
+
+
+SYSTEM_PYTHON = "/usr/bin/python3"  # unlike one in root's home directory, every user can read it
+REPORTS_ITS_RIGHTS = """
+import os, fractions, distlib.project.job_skeleton
+raise ValueError(os.getuid(), os.getgroups(), [os.access(path, os.W_OK) for path in ("grade.py", "../results")])
+"""
+
+
+@pytest.fixture
+def as_on_gradescope(grader):
+    """Return a function that runs the archive's script as root with a given user, and returns the first result."""
+    if sys.platform != "linux" or os.geteuid() or not Path(SYSTEM_PYTHON).exists():
+        pytest.skip("only root can switch users")
+    if run([SYSTEM_PYTHON, "-c", "import tomllib"]):
+        pytest.skip("the system's Python is too old")
+    with TemporaryDirectory() as name:
+        root = Path(name)
+        with ZipFile(f"{grader}.zip") as archive:
+            archive.extractall(root / "source")
+        (root / "results").mkdir()
+        (root / "submission").mkdir(mode=0o700)
+        (root / "submission" / "my_job.py").write_text(REPORTS_ITS_RIGHTS, "utf-8")
+        script = (root / "source" / "run_autograder").read_text("utf-8").replace("/autograder/", f"{root}/")
+
+        def first_output(user, leaving_out="\0"):
+            changed = script.replace("--user student", f"--user {user}").replace("grade.py store", "grade.py job")
+            run(["bash", "-c", changed.replace(leaving_out, "")], PATH="/usr/bin:/bin")
+            return json.loads((root / "results" / "results.json").read_text("utf-8"))["tests"][0]["output"]
+
+        yield root, first_output
+
+
+def test_on_gradescope_the_students_code_can_write_to_neither_the_grader_nor_the_results(as_on_gradescope):
+    root, first_output = as_on_gradescope
+    (root / "results").chmod(0o777)
+    (root / "source" / "grade.py").chmod(0o666)
+    assert f"({run(['id', '-u', 'nobody']).strip()}, [], [False, False])" in first_output("nobody")
+
+
+def test_with_an_unsuitable_user_none_of_the_students_code_runs(as_on_gradescope):
+    root, first_output = as_on_gradescope
+    assert "can't run your code as the user 'no-such-user'" in first_output("no-such-user")
+    assert "has root's privileges" in first_output("root")
+    (root / "results").chmod(0o777)
+    assert "that user can write to" in first_output("nobody", leaving_out="chmod go= ../results")
+
+
+def test_without_a_separate_user_the_grader_says_so(tmp_path, capsys):
+    (tmp_path / "my_job.py").write_text(NOTHING, "utf-8")
+    grade.main("job", str(tmp_path), str(tmp_path / "results.json"))
+    assert "runs as the same user as the grader" in capsys.readouterr().out
 
 
 def test_the_classroom_50_autograder_writes_a_result_record(grader, tmp_path):

@@ -2,7 +2,11 @@
 
 import json
 
+import pytest
+
+from distlib.project.__main__ import main
 from distlib.project.skeleton import Server
+from distlib.project.store import PROJECT
 from tests.project.grading import run_grader
 
 
@@ -22,6 +26,32 @@ def test_a_new_file_contains_the_skeleton_without_its_old_names(tmp_path):
     text = path.read_text(encoding="utf-8")
     assert text.endswith("as in two-phase commit.\n")
     assert "patience" not in text
+
+
+def test_one_step_is_graded_alone_and_its_results_list_only_its_checks(tmp_path):
+    results = tmp_path / "results.json"
+    judged = run_grader(tmp_path / "my_store.py", "--step", "2", "--results", str(results))
+    assert "0 of 10 points for step 2" in judged.stdout
+    assert "Step 1" not in judged.stdout
+    assert [test["name"][:2] for test in json.loads(results.read_text("utf-8"))["tests"]] == ["2."]
+
+
+@pytest.mark.parametrize("step", ["0", "9", "two"])
+def test_a_step_that_does_not_exist_is_refused_with_a_list_of_the_steps(step, tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr("sys.argv", ["project", str(tmp_path / "my_store.py"), "--step", step])
+    with pytest.raises(SystemExit):
+        main()
+    assert f"there is no step {step}. The steps are:\n  1  Dedup" in capsys.readouterr().err
+    assert not any(tmp_path.iterdir())
+
+
+def test_a_blocking_handler_is_stopped_within_the_budget_and_every_check_is_listed(tmp_path):
+    path, results = tmp_path / "my_store.py", tmp_path / "results.json"
+    path.write_text("import threading\nthreading.Event().wait()", "utf-8")
+    run_grader(path, "--results", str(results), "--seconds", "1")
+    tests = json.loads(results.read_text("utf-8"))["tests"]
+    assert len(tests) == sum(map(len, PROJECT.steps.values()))
+    assert all("could not be graded" in test["output"] for test in tests)
 
 
 def test_the_skeleton_accepts_the_old_name_of_its_election_timeout():

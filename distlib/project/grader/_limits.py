@@ -1,7 +1,8 @@
-"""Limit the processor time, memory and file writes of a student's code, as far as the operating system allows."""
+"""Limit the processor time, memory, file writes and privileges of a student's code, as far as the system allows."""
 
 from __future__ import annotations
 
+import os
 import signal
 import sys
 import threading
@@ -12,16 +13,39 @@ from functools import cache
 from importlib.util import find_spec
 
 _POLL_SECONDS = 0.05
+USER_VARIABLE = "DISTLIB_STUDENT_USER"
+"""The environment variable that names the unprivileged user who should run the student's code."""
 
 
 def limit_resources(memory_bytes: int) -> None:
-    """Limit this process's memory and prevent it from writing to files. Skip any limit that the system refuses."""
+    """Limit this process's memory and prevent it from writing to files. Skip any limit that the system refuses.
+
+    If `USER_VARIABLE` is set, also become that user, or raise an exception if that is impossible.
+    """
     if sys.platform != "win32" and find_spec("resource"):
         import resource
 
         for kind, limit in ((resource.RLIMIT_AS, memory_bytes), (resource.RLIMIT_FSIZE, 0)):
             with suppress(ValueError, OSError):
                 resource.setrlimit(kind, (limit, limit))
+    if user := os.environ.get(USER_VARIABLE):
+        _become(user)
+
+
+def _become(user: str) -> None:
+    """Give up root for good, and with it the right to raise a limit again or to start another process."""
+    if sys.platform == "win32":
+        raise OSError("the grader can't switch users on Windows")
+    import pwd
+    import resource
+
+    account = pwd.getpwnam(user)
+    if account.pw_uid == 0:
+        raise PermissionError(f"the user {user!r} has root's privileges")
+    os.setgroups([])
+    os.setgid(account.pw_gid)
+    os.setuid(account.pw_uid)
+    resource.setrlimit(resource.RLIMIT_NPROC, (0, 0))  # a child process could outlive its check's time limit
 
 
 def missing_limits_note(memory_bytes: int) -> str:

@@ -8,30 +8,36 @@ stop code that would never finish, and a check that reaches it is reported as no
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from textwrap import fill
 from typing import Any
 
 from distlib._console import tolerate_any_encoding
 from distlib.project.grader._limits import missing_limits_note
+from distlib.project.grader._trace_text import trace_text
 from distlib.project.grader.student_process import MEMORY_BYTES, NOT_JUDGED, StoppedError, Student, TooMuchError
 from distlib.runtimes.trace import Kind, Trace
 
-LIMIT_SECONDS = 60.0
-"""The wall-clock limit for one check. A correct solution takes a few seconds, even on a slow machine."""
+LIMIT_SECONDS = 120.0
+"""The wall-clock limit for one check. A correct solution needs about a tenth of it for the longest check."""
+_OUT_OF_TIME = f"{NOT_JUDGED} It was still running when its time ran out"
 TIME_IS_OVER = (
-    f"{NOT_JUDGED} It was still running after a minute, having examined {{:,}} states. A handler should return almost "
-    "immediately, so check whether one of yours blocks or waits for something."
+    f"{_OUT_OF_TIME}, having examined {{:,}} states. A handler should return almost immediately, so check whether one "
+    "of yours blocks or waits for something. If none does, the machine may have been overloaded, so try again."
 )
+_NOT_RUN = f"{NOT_JUDGED} Grading stopped before this check had finished."
 TOO_MUCH = (
     "The search exceeded its budget after {:,} states, so this check scores no points. The budget is the same on every "
     "machine. Check whether your servers reply to each other endlessly, or keep state that they no longer need."
 )
 SHOWN = Kind.START, Kind.CRASH, Kind.TIMER, Kind.DELIVER, Kind.COMPLETE
+"""The kinds of events that release 0.5.0 printed, which other people's reports may still use."""
 
 
 class Failed(Exception):
@@ -66,9 +72,9 @@ class Result:
         return {"name": name, "score": self.points, "max_score": self.most, "output": self.in_words()}
 
     def in_words(self) -> str:
-        """Return the message, followed by the last 40 events of the counterexample."""
-        trace = self.trace or Trace((), ())
-        return "\n".join([self.says, "", *(str(Trace((event,), trace.names)) for event in trace.of(*SHOWN)[-40:])])
+        """Return the message, followed by the steps of the counterexample and what each one saved and sent."""
+        steps = trace_text(self.trace) if self.trace else ""
+        return f"{self.says}\n\n{steps}" if steps else f"{self.says}\n"
 
     def picture(self) -> Any:
         """Draw the counterexample as a space-time diagram, omitting its beginning if it is too long to fit."""
@@ -93,12 +99,14 @@ class Check:
     points: int
     tries: Callable[[Student], Iterator[Any]]
 
-    def judge(self, student: Student) -> Result:
-        """Run the check and return its result. Errors in the student's code are reported as a failed check."""
-        situations, end = 0, time.monotonic() + LIMIT_SECONDS
+    def judge(self, student: Student, seconds: float = math.inf) -> Result:
+        """Run the check for at most `seconds`. Errors in the student's code are reported as a failed check."""
+        seconds = min(seconds, LIMIT_SECONDS)
+        situations, end = 0, time.monotonic() + seconds
         says, trace = "", None
         try:
-            with student.limited(LIMIT_SECONDS):
+            # The second limit catches a student's process that was still starting when the first one expired.
+            with student.limited(seconds), student.limited(seconds + 1):
                 for _ in self.tries(student):
                     situations += 1
                     if time.monotonic() > end:
@@ -116,6 +124,60 @@ class Check:
         return Result(self.name, self.points, self.points, f"{situations:,} states")
 
 
+class _Grading:
+    """One run of the grader, which shares a time budget among the checks.
+
+    Each check gets an equal share of the time that is left, so one that blocks can't starve those after it. Most checks
+    need far less than their share, and the time left at the end goes to those that ran out of it.
+    """
+
+    def __init__(
+        self,
+        start: Callable[[], Student],
+        checks: list[tuple[int, Check]],
+        seconds: float,
+        report: Callable[[list[tuple[int, Result]]], None],
+    ) -> None:
+        self.start, self.checks, self.report = start, checks, report
+        self.end = time.monotonic() + seconds
+        self.results = [(number, Result(check.name, 0, check.points, _NOT_RUN)) for number, check in checks]
+        self.too_short: dict[int, float] = {}
+        """The share of each check that ran out of time, by the check's index."""
+        self.student = start()
+        report([*self.results])
+
+    def share(self, sharers: int) -> float:
+        """Return the seconds that each of `sharers` checks may take."""
+        return min((self.end - time.monotonic()) / sharers, LIMIT_SECONDS)
+
+    def run(self, index: int, sharers: int) -> None:
+        """Run one of the `sharers` checks that remain, unless the budget is spent, and print and report its result."""
+        (number, check), (_, result) = self.checks[index], self.results[index]
+        if time.monotonic() < self.end:
+            seconds = self.share(sharers)
+            result = check.judge(self.student, seconds)
+            if result.says.startswith(_OUT_OF_TIME):
+                self.too_short[index] = seconds
+        self.results[index] = number, result
+        print(result, flush=True)
+        self.report([*self.results])
+        if not result.points or self.student.stopped:  # the student's process may have exited
+            self.student.stop()
+            self.student = self.start()
+
+    def retry(self) -> None:
+        """Run each check that ran out of time once more, if it can now have longer."""
+        late = [*self.too_short.items()]
+        for place, (index, seconds) in enumerate(late):
+            if self.share(len(late) - place) > seconds:
+                print(f"Step {self.checks[index][0]} again, with more time")
+                self.run(index, sharers=len(late) - place)
+
+    def close(self) -> None:
+        """Stop the student's process."""
+        self.student.stop()
+
+
 @dataclass(frozen=True)
 class Project:
     """A programming project that a student completes step by step in a single file.
@@ -128,38 +190,64 @@ class Project:
         The file that a new solution is copied from.
     steps
         A mapping from each step's title to its checks, in order.
+    coverage
+        What the checks try and what they leave out. It is printed when a solution gets full marks.
     """
 
     messages: str
     skeleton: Path
     steps: Mapping[str, tuple[Check, ...]]
+    coverage: str = ""
 
-    def judge(self, given: Any, last: int | None = None, to_the_end: bool = False) -> list[tuple[int, Result]]:
-        """Run the checks up to step `last`, and print and return their results.
+    def judge(
+        self,
+        given: Any,
+        last: int | None = None,
+        to_the_end: bool = False,
+        *,
+        only: int | None = None,
+        seconds: float = math.inf,
+        report: Callable[[list[tuple[int, Result]]], None] = lambda results: None,
+    ) -> list[tuple[int, Result]]:
+        """Run the checks up to step `last`, or those of step `only`, and print and return their results.
 
-        Grading stops after the first step that fails, unless `to_the_end` is true.
+        Grading stops after the first step that fails, unless `to_the_end` is true. All checks together take at most
+        `seconds`. Before the first check and after each one, `report` receives a result for every selected check, in
+        which those that haven't run are marked as not graded.
         """
+        if only is not None and not 1 <= only <= len(self.steps):
+            raise ValueError(f"there is no step {only}; the steps are numbered from 1 to {len(self.steps)}")
         tolerate_any_encoding()
         if isinstance(given, Path) and (note := missing_limits_note(MEMORY_BYTES)):
             print(fill(note, 88), end="\n\n")
-        results: list[tuple[int, Result]] = []
-        student = Student(given, self.messages)
-        for number, (title, checks) in enumerate([*self.steps.items()][:last], 1):
-            print(f"Step {number}. {title}")
-            for check in checks:
-                results.append((number, check.judge(student)))
-                print(results[-1][1], flush=True)
-                if not results[-1][1].points:  # the student's process may have exited
-                    student.stop()
-                    student = Student(given, self.messages)
-            if not (to_the_end or all(result.points for _, result in results)):
-                break
-        student.stop()
+        steps = [step for step in enumerate([*self.steps.items()][:last], 1) if only in (None, step[0])]
+        checks = [(number, check) for number, (_, checks) in steps for check in checks]
+        done = 0
+        with closing(_Grading(partial(Student, given, self.messages), checks, seconds, report)) as grading:
+            for number, (title, of_step) in steps:
+                print(f"Step {number}. {title}")
+                for _ in of_step:
+                    grading.run(done, sharers=len(checks) - done)
+                    done += 1
+                if not to_the_end and first_failed(grading.results[:done]):
+                    break
+            grading.retry()
+        print(self._summary(grading.results, only))
+        return grading.results[:done]
+
+    def _summary(self, results: list[tuple[int, Result]], only: int | None) -> str:
+        """Return the total, and after full marks, what they do and don't show."""
         points = sum(result.points for _, result in results)
+        if only is not None:
+            most = sum(result.most for _, result in results)
+            return f"{points} of {most} points for step {only}. The other steps weren't checked."
         every = sum(check.points for checks in self.steps.values() for check in checks)
-        praise = " Congratulations, your solution passes every check." if points == every else ""
-        print(f"{points} of {every} points." + praise)
-        return results
+        if points < every:
+            return f"{points} of {every} points."
+        caveat = "This isn't a proof of correctness: the checks found no violation in the runs that they tried."
+        paragraphs = [fill(paragraph, 88) for paragraph in (caveat, *self.coverage.split("\n\n")) if paragraph]
+        praise = "Congratulations, your solution passes every check."
+        return "\n\n".join([f"{points} of {every} points. {praise}", *paragraphs])
 
     def __getattr__(self, name: str) -> Any:
         """Return the step for an attribute name such as `step_3`."""

@@ -1,7 +1,15 @@
 """Scoring: what a check reports when it exceeds its limits, and what a notebook shows."""
 
+from itertools import count
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+
 from distlib import project
 from distlib.project.grader import scoring
+from distlib.project.grader.scoring import Check, Project, Result
+from distlib.runtimes.trace import Event, Kind, Trace
 from tests.project import solution
 from tests.project.grading import checks_of, first_failure
 from tests.project.mistakes import MISTAKES
@@ -30,5 +38,81 @@ def test_a_check_that_times_out_is_reported_as_not_graded(monkeypatch):
 def test_a_notebook_shows_the_first_counterexample(capsys):
     assert project.step_2.check(solution.Store) is None
     figure = project.step_3.check(next(server for server in MISTAKES if MISTAKES[server][0] == 3))
-    assert "votes for" in figure.caption
+    assert "vote" in figure.caption
     assert "✗ no term has two leaders: 0 of 10" in capsys.readouterr().out
+
+
+@pytest.fixture
+def taking(monkeypatch):
+    """Return a function that makes a project whose checks take the given numbers of seconds on a simulated clock."""
+    clock = SimpleNamespace(now=0.0)
+    monkeypatch.setattr(scoring, "time", SimpleNamespace(monotonic=lambda: clock.now))
+
+    def check(seconds):
+        def tries(student):
+            for _ in range(seconds):
+                clock.now += 1
+                yield
+
+        return Check(f"takes {seconds} s", 1, tries)
+
+    def make(*durations):
+        steps = {f"part {number}": (check(seconds),) for number, seconds in enumerate(durations)}
+        return Project("distlib.project.messages", Path(), steps, coverage="Disks never fail.")
+
+    return make
+
+
+def points_within(seconds, made):
+    return [result.points for _, result in made.judge(object, to_the_end=True, seconds=seconds)]
+
+
+def test_checks_that_never_finish_leave_the_later_checks_their_share_of_the_time(taking):
+    assert points_within(100, taking(10**6, 10**6, 10**6, 20)) == [0, 0, 0, 1]
+
+
+def test_a_slow_check_gets_the_time_that_the_others_did_not_need(taking):
+    assert points_within(100, taking(60, 1, 1, 1)) == [1, 1, 1, 1]
+
+
+def test_every_report_lists_all_checks_and_marks_those_still_to_run_as_not_graded(taking):
+    reports = []
+    taking(1, 1).judge(object, report=reports.append)
+    assert ["".join(str(result)[2] for _, result in report) for report in reports] == ["??", "✓?", "✓✓"]
+
+
+def test_only_full_marks_for_the_whole_project_say_what_was_tried(taking, capsys):
+    taking(1, 1).judge(object, only=2)
+    assert capsys.readouterr().out.endswith("1 of 1 points for step 2. The other steps weren't checked.\n")
+    taking(1, 1).judge(object)
+    said = capsys.readouterr().out
+    assert "isn't a proof" in said
+    assert said.endswith("Disks never fail.\n")
+
+
+def printed(*steps):
+    """Print a run in which node `a` handles one timer per step, and each step is a list of (kind, value, peer)."""
+    numbers = count()
+    events = [
+        Event(next(numbers), time, kind, "a", *rest)
+        for time, effects in enumerate(steps, 1)
+        for kind, *rest in [(Kind.TIMER, "tick"), *effects]
+    ]
+    return Result("check", 0, 1, "Wrong.", Trace(tuple(events), ("a",))).in_words()
+
+
+def test_a_printed_step_shows_its_saves_and_sends_in_order():
+    text = printed([(Kind.SEND, "hi", "b"), (Kind.SEND, "hi", "c"), (Kind.SAVE, 7)], [(Kind.SAVE, "x" * 999)])
+    assert "→ send hi to b, c; save 7" in text
+    assert text.endswith("x…")
+    assert text.count("x") == 200
+
+
+def test_a_long_counterexample_keeps_its_start_and_folds_only_repetition():
+    text = printed(*([(Kind.SAVE, f"v{number}")] for number in range(150)), *[[(Kind.SAVE, "same")]] * 900)
+    assert all(f"save v{number}\n" in text for number in range(150))
+    assert "steps 152 to 1050 repeat" in text
+
+
+def test_a_run_that_is_too_long_to_print_says_what_is_left_out():
+    assert "before step 101 are left out" in printed(*([(Kind.SAVE, number)] for number in range(600)))
