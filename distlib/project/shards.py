@@ -11,9 +11,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from distlib.judge.linearizability import linearizable
-from distlib.judge.objects import Model
-from distlib.node import Complete, Map, World
+from distlib.node import Complete, World
 from distlib.project._names import group_of
+from distlib.project._specification import TOGETHER as TOGETHER
 from distlib.project.grader._leader_terms import (
     MOVE,
     MOVE_AT_LEADER_ONLY,
@@ -89,17 +89,6 @@ def moved(world: World) -> bool:
     """Return whether the history is linearizable, Election Safety holds, and each key is served only by its owner."""
     return in_place(world) and both(world)
 
-
-TOGETHER = Model("store", Map(), {
-    "read": lambda texts, key: (texts, texts.get(key, "")),
-    "write": lambda texts, key, new: (texts | {key: new}, new),
-    "append": lambda texts, key, more: (texts | {key: texts.get(key, "") + more}, texts.get(key, "") + more),
-    "move": lambda texts, key: (texts, ""),
-    "swap": lambda texts, key, other: (
-        texts | {key: texts.get(other, ""), other: texts.get(key, "")}, texts.get(other, "")
-    ),
-})  # fmt: skip
-"""The sequential specification of a key-value store that can swap two keys atomically."""
 
 together: Judge = linearizable(TOGETHER)
 """Whether the clients' history is linearizable for a store with atomic swaps."""

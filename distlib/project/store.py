@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from functools import partial
 from itertools import permutations
 from pathlib import Path
@@ -13,6 +13,7 @@ from distlib.project.grader import _old_notation
 from distlib.project.grader._leader_terms import (
     READ,
     READ_AT_LEADER_ONLY,
+    READERS,
     WRITE,
     WRITE_TO_FIRST_PEER,
     WRITE_TO_LEADER_ONLY,
@@ -25,6 +26,8 @@ from distlib.project.grader.scenarios import (
     CUSTOMERS,
     TIMES,
     _last_state,
+    _no_progress,
+    _settle,
     _Stage,
     cluster,
     histories,
@@ -34,9 +37,9 @@ from distlib.project.grader.scenarios import (
 )
 from distlib.project.grader.scoring import Check, Failed, Project
 from distlib.project.grader.student_process import Student
-from distlib.project.hints.raft import explain_waiting
 from distlib.project.messages import AppendEntries
 from distlib.project.shards import comes_late, crosses, keeps_serving, moves, outlives, swaps
+from distlib.runtimes.trace import Kind
 
 # Alternatives that several scenarios share. The first server of a group leads it.
 _S1_OR_S3_WITH_S2 = [("s1", "s2"), ("s3", "s2")]
@@ -44,6 +47,10 @@ _ANY_TWO_OF_THREE = list(permutations(["s1", "s2", "s3"], 2))
 _AT_MOST_ONE_WRITE: list[list[RequestFrom]] = [[], [WRITE_TO_LEADER_ONLY], [WRITE]]
 _ONE_WRITE = [[WRITE_TO_LEADER_ONLY], [WRITE]]
 _ONE_OR_TWO_WRITES = [[WRITE], [WRITE, WRITE]]
+
+_WITHOUT_READS = CUSTOMERS | {name: (("append", "x", ""),) for name in READERS}
+"""The clients of steps 4 and 5. Their readers append the empty string, which shows the value by way of the log, so a
+mistake in ReadIndex costs points only in step 6."""
 
 # Steps 1 and 2: deduplication and persistence on a single server.
 
@@ -77,8 +84,8 @@ def stays(student: Student) -> Iterator[Moment]:
             after = settle(begin, dead)
             if len(after.leaders()) > 1:
                 hint = (
-                    "Leadership keeps changing, although nothing has failed. The leader must send AppendEntries once "
-                    "per `heartbeat` interval, and a follower must reset its election timer whenever it receives one."
+                    "Leadership keeps changing, although no message is lost. Does the leader send AppendEntries once "
+                    "per `heartbeat` interval, and does a follower reset its election timer whenever it receives one?"
                 )
                 raise Failed(hint, after.play().trace)
             require_leader(begin, dead, after)
@@ -88,9 +95,7 @@ def stays(student: Student) -> Iterator[Moment]:
 def require_leader(moment: Moment, dead: str | None, after: Moment) -> None:
     """Raise `Failed` if there is no leader in the state `after`, or only one that had already been deposed."""
     if max(after.leaders(), default=(0, "")) < max(moment.leaders(), default=(1, "")):
-        idle = [name for name in moment.nodes if name != dead and not after.timers[name]]
-        short = after.play(after.choices()[: len(moment.choices()) + 12]).trace
-        raise Failed(explain_waiting(after.play().trace, "", idle), short)
+        raise _no_progress(moment, after)
 
 
 def elects_one(student: Student) -> Iterator[Moment]:
@@ -123,13 +128,18 @@ def replaces(student: Student) -> Iterator[Moment]:
 # Step 4: log replication. A client gets its reply only after a majority has stored its request.
 
 
+def _log_cluster(student: Student, clients: list[str], count: int = 3) -> dict[str, Any]:
+    """Return servers, and clients whose requests all go through the log."""
+    return cluster(student, clients, count, _WITHOUT_READS)
+
+
 def serves(student: Student) -> Iterator[Moment]:
     """Check that a majority is enough to serve every client, whichever server leads next."""
     scenario = [
         any_term(groups=[("s1", "s2")], requests=_ONE_WRITE, may_crash=True),
         any_term(groups=_ANY_TWO_OF_THREE, requests=_ONE_WRITE),
     ]
-    for moment in histories(Moment(cluster(student, ["a", "b", "r"])), scenario):
+    for moment in histories(Moment(_log_cluster(student, ["a", "b", "r"])), scenario):
         require_served(moment)
         yield moment
 
@@ -152,11 +162,11 @@ def rivals(student: Student) -> Iterator[Moment]:
         LeaderTerm("s2", peers=["s1"], requests=[WRITE]),
         LeaderTerm("s1", peers=["s3"], requests=[READ]),
     ]
-    yield from histories(Moment(cluster(student, ["a", "b", "c", "d", "r"])), diverging_logs)
+    yield from histories(Moment(_log_cluster(student, ["a", "b", "c", "d", "r"])), diverging_logs)
 
     # No server hears that s3 leads. Then s1 commits its old entry along with the first of its new term, and crashes.
     begin = _last_state(
-        Moment(cluster(student, ["a", "b", "c", "r"]), crashes=False),
+        Moment(_log_cluster(student, ["a", "b", "c", "r"]), crashes=False),
         [LeaderTerm("s1", peers=["s2", "s3"], requests=[WRITE, WRITE_TO_LEADER_ONLY], crashes=True)],
     )
     begin.faults = 2
@@ -177,7 +187,21 @@ def anybody(student: Student) -> Iterator[Moment]:
         any_term(groups=_ANY_TWO_OF_THREE, requests=_AT_MOST_ONE_WRITE, may_crash=True),
         any_term(groups=_ANY_TWO_OF_THREE, requests=[[WRITE], [READ_AT_LEADER_ONLY], [READ]], may_be_stale=True),
     ]
-    return histories(Moment(cluster(student, ["a", "b", "c", "r"])), scenario)
+    yield from histories(Moment(_log_cluster(student, ["a", "b", "c", "r"])), scenario)
+    yield from _isolated_read(student)
+
+
+def _isolated_read(student: Student) -> Iterator[Moment]:
+    """Check that a server that has missed a write, and can't reach any other, doesn't answer a read from its own state.
+
+    No other server can confirm anything here, so the outcome doesn't depend on the details of ReadIndex.
+    """
+    scenario: list[_Stage] = [
+        LeaderTerm("s1", peers=["s2", "s3"], requests=[WRITE]),
+        any_term(groups=[("s2", "s3"), ("s1", "s2")], requests=[[WRITE]]),
+        any_term(groups=[("s1",), ("s3",)], requests=[[READ]], may_be_stale=True),
+    ]
+    return histories(Moment(cluster(student, ["a", "b", "r"])), scenario)
 
 
 def messages(student: Student) -> Iterator[Moment]:
@@ -191,7 +215,7 @@ def messages(student: Student) -> Iterator[Moment]:
 
 def five(student: Student) -> Iterator[Moment]:
     """Check linearizability with five servers, where an entry that one follower acknowledged may still be replaced."""
-    begin = Moment(cluster(student, ["a", "b", "c", "d", "r"], count=5))
+    begin = Moment(_log_cluster(student, ["a", "b", "c", "d", "r"], count=5))
     majorities = [("s1", "s2", "s3"), ("s3", "s4", "s5"), ("s4", "s5", "s3")]
     changing_majorities = [
         any_term(groups=[("s1", "s2", "s3")], requests=_AT_MOST_ONE_WRITE, may_crash=True),
@@ -262,7 +286,7 @@ def waits(student: Student) -> Iterator[Moment]:
 
 
 def _compacting_cluster(
-    student: Student, clients: list[str], *, longest: int, customers: Any = CUSTOMERS
+    student: Student, clients: list[str], *, longest: int, customers: Any = _WITHOUT_READS
 ) -> dict[str, Any]:
     """Return clients and three servers that compact their logs once they hold more than `longest` committed entries."""
     return cluster(student, clients, customers=customers, more=(*TIMES, longest))
@@ -274,22 +298,25 @@ def stays_small(student: Student) -> Iterator[Moment]:
     sizes = []
     for count in (10, 30):
         nodes = _compacting_cluster(student, ["a"], longest=3, customers={"a": writes[:count]})
-        after = settle(Moment(nodes), seconds=9.0)
+        begin = Moment(nodes)
+        after = _settle(begin, seconds=9.0)
         require(after)
         if not after.is_served():
-            raise Failed(explain_waiting(after.play().trace, "a", []), after.play().trace)
+            raise _no_progress(begin, after)
         sizes.append(max(saved.look("size") for saved in after.saved.values() if saved))
         yield after
     if sizes[1] > 1.5 * sizes[0]:
         raise Failed(
-            "A client keeps overwriting the same key, yet the saved state grows with every request. Compact the log "
-            "so that it holds at most `longest` committed entries, and replace the older ones with a snapshot of the "
-            "values and the last reply to each client."
+            f"A client keeps overwriting the same key, yet the saved state grows from {sizes[0]:,} characters after 10 "
+            f"requests to {sizes[1]:,} after 30. Every check of this step requires compaction. Keep at most `longest` "
+            "committed entries, and replace the older ones with a snapshot of the values and the last reply to each "
+            "client."
         )
 
 
 def cuts(student: Student) -> Iterator[Moment]:
     """Check that a lagging follower catches up after the entries that it needs have been compacted."""
+    yield from stays_small(student)  # a store that never compacts would pass what follows
     begin = Moment(_compacting_cluster(student, ["a", "b", "c", "r"], longest=0))
     scenario = [
         any_term(groups=[("s1", "s2")], requests=_ONE_OR_TWO_WRITES, may_crash=True),
@@ -309,6 +336,7 @@ def cuts(student: Student) -> Iterator[Moment]:
 
 def cuts_late(student: Student) -> Iterator[Moment]:
     """Check linearizability with snapshots when messages are lost or duplicated, or their receivers crash."""
+    yield from stays_small(student)  # a store that never compacts would pass what follows
     clients = ["a", "b", "c", "d", "r"]
     begin = Moment(_compacting_cluster(student, clients, longest=0), faults=1)
     catching_up: list[_Stage] = [
@@ -421,29 +449,27 @@ def _entries_sent(moment: Moment, *, target: str, last_client: str) -> list[tupl
 
 def reads_save_nothing(student: Student) -> Iterator[Moment]:
     """Check that a read-only workload is served without any writes to disk."""
+    yield from _isolated_read(student)  # a store that skips the confirmation would pass what follows
     readers = {"a": (("append", "x", "a"), *[("read", "x")] * 20), "r": (("read", "x"),) * 20}
-    early = settle(Moment(cluster(student, ["a", "r"], customers=readers)), seconds=1.5)
+    begin = Moment(cluster(student, ["a", "r"], customers=readers))
+    early = _settle(begin, seconds=1.5)
     yield early
-    late = settle(early, seconds=9.0)
+    late = _settle(early, seconds=9.0)
     require(late)
-    if late.is_served() and early.saved != late.saved:
-        raise Failed(
-            "The servers write to disk even though the clients are only reading. With ReadIndex, a read needs no log "
-            "entry: the leader asks a majority to confirm that it is still the leader, using a message type that you "
-            "define, and then replies from its committed state."
-        )
     if not late.is_served():
+        raise _no_progress(begin, late)
+    if early.saved != late.saved:
         raise Failed(
-            "Two clients are reading, and one of them waits forever although nothing has failed. Confirm your "
-            "leadership with a majority for every read, even while another read is in progress, and remove each "
-            "pending read once you have replied to it.",
-            early.play(late.choices()[:60]).trace,
+            "The servers write to disk even though the clients are only reading. Every check of this step requires "
+            "ReadIndex, with which a read needs no log entry: the leader asks a majority to confirm that it is still "
+            "the leader, using a message type that you define, and then replies from its committed state."
         )
     yield late
 
 
 def reads_truly(student: Student) -> Iterator[Moment]:
     """Check that no read returns a stale value, even when messages are lost or duplicated."""
+    yield from reads_save_nothing(student)  # a store that reads through the log would pass what follows
     stale_leader = [
         any_term(groups=[("s1", "s2")], requests=[[WRITE], [WRITE, READ]], may_crash=True),
         any_term(groups=[("s2", "s3"), ("s2", "s1")], requests=[[WRITE]]),
@@ -461,6 +487,80 @@ def reads_truly(student: Student) -> Iterator[Moment]:
     begin.faults, begin.crashes = 1, False
     second_read = any_term(groups=[("s1", "s2")], requests=[[READ_AT_LEADER_ONLY]], may_be_stale=True)
     yield from histories(begin, [second_read])
+
+    yield from _reads_from_new_leader(student)
+    yield from _unless_the_log_fails(partial(_reads_among_five, student))
+    yield from _unless_the_log_fails(partial(_reads_after_failover, student, ()))
+    yield from _unless_the_log_fails(partial(_reads_after_failover, student, (*TIMES, 0)))
+
+
+def _reads_from_new_leader(student: Student) -> Iterator[Moment]:
+    """Check a read at a new leader that has the latest write, but whose own entries haven't been acknowledged yet."""
+    for leader, voter in (("s2", "s3"), ("s1", "s2")):
+        moment = _last_state(
+            Moment(cluster(student, ["a", "r"])), [LeaderTerm("s1", peers=["s2"], requests=[WRITE], crashes=True)]
+        )
+        moment.take(Kind.START, "s1")
+        for name in (voter, leader, leader):  # the voter times out first, so that it no longer trusts s1
+            if name == leader and max(moment.leaders())[0] > 1:
+                break
+            for timer in [*moment.timers[name]]:
+                if timer in moment.timers[name]:
+                    moment.take(Kind.TIMER, name, timer)
+            if name == voter:
+                moment.fresh.clear()
+            _deliver_without_entries(moment, {leader, voter})
+        moment.take(Kind.TIMER, "r", leader)
+        _deliver_without_entries(moment, {leader, voter, "r"})
+        require(moment)
+        yield moment
+
+
+def _deliver_without_entries(moment: Moment, group: set[str]) -> None:
+    """Deliver the messages within `group`, but lose every `AppendEntries` that carries entries."""
+    while message := moment.next(group):
+        if not (isinstance(message[2], AppendEntries) and message[2].entries):
+            moment.deliver(message)
+
+
+def _unless_the_log_fails(check: Callable[[Any], Iterator[Moment]]) -> Iterator[Moment]:
+    """Run a check with clients that read. Ignore a failure that also occurs without reads, as an earlier step's."""
+    try:
+        yield from check(CUSTOMERS)
+    except Failed:
+        try:
+            yield from check(_WITHOUT_READS)
+        except Failed:
+            return
+        raise
+
+
+def _reads_among_five(student: Student, customers: Any) -> Iterator[Moment]:
+    """Check reads at a deposed leader that can still reach one follower, which isn't a majority of five."""
+    scenario: list[_Stage] = [
+        LeaderTerm("s1", peers=["s2", "s3", "s4", "s5"], requests=[WRITE]),
+        any_term(groups=[("s1", "s2")], requests=[[], [READ]], may_be_stale=True),
+        LeaderTerm("s3", peers=["s4", "s5"], requests=[WRITE]),
+        any_term(groups=[("s1", "s2"), ("s1", "s2", "s3"), ("s3", "s1", "s2")], requests=[[READ]], may_be_stale=True),
+    ]
+    begin = Moment(cluster(student, ["a", "b", "r", "s"], count=5, customers=customers))
+    yield from histories(begin, scenario)
+
+    # One follower's confirmation arrives twice.
+    begin = _last_state(begin, [scenario[0], scenario[2]])
+    begin.faults, begin.crashes = 1, False
+    yield from histories(begin, [LeaderTerm("s1", peers=["s2"], requests=[READ], stale=True)])
+
+
+def _reads_after_failover(student: Student, more: tuple[Any, ...], customers: Any) -> Iterator[Moment]:
+    """Check that reads are served, and aren't stale, whichever server leads next. `more` can turn on compaction."""
+    scenario = [
+        any_term(groups=[("s1", "s2")], requests=[[WRITE], [WRITE, READ_AT_LEADER_ONLY]], may_crash=True),
+        any_term(groups=_ANY_TWO_OF_THREE, requests=[[READ]]),
+    ]
+    for moment in histories(Moment(cluster(student, ["a", "r"], customers=customers, more=more)), scenario):
+        require_served(moment)
+        yield moment
 
 
 PROJECT = Project("distlib.project.messages", Path(__file__).with_name("skeleton.py"), {

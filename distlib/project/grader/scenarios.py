@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
 from functools import partial
 from typing import Any, TypeAlias
 
@@ -11,18 +12,17 @@ from distlib.judge.linearizability import linearizable
 from distlib.judge.objects import Model, by_key
 from distlib.node import World
 from distlib.project._names import group_of
-from distlib.project.grader import _old_notation
+from distlib.project.grader import _old_notation, student_process
 from distlib.project.grader._leader_terms import LeaderTerm
 from distlib.project.grader.cluster_state import Customer, Moment, settle
 from distlib.project.grader.scoring import Failed
-from distlib.project.grader.student_process import StoppedError, Student
-from distlib.project.hints import shard_moves
-from distlib.project.hints.fallback import in_short
+from distlib.project.grader.student_process import StoppedError, Student, TooMuchError
+from distlib.project.hints._diagnosis import diagnose, diagnose_endless, diagnose_waiting, shown_part
 from distlib.project.hints.lost_messages import with_lost
-from distlib.project.hints.raft import explain, explain_waiting
 from distlib.project.messages import promise
 from distlib.runtimes.manual_run import Play
 from distlib.runtimes.shrinking import shorten_choices, without_idle_lanes
+from distlib.runtimes.trace import Kind
 
 Judge: TypeAlias = Callable[[World], bool]
 _Stage: TypeAlias = LeaderTerm | list[LeaderTerm] | _old_notation.Reign
@@ -116,7 +116,14 @@ def histories(begin: Moment, reigns: Sequence[_Stage], judge: Judge = both) -> I
                         yield after
         level = [*following.values()]
     if not made_progress:
-        raise Failed(explain_waiting(after.play().trace, "a", []), after.play().trace)
+        if after.clients:
+            require_served(after, judge)  # this explains most failures better
+        goal = "no leader is elected" if judge is one_leads else "no client gets a reply"
+        raise Failed(
+            f"In these scenarios a server's timers fire twice while it can reach a majority, yet {goal}. The grader "
+            "recognizes a leader by its AppendEntries, and expects it to replicate a request as soon as it arrives.",
+            without_idle_lanes(after.play().trace),
+        )
 
 
 def _alternatives(stage: _Stage, begin: Moment) -> list[LeaderTerm]:
@@ -145,8 +152,7 @@ def require(moment: Moment, judge: Judge = both) -> None:
     """Raise `Failed`, with a hint and a shortened counterexample, if `judge` rejects the state."""
     if not judge(moment.world):
         play = shorten_choices(partial(Play, moment.initial, messages="set"), moment.choices(), judge)
-        says = shard_moves.explain(play.trace) or explain(play.trace) or in_short(play.trace)
-        raise Failed(says, with_lost(without_idle_lanes(play.trace)))
+        raise Failed(diagnose(play.trace), with_lost(without_idle_lanes(play.trace)))
 
 
 def require_served(moment: Moment, judge: Judge = both) -> None:
@@ -154,15 +160,54 @@ def require_served(moment: Moment, judge: Judge = both) -> None:
     servers = [name for name in moment.nodes if name not in moment.clients]
     count = Counter(group_of(name) for name in servers)
     for dead in (None, *[name for name in servers if count[group_of(name)] > 2]):
-        after = settle(moment, dead)
+        after = _settle(moment, dead)
         require(after, judge)
         if not after.is_served():
-            idle = [name for name in servers if name != dead and not after.timers[name]]
-            waits = next(name for name in after.clients if after.nodes[name].operations)
-            whole = after.play().trace
-            short = after.play(after.choices()[: len(moment.choices()) + 12]).trace
-            says = shard_moves.explain_waiting(whole, waits) or explain_waiting(whole, waits, idle)
-            raise Failed(says, with_lost(without_idle_lanes(short)))
+            raise _no_progress(*_with_fewer_crashes(moment, after, dead))
+
+
+def _settle(moment: Moment, dead: str | None = None, seconds: float = 3.0) -> Moment:
+    """Like `settle`, but raise `Failed` with the run so far if the servers never stop sending messages."""
+    try:
+        return settle(moment, dead, seconds)
+    except TooMuchError:
+        student = moment.student
+        if student.steps > student_process.MOST_STEPS or student.questions > student_process.MOST_QUESTIONS:
+            raise  # the whole check is over its budget, which says nothing about this run
+    trace = settle(moment, dead, seconds=0.0).play().trace
+    raise Failed(diagnose_endless(trace), with_lost(without_idle_lanes(trace)))
+
+
+def _with_fewer_crashes(moment: Moment, after: Moment, dead: str | None) -> tuple[Moment, Moment]:
+    """Leave out the crashes that a failure to serve clients doesn't need, so that no hint blames them.
+
+    `after` is the result of settling `moment`. Return the same pair for the simpler run.
+    """
+    for name in dict.fromkeys(event.node for event in moment.play().trace.of(Kind.CRASH)):
+        choices = [
+            choice._replace(effects=None) if choice.node == name else choice
+            for choice in moment.choices()
+            if (choice.event, choice.node) != (Kind.CRASH, name)
+        ]
+        with suppress(TooMuchError, StoppedError):
+            simpler = Moment(moment.initial)
+            for choice in moment.play(choices).taken:  # a replay skips the steps that are no longer possible
+                simpler.take(choice.event, choice.node, choice.subject, choice.source, choice.effects)
+            settled = settle(simpler, dead)
+            if not settled.is_served():
+                moment, after = simpler, settled
+    return moment, after
+
+
+def _no_progress(moment: Moment, after: Moment) -> Failed:
+    """Return the failure for a run that settles from `moment` to `after` without serving a client or electing a leader.
+
+    Most of such a run repeats itself, so the student sees only as much of it as the message depends on.
+    """
+    client = next((name for name in after.clients if after.nodes[name].operations), "")
+    idle = [name for name, node in after.nodes.items() if node and name not in after.clients and not after.timers[name]]
+    trace = shown_part(after.play().trace, client, idle, steps=len(moment.choices()) + 12)
+    return Failed(diagnose_waiting(trace, client, idle), with_lost(without_idle_lanes(trace)))
 
 
 # Names from release 0.5.0, which other people's checks may still use.

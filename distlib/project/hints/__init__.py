@@ -1,5 +1,9 @@
-"""Hints: each module reads a failing run and names the mistake behind it.
+"""Hints: the message that explains a failing run.
 
-`raft` and `raft_snapshots` cover a single group of servers, `shard_moves` and `key_swaps` cover two groups, and
-`fallback` describes a run that no rule explains. `turns`, `shard_events` and `lost_messages` summarize a run for them.
+`_diagnosis` composes the message. It begins with what was observed (`_observation`), which is certain. Then comes a
+rule that a server visibly broke (`raft`, `raft_snapshots`, `_commits`) or else a guess, which is worded as one
+(`_restores`, `_refusals`, `shard_moves`, `key_swaps`, `fallback`). A hint may rely only on what the run shows, because
+students design their stores differently. `turns`, `shard_events` and `lost_messages` summarize a run for the others.
+
+Every hint needs a wrong store in the tests that triggers it.
 """

@@ -1,26 +1,65 @@
 """Diagnose a counterexample: find the rule of Raft that a server broke, and tell the student how to fix it.
 
 These rules never affect the score, which depends only on what clients observe and on which servers lead. They explain a
-failure that a check has already found. Each rule examines one turn of one server, and the rules about logs are skipped
-if the grader can't read the server's log.
+failure that a check has already found. Most rules examine one turn of one server, and the rules about logs are skipped
+if the grader can't read the server's log or it may have been compacted.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from itertools import takewhile
 from typing import Any
 
 from distlib.project._names import group_of, is_first_server
-from distlib.project.hints import raft_snapshots
+from distlib.project.hints import _refusals, _restores, raft_snapshots
+from distlib.project.hints._commits import commits
+from distlib.project.hints._observation import repeated, replies
 from distlib.project.hints.raft_snapshots import SAVE_FIRST
-from distlib.project.hints.turns import Turn, log_of, turns
+from distlib.project.hints.turns import Turn, _commit_index, _may_compact, log_of, turns
 from distlib.project.messages import Answer, Appended, AppendEntries, Request, RequestVote, Vote
 from distlib.runtimes.trace import Kind, Trace
 
 
 def explain(trace: Trace) -> str:
-    """Return the hint for the first broken rule, or "". Rules whose violation is certainly harmful come first."""
-    return first_said(trace, votes, logs, answers, memory, terms) or raft_snapshots.explain(trace)
+    """Return the hint for a safety violation in one replica group, or "" if the run supports none."""
+    return _broken_rule(trace) or _restores.explain(trace) or _wrong_reply(trace)
+
+
+def _broken_rule(trace: Trace) -> str:
+    """Return the hint for a rule of Raft that a server visibly breaks, or ""."""
+    return first_said(trace, votes, logs, commits, terms) or raft_snapshots.explain(trace) or _local_write(trace)
+
+
+def _wrong_reply(trace: Trace) -> str:
+    """Return a guess at why the state machine gives a wrong reply although no rule of Raft is broken, or ""."""
+    if not (told := replies(trace)):
+        return ""
+    if said := first_said(trace, memory, answers):
+        return said
+    if repeated(trace, told[-1]):
+        return (
+            "Do you check for a duplicate at the moment when you execute a request? Store each client's latest serial "
+            "number together with your reply. A duplicate must have no effect, even if it arrives after a later "
+            "request or is in the log twice."
+        )
+    return ""
+
+
+def _local_write(trace: Trace) -> str:
+    """Return a hint if a replicated server replies to a write in the turn in which its group first hears of it."""
+    seen = set()
+    for turn in turns(trace):
+        if isinstance(turn.got, Request) and (turn.source, turn.got) not in seen:
+            seen.add((turn.source, turn.got))
+            is_answered = any((to, one.serial) == (turn.source, turn.got.serial) for to, one in turn.told(Answer))
+            if is_answered and turn.servers > 1 and turn.got.operation[0] != "read":
+                return (
+                    f"{turn.server} replies to {turn.source}'s {turn.got.operation[0]} immediately, using only its "
+                    "local state, so the next leader may never learn of it. Append each request to the log, and reply "
+                    "once a majority has acknowledged it."
+                )
+    return ""
 
 
 def first_said(trace: Trace, *rules: Callable[[Turn], Iterator[str]]) -> str:
@@ -30,62 +69,109 @@ def first_said(trace: Trace, *rules: Callable[[Turn], Iterator[str]]) -> str:
 
 
 def explain_waiting(trace: Trace, client: str, idle: Sequence[str]) -> str:
-    """Return a hint that explains why a client never gets a reply. `idle` lists the servers with no timer running."""
-    served = {event.node for event in trace.of(Kind.COMPLETE)}
-    leads = [event for event in trace.of(Kind.SEND) if isinstance(event.value, AppendEntries)]
+    """Return a hint that explains why a client never gets a reply, or "". `idle` lists the servers with no timer."""
     if "s2" not in trace.names:
-        if not served and any(event.node == "s1" for event in trace.of(Kind.TIMER)):
-            return (
-                f"s1 is the only server, and {client} never gets a reply. A single server is a majority by itself, so "
-                "it should become the leader without waiting for any votes."
-            )
-        if not served:
-            return (
-                f"Client {client} never gets a reply, although nothing has failed. `on_request` should send an "
-                "`Answer` to the client."
-            )
-        if repeated := [event.value.serial for event in trace.of(Kind.SEND)[-4:] if isinstance(event.value, Answer)]:
-            return (
-                f"Client {client} waits forever, because it has sent a new request but keeps getting the reply to its "
-                f"request {repeated[-1]}. Compare the serial numbers, and resend the stored reply only for a "
-                "duplicate."
-            )
+        return _single_server_silent(trace, client)
+    if "t1" in trace.names:
+        return _broken_rule(trace)
+    leader = _current_leader(trace)
+    if not leader or leader in idle or not client:
+        return _no_leader(trace, idle)
+    return _broken_rule(trace) or explain_stuck(trace) or _leader_silent(trace, leader, client)
+
+
+def _single_server_silent(trace: Trace, client: str) -> str:
+    """Return a guess at why a server without peers doesn't reply to a client, or ""."""
+    answered = [event for event in trace.of(Kind.SEND) if isinstance(event.value, Answer)]
+    if not answered and trace.of(Kind.TIMER, node="s1"):
+        return "Does s1 ever become the leader? A single server is a majority by itself, so it needs no other votes."
+    if not answered:
+        return "The server never replies to any request. `on_request` should send an `Answer` to the client."
+    serial = 1 + len(trace.of(Kind.COMPLETE, node=client))
+    serials = [event.value.serial for event in answered if event.peer == client]
+    if serial in serials:
         return (
-            f"Client {client} waits forever, because the reply to its request was lost and the server ignores the "
-            "retry. Store the last reply to each client, and send it again when a duplicate request arrives."
+            "The first reply was lost, and the server ignores the retry. Store the last reply to each client, and send "
+            "it again when a duplicate request arrives."
         )
+    if len(serials) > len(set(serials)):
+        return (
+            f"The client is waiting for the reply with serial number {serial}, but gets {serials[-1]} again. Compare "
+            "the serial numbers, and resend the stored reply only for a duplicate."
+        )
+    return ""
+
+
+def _current_leader(trace: Trace) -> str:
+    """Return the server that leads the highest term at the end of a run, or "" if it has crashed or been deposed."""
+    sent = [event for event in trace.of(Kind.SEND) if isinstance(event.value, AppendEntries | RequestVote)]
+    latest = max(sent, key=lambda one: (one.value.term, isinstance(one.value, AppendEntries), one.number), default=None)
+    if latest is None or not isinstance(latest.value, AppendEntries):
+        return ""
+    return "" if any(event.number > latest.number for event in trace.of(Kind.CRASH, node=latest.node)) else latest.node
+
+
+def _no_leader(trace: Trace, idle: Sequence[str]) -> str:
+    """Return a hint that explains why no server wins an election and keeps leading, or ""."""
+    if said := _refusals.explain(trace):
+        return said
     if idle:
         return (
-            f"{idle[0]} has no timer running, so it will never start an election, and no other server can win one. "
-            "Every server except the leader needs an election timer at all times, including a leader that has just "
-            "stepped down."
+            f"{idle[0]} has no timer running, so it will never start an election or send a heartbeat. Every server "
+            "except the leader needs an election timer at all times, including a leader that has just stepped down."
         )
-    if said := first_said(trace, refusals):
+    if said := first_said(trace, _follows_stale_leader, refusals):
         return said
-    if not leads:
-        return (
-            "No leader is ever elected. A candidate that wins a majority of the votes must send AppendEntries to "
-            "every other server, and keep sending it periodically as a heartbeat."
-        )
-    leader = leads[-1].node
-    if client and any(event.node == leader and event.number > leads[-1].number for event in trace.of(Kind.CRASH)):
-        return (
-            f"The leader {leader} has crashed, and no new leader is elected although a majority is still running. A "
-            "server must adopt any higher term that it sees, even when it refuses its vote. Otherwise it will start "
-            "its own election in a term that the other servers consider stale."
-        )
-    if not client:
-        return (
-            "The latest leader has crashed and a majority is still running, but no leader is elected for a later "
-            f"term. Only {leader} is sending heartbeats, and its term is stale. A server must ignore messages from a "
-            "term lower than its own, and must not reset its election timer for them."
-        )
-    if said := raft_snapshots.explain(trace) or explain_stuck(trace):
-        return said
+    sent = [event.value for event in trace.of(Kind.SEND)]
+    if any(isinstance(message, AppendEntries) for message in sent):
+        return ""
     return (
-        f"{leader} is the leader and a majority is running, but client {client} never gets a reply. Does {leader} send "
-        "each follower every entry that it hasn't acknowledged, including those it missed while it was unreachable? "
-        "Does the leader count itself towards the majority?"
+        "No server ever sends AppendEntries, which is how the grader recognizes a leader. A server whose election "
+        "timer fires must ask for votes, and a candidate that wins a majority must send heartbeats to the others."
+    )
+
+
+def _follows_stale_leader(turn: Turn) -> Iterator[str]:
+    """Yield a hint for a server that lets a deposed leader postpone its election."""
+    if isinstance(turn.got, AppendEntries) and turn.got.term < turn.term and turn.waits:
+        yield (
+            f"{turn.server} has seen term {turn.term}, but it sets a timer when {turn.source} sends a heartbeat from "
+            f"term {turn.got.term}. A server must ignore messages from a stale term, and must not reset its election "
+            "timer for them."
+        )
+
+
+def _leader_silent(trace: Trace, leader: str, client: str) -> str:
+    """Return a guess at why an established leader doesn't reply to a client, or ""."""
+    invoked = trace.of(Kind.INVOKE, node=client)
+    sent = [event.value for event in trace.of(Kind.SEND, node=leader) if isinstance(event.value, AppendEntries)]
+    sent = [message for message in sent if message.term == sent[-1].term]
+    entries = [entry for message in sent for entry in message.entries]
+    acks = [event.value for event in trace.of(Kind.DELIVER, node=leader) if isinstance(event.value, Appended)]
+    acknowledged = max((ack.index for ack in acks if ack.term == sent[-1].term), default=0)
+    if not invoked or not any(event.peer == client for event in trace.of(Kind.DELIVER, node=leader)):
+        return ""
+    if invoked[-1].value[0] == "read" and all(entry.client != client for entry in entries):
+        if all(entry.term < sent[-1].term for entry in entries):
+            return (
+                f"{leader} hasn't appended an entry in term {sent[-1].term}, so it may be waiting for one to commit "
+                "before it serves reads. A new leader should start its term with a no-op entry."
+            )
+        return (
+            f"{leader} is the leader and receives the read. Does it ask a majority to confirm its leadership for every "
+            "read, even while another read is pending, and does it ask again when the client retries?"
+        )
+    if not entries or acknowledged >= entries[-1].index:
+        return ""
+    behind = f"{leader} is the leader, but no follower acknowledges its latest entries."
+    if _may_compact(trace):
+        return (
+            f"{behind} A follower may need entries that {leader} has compacted. Does the leader send it the snapshot, "
+            "and then continue with the entries that follow?"
+        )
+    return (
+        f"{behind} Does it go back and send a follower every entry that the follower lacks, including those that it "
+        "missed while it was unreachable?"
     )
 
 
@@ -98,9 +184,9 @@ def explain_stuck(trace: Trace) -> str:
         server = last.get(leader)
         if not server or not (log := log_of(server)):
             continue
-        term, committed = server.look("term"), server.look("commit_index")
+        term, committed = server.look("term"), _commit_index(server)
         is_leader = isinstance(term, int) and spoke.get(leader, term) == term
-        if is_leader and isinstance(committed, int) and committed < max(log):
+        if is_leader and committed is not None and committed < max(log):
             left = log[max(log)]
             if left.term < term:
                 return (
@@ -112,22 +198,16 @@ def explain_stuck(trace: Trace) -> str:
 
 
 def refusals(turn: Turn) -> Iterator[str]:
-    """Yield hints for a server that wrongly refuses its vote, or resets its election timer when it refuses."""
-    who, got, log = turn.server, turn.got, turn.before or {}
-    if not isinstance(got, RequestVote) or turn.told(Vote):
+    """Yield a hint for a server that keeps resetting its election timer when it refuses its vote."""
+    if not isinstance(turn.got, RequestVote) or turn.told(Vote) or not turn.waits:
         return
-    last = (log[max(log)].term, max(log)) if log else (0, 0)
-    if turn.before is not None and (got.last_term, got.last_index) >= last and got.term > turn.term:
+    recent = takewhile(lambda each: each.kind is Kind.DELIVER and not each.told(Vote), reversed(turn.past))
+    # A deposed leader sets its timer when it refuses, and rightly so, but only once.
+    if any(isinstance(each.got, RequestVote) and each.waits for each in recent):
         yield (
-            f"{who} refuses to vote for {turn.source} in term {got.term}, although it hasn't voted in that term and "
-            "the candidate's log is at least as up to date as its own. When a server sees a higher term, it must "
-            "clear its previous vote before deciding whether to grant a new one."
-        )
-    elif turn.waits and not turn.sent:
-        yield (
-            f"{who} refuses to vote for {turn.source} but still resets its election timer, so a candidate that can't "
-            "win keeps the other servers from starting an election. Reset the timer only when you grant a vote or "
-            "hear from the current leader."
+            f"{turn.server} refuses to vote for {turn.source} but still sets a timer each time, so a candidate that "
+            "can't win may be keeping it from starting an election. Reset the election timer only when you grant a "
+            "vote or hear from the current leader."
         )
 
 
@@ -145,40 +225,37 @@ def voted_for(turn: Turn, term: int) -> set[str | None]:
 def votes(turn: Turn) -> Iterator[str]:
     """Yield hints for violations of the election rules: one vote per term, a majority to lead, an up-to-date log."""
     who, got = turn.server, turn.got
-    for candidate, vote in turn.told(Vote):
-        if others := voted_for(turn, vote.term) - {candidate}:
+    cast = [(to, vote.term) for to, vote in turn.told(Vote)] + [(who, one.term) for _, one in turn.told(RequestVote)]
+    for candidate, term in cast:
+        if not voted_for(turn, term) - {candidate}:
+            continue
+        first = next(at for at, each in enumerate(turn.past) if each.told(Vote, term) or each.told(RequestVote, term))
+        if any(each.kind is Kind.START for each in turn.past[first:]):
             yield (
-                f"{who} votes for both {min(map(str, others))} and {candidate} in term {vote.term}. Election Safety "
-                "requires that a server vote at most once per term, so it must remember its vote, even across a "
-                f"crash. {SAVE_FIRST}"
+                f"{who} restarts between the two votes. A server must remember both its current term and its vote "
+                f"across a crash. {SAVE_FIRST}"
             )
-    for _, asked in turn.told(RequestVote):
-        if others := voted_for(turn, asked.term) - {who}:
-            twice = (
-                f"{who} votes for {min(map(str, others))} in term {asked.term}, and then becomes a candidate in the "
-                "same term. That is a second vote, which endangers Election Safety."
+        else:
+            yield (
+                "A server may vote at most once per term, and a candidate's vote for itself counts. Record your vote, "
+                "and clear it only when your term increases."
             )
-            if any(each.kind is Kind.START for each in turn.past[1:]):
-                yield f"{twice} A server must remember its current term and its vote across a crash. {SAVE_FIRST}"
-            yield f"{twice} A candidate must start a new term, one higher than the highest that it has seen."
-    if isinstance(got, Vote) and got.term < turn.term and turn.told(AppendEntries):
-        yield (
-            f"{who} becomes the leader of term {turn.term} by counting a vote that {turn.source} cast in term "
-            f"{got.term}, which endangers Election Safety. Ignore every message whose term is lower than your current "
-            "term."
-        )
     term = max([turn.term, *(one.term for _, one in turn.told(AppendEntries))])
     voters = {who} | {each.source for each in (*turn.past, turn) if got_vote(each, term)}
     if turn.told(AppendEntries, term) and 2 * len(voters) <= turn.servers:
+        if isinstance(got, Vote) and got.term < term:
+            yield (
+                f"{who} becomes the leader of term {term} by counting a vote that {turn.source} cast in term "
+                f"{got.term}. Ignore every message whose term is lower than your current term."
+            )
         if isinstance(got, Vote) and any(each.got == got and each.source == turn.source for each in turn.past):
             yield (
                 f"{who} becomes the leader of term {term} without a majority, because it counted a duplicate of "
-                f"{turn.source}'s vote. This endangers Election Safety. Keep the set of servers that have voted for "
-                "you instead of a counter."
+                f"{turn.source}'s vote. Keep the set of servers that have voted for you instead of a counter."
             )
         yield (
-            f"{who} acts as the leader of term {term} without having won a majority of the votes in that term, which "
-            "endangers Election Safety. Only an elected leader may send AppendEntries or accept client requests."
+            f"{who} acts as the leader of term {term} with the votes of only {len(voters)} of {turn.servers} servers "
+            "in that term, counting its own. Only an elected leader may send AppendEntries or accept client requests."
         )
     if isinstance(got, RequestVote) and turn.before:
         last = turn.before[max(turn.before)]
@@ -196,8 +273,9 @@ def logs(turn: Turn) -> Iterator[str]:
     who, got, before, after = turn.server, turn.got, turn.before, turn.after
     if before is None or after is None:
         return
-    said = [one.index for each in turn.past if turn.kind is Kind.START for _, one in each.told(Appended)]
-    if said and max(said) > max(after, default=0):
+    acks = [one for each in turn.past if turn.kind is Kind.START for _, one in each.told(Appended)]
+    said = [one.index for one in acks if one.term == acks[-1].term]
+    if said and max(said) in before and max(said) not in after:
         yield (
             f"{who} restarts after a crash without entry {max(said)}, which it had already acknowledged. The leader "
             f"counts on that copy when it commits, so an entry must be durable before you acknowledge it. {SAVE_FIRST}"
@@ -212,11 +290,13 @@ def logs(turn: Turn) -> Iterator[str]:
                 "which violates the Log Matching property. Check the previous entry's index and term before you "
                 "acknowledge any AppendEntries, even a heartbeat."
             )
-        if (gone := before.keys() - after.keys()) and all(before.get(entry.index) == entry for entry in got.entries):
+        matches = not got.previous_index or getattr(before.get(got.previous_index), "term", 0) == got.previous_term
+        conflicts = any(before.get(entry.index, entry) != entry for entry in got.entries)
+        if (gone := before.keys() - after.keys()) and matches and not conflicts:
             yield (
-                f"{who} discards entry {min(gone)} in response to a delayed AppendEntries, although nothing in that "
-                "message conflicts with it. The entry may already be committed, so truncate the log only at an entry "
-                "that conflicts with the leader's."
+                f"{who} discards entry {min(gone)}, although nothing in the message that it receives conflicts with "
+                "it. The entry may already be committed, and a delayed AppendEntries doesn't contain it, so truncate "
+                "the log only at an entry that conflicts with the leader's."
             )
         if turn.commits > max(vouched):
             yield (
@@ -230,64 +310,37 @@ def logs(turn: Turn) -> Iterator[str]:
                 "later leader may still overwrite the entries after that index, which would violate State Machine "
                 "Safety. A follower must not commit beyond the leader's `commit_index`."
             )
-    if isinstance(got, Appended) and turn.told(Answer) and got.index in after and after[got.index].term < got.term:
-        yield (
-            f"{who}, the leader of term {got.term}, commits an entry from term {after[got.index].term} because a "
-            "majority has stored it. This breaks Raft's commit rule, because a later leader could still overwrite "
-            "that entry. Count replicas only for entries from your own term: committing one of those also commits "
-            "every entry before it."
-        )
 
 
 def answers(turn: Turn) -> Iterator[str]:
-    """Yield hints for a reply that shows a duplicate execution, belongs to another request, or is sent too early."""
+    """Yield a hint for a server that gives a client the reply that it has already sent to another client."""
+    if not isinstance(turn.got, Request) or turn.got.operation[0] not in ("append", "write"):
+        return
+    others = [answer for each in turn.past for to, answer in each.told(Answer) if to != turn.source]
     for client, answer in turn.told(Answer):
-        text = str(answer.result)
-        if twice := [letter for letter in text if text.count(letter) > 1]:
+        if client == turn.source and answer in others and turn.got.operation[2] not in str(answer.result):
             yield (
-                f"Client {client} receives the value “{text}”, so a request to append “{twice[0]}” was executed "
-                "twice. To deduplicate requests, store each client's latest serial number together with your reply. A "
-                "duplicate must have no effect, even if it arrives after a later request."
-            )
-        if not isinstance(turn.got, Request) or client != turn.source:
-            continue
-        name, _, *more = turn.got.operation
-        if more and more[0] not in text:
-            yield (
-                f"Client {client} sends a request with the value “{more[0]}” but receives “{text}”, which is the reply "
-                "to a different request. Store the last reply separately for each client."
-            )
-        elif turn.servers > 1 and all(each.got != turn.got for each in turn.past):
-            yield (
-                f"{turn.server} replies to {client}'s {name} immediately, using only its local state. This isn't "
-                "linearizable, because a newer leader may have accepted later writes, and an unreplicated write is "
-                "lost if the server crashes. Append each request to the log, and reply once a majority has "
-                "acknowledged it. For a read, it is enough to have a majority confirm that you are still the leader."
+                f"{turn.server} has already sent the same reply to another client, so it probably mistook {client}'s "
+                "request for a duplicate. Store the last reply separately for each client."
             )
 
 
 def memory(turn: Turn) -> Iterator[str]:
-    """Yield a hint for a single server that restarts after it has replied to a client."""
-    if turn.servers == 1 and turn.kind is Kind.START and any(each.told(Answer) for each in turn.past):
+    """Yield a hint for a single server that restarts after it has received a request."""
+    if turn.servers == 1 and turn.kind is Kind.START and any(isinstance(each.got, Request) for each in turn.past):
         yield (
-            f"After a crash, {turn.server} has forgotten operations that it had already acknowledged. `on_start` "
+            f"{turn.server} restarts in this run, so it has probably lost some of its state. `on_start` "
             "receives only what you last saved, so save both the values and the last reply to each client before you "
             "send a reply."
         )
 
 
 def terms(turn: Turn) -> Iterator[str]:
-    """Yield hints for a server that acts on a message from a stale term."""
-    for leader, confirmed in turn.told(Appended):
-        if confirmed.term < turn.term and not isinstance(turn.got, AppendEntries):
-            yield (
-                f"{turn.server} has seen term {turn.term}, but it still sends an acknowledgement to {leader}, the "
-                f"deposed leader of term {confirmed.term}. Ignore every message from a stale term, including the "
-                "message types that you defined yourself."
-            )
-    got = getattr(turn.got, "term", turn.term)
-    if got < turn.term and (turn.waits or turn.sent):
-        yield (
-            f"{turn.server} has seen term {turn.term}, but it still acts on a message from term {got}. Adopt every "
-            "higher term that you see, and ignore messages from stale terms without resetting your election timer."
-        )
+    """Yield hints for a server that acknowledges a leader from a stale term. Rejecting its message is allowed."""
+    for leader, ack in turn.told(Appended):
+        if ack.index and min(ack.term, getattr(turn.got, "term", ack.term)) < turn.term:
+            stale = f"{turn.server} has seen term {turn.term}, but it still acknowledges the deposed leader {leader}."
+            if isinstance(turn.got, AppendEntries):
+                yield f"{stale} Adopt every higher term that you see, and accept no entries from a lower one."
+            else:
+                yield f"{stale} Check the term of every message, including the message types that you defined yourself."

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from distlib.project._names import group_of, is_server
+from distlib.project.hints._observation import contradicted, replies
 from distlib.project.hints.turns import Turn, turns
 from distlib.project.messages import Answer, Appended, AppendEntries, Entry, Request, RequestVote, Vote
 from distlib.runtimes.trace import Event, Kind, Trace
@@ -74,7 +75,8 @@ def explain(trace: Trace) -> str:
         if said := next(contradictions(turn, known[turn.server]), ""):
             return said
         known[turn.server].learn(turn)
-    return next((said for event in trace.of(Kind.SEND) if (said := early_read(trace, event))), "")
+    told = replies(trace)
+    return early_read(trace, told[-1].sent) if told and contradicted(trace, told[-1]) else ""
 
 
 def contradictions(turn: Turn, known: Known) -> Iterator[str]:
@@ -83,25 +85,34 @@ def contradictions(turn: Turn, known: Known) -> Iterator[str]:
     ends = [(one.last_term, one.last_index) for _, one in turn.told(RequestVote)]
     if isinstance(got, RequestVote) and turn.told(Vote):
         ends.append((got.last_term, got.last_index))
+    is_behind = any(end < (term, index) for end in ends)
     yes = [one.index for _, one in turn.told(Appended)]
     place, was = (got.previous_index, got.previous_term) if isinstance(got, AppendEntries) else (0, 0)
     lacks = bool(yes) and max(yes) < place and known.log.get(place) in (0, was)
-    if known.crashed and (lacks or any(end < (term, index) for end in ends)):
+    if is_behind or (lacks and known.crashed):
+        forgets = f"{who} had stored entry {index}, but it now acts as if its log ended earlier."
+        if known.crashed:
+            yield (
+                f"{forgets} It has restarted since, so it probably lost the entry in the crash. The log must be "
+                "durable, and from step 5 onwards so must any snapshot that you take or install, together with the "
+                f"index and term of its last entry. {SAVE_FIRST}"
+            )
+        elif known.caught_up and term:
+            yield (
+                f"{forgets} It probably discarded the entry when it installed a snapshot from {known.caught_up}. If "
+                "your log contains the snapshot's last entry, with the same term, keep the entries that follow it."
+            )
+        else:
+            yield (
+                f"{forgets} In an election, compare the terms of the last entries first, and then their indexes. If "
+                "the log is empty after compaction, do you take both from the snapshot?"
+            )
+    claimed = max((one.last_index for _, one in turn.told(RequestVote)), default=0)
+    if known.caught_up and known.log and claimed > max(index, _highest_index(turn)):
         yield (
-            f"{who} had stored entry {index}, but has lost it in a crash. The log must be durable, and from step 5 "
-            f"onwards so must any snapshot that you take or install. Restore both in `on_start`. {SAVE_FIRST}"
-        )
-    if known.caught_up and any(end < (term, index) for end in ends):
-        yield (
-            f"{who} had acknowledged entry {index}, but discarded it when it installed a snapshot from "
-            f"{known.caught_up} that ends before that entry. If your log contains the snapshot's last entry, with the "
-            "same term, keep the entries that follow it."
-        )
-    if known.caught_up and known.log and any(one.last_index > index for _, one in turn.told(RequestVote)):
-        yield (
-            f"{who} claims that its log extends beyond entry {index}, the last one that it received. It is counting "
-            f"some entries twice, because those covered by the snapshot from {known.caught_up} are still in its log. "
-            "Keep only the entries that follow the snapshot, and only if your log matches the snapshot's last entry."
+            f"{who} claims that its log ends with entry {claimed}, which it has never received. It is probably "
+            f"counting some entries twice, because those covered by the snapshot from {known.caught_up} are still in "
+            "its log. Keep only the entries that follow the snapshot."
         )
     if yes and max(yes) >= place and (known.log.get(place) or was) != was:
         yield (
@@ -119,34 +130,77 @@ def contradictions(turn: Turn, known: Known) -> Iterator[str]:
             )
 
 
+def _highest_index(turn: Turn) -> int:
+    """Return an upper bound on the entries that a server has received, or has appended as the leader."""
+    messages = [message for each in turn.past for message in (each.got, *(one for _, one in each.sent))]
+    ends = [one.previous_index + len(one.entries) for one in messages if isinstance(one, AppendEntries)]
+    return max(ends, default=0) + sum(isinstance(one, Request) for one in messages)
+
+
 def early_read(trace: Trace, answer: Event) -> str:
     """Return a hint if a leader replied to a read before the ReadIndex protocol allows it, or ""."""
-    if not isinstance(answer.value, Answer) or answer.cause is None:
+    if not isinstance(answer.value, Answer):
         return ""
-    who, client, cause = answer.node, answer.peer, trace[answer.cause]
-    heard = [event for event in trace.of(Kind.DELIVER, node=who) if event.number <= cause.number]
-    asked = [event for event in heard if event.peer == client and isinstance(event.value, Request)
-             and event.value.serial == answer.value.serial and event.value.operation[0] == "read"]  # fmt: skip
-    if not asked:
+    who, client, serial = answer.node, answer.peer, answer.value.serial
+    sent = [event for event in trace.of(Kind.SEND) if event.number < answer.number]
+    heard = [event for event in trace.of(Kind.DELIVER, node=who) if event.number < answer.number]
+    asked = [event for event in heard if event.peer == client and event.value.serial == serial]
+    appends = [event for event in sent if isinstance(event.value, AppendEntries) and _are_peers(event.node, who)]
+    is_logged = any(
+        (one.client, one.request.serial) == (client, serial) for each in appends for one in each.value.entries
+    )
+    if not asked or asked[0].value.operation[0] != "read" or is_logged or not appends:
         return ""
-    if is_own(cause.value, cause.peer) and group_of(str(cause.peer)) == group_of(who):
-        said = [event.number for event in trace.of(Kind.SEND, node=str(cause.peer)) if event.value == cause.value]
-        if not any(asked[0].number < number < cause.number for number in said):
-            return (
-                f"{who} replies to {client}'s read because {cause.peer} confirmed that {who} is the leader. However, "
-                "that confirmation was sent before the read arrived, and a new leader may have been elected since "
-                "then. ReadIndex requires a fresh confirmation, so number your rounds of confirmation and count only "
-                "the replies to the round that you started for this read."
-            )
-    spoke = [event.value for event in trace.of(Kind.SEND, node=who)
-             if isinstance(event.value, AppendEntries) and event.number < answer.number]  # fmt: skip
+    spoke = [event.value for event in appends if event.node == who]
     term = max((one.term for one in spoke), default=0)
+    if term < max(event.value.term for event in appends):
+        since = [event for event in heard if event.number > asked[0].number and _are_peers(str(event.peer), who)]
+        return _unconfirmed_read(trace, asked[0], since, term)
     own = min((entry.index for one in spoke for entry in one.entries if entry.term == term), default=None)
-    sure = [event for event in heard if isinstance(event.value, Appended) and event.value.term == term]
-    if spoke and (own is None or not any(event.value.index >= own for event in sure)):
+    sure = {event.peer for event in heard if isinstance(event.value, Appended) and event.value.term == term
+            and own is not None and event.value.index >= own}  # fmt: skip
+    if 2 * (1 + len(sure)) <= sum(_are_peers(name, who) for name in trace.names):
         return (
             f"{who}, the leader of term {term}, replies to {client}'s read before it knows which entries earlier "
-            "leaders have committed, so the value may be stale. ReadIndex requires a new leader to append a no-op "
-            "entry, and to serve reads only after that entry is committed."
+            "leaders have committed. ReadIndex requires a new leader to append a no-op entry, and to serve reads only "
+            "after that entry is committed."
+        )
+    return ""
+
+
+def _are_peers(name: str, server: str) -> bool:
+    """Return whether a node is a server of the same replica group as `server`."""
+    return is_server(name) and group_of(name) == group_of(server)
+
+
+def _unconfirmed_read(trace: Trace, asked: Event, since: list[Event], term: int) -> str:
+    """Explain a read that a server answers after `term` has ended, given what its peers sent it `since` the request."""
+    who, client = asked.node, asked.peer
+    servers = sum(_are_peers(name, who) for name in trace.names)
+    peers = sorted({str(event.peer) for event in since})
+    if not peers:
+        return (
+            f"{who} replies to {client}'s read without hearing from another server, using only its local state, "
+            "although a newer leader has been elected. Append the read to the log like a write or, in step 6, have a "
+            "majority confirm that you are still the leader."
+        )
+    deposed = f"{who} replies to {client}'s read although a newer leader has been elected."
+    if 2 * (1 + len(peers)) <= servers:
+        return (
+            f"{deposed} Since the read arrived, it has heard only from {' and '.join(peers)}, which makes "
+            f"{1 + len(peers)} of {servers} servers. The read quorum must be a majority, so check how many "
+            "confirmations you wait for."
+        )
+    later = {(event.node, event.value) for event in trace.of(Kind.SEND) if event.number > asked.number}
+    if old := [event.peer for event in since if (event.peer, event.value) not in later]:
+        return (
+            f"{deposed} The confirmation from {old[-1]} was sent before the read arrived, so it says nothing about who "
+            "leads now. Number your rounds of confirmation, and count only the replies to a round that began after "
+            "the read arrived."
+        )
+    if moved_on := [turn.server for turn in turns(trace) if turn.server in peers and turn.term > term]:
+        return (
+            f"{deposed} It seems to count a confirmation from {moved_on[0]}, which has already seen a higher term. "
+            "Does a follower check the term before it confirms a leader, and does the leader check the reply's term?"
         )
     return ""

@@ -14,7 +14,7 @@ from distlib.project.messages import Answer, Request
 from distlib.runtimes.trace import Event, Kind, Trace
 
 STILL_TALKS = 10
-"""If the groups exchange at least this many messages, the hints assume that lost messages are being retransmitted."""
+"""A name from release 0.5.0: the number of messages between the groups that suggests retransmission."""
 
 
 class Told(NamedTuple):
@@ -58,6 +58,13 @@ def crashed(trace: Trace, first: Event, last: Event, group: str) -> bool:
     """Return whether any server in `group` crashed between two events."""
     crashes = [event.number for event in trace.of(Kind.CRASH) if group_of(event.node) == group]
     return any(first.number < number < last.number for number in crashes)
+
+
+def _crashes(trace: Trace) -> list[Event]:
+    """Return the crashes that can affect a handoff or a swap: of servers that restart or contact the other group."""
+    starts = [event.node for event in trace.of(Kind.START)]
+    talkers = {event.node for event in trace.of(Kind.SEND) if is_between(event)}
+    return [event for event in trace.of(Kind.CRASH) if starts.count(event.node) > 1 or event.node in talkers]
 
 
 def is_between(event: Event) -> bool:

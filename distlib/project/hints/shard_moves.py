@@ -8,9 +8,11 @@ from __future__ import annotations
 from itertools import pairwise
 
 from distlib.project._names import group_of, is_server
+from distlib.project.hints import _restores
+from distlib.project.hints._observation import replies
 from distlib.project.hints.key_swaps import explain_swap, explain_waiting_swap
-from distlib.project.hints.raft import explain_stuck
-from distlib.project.hints.shard_events import STILL_TALKS, Told, came_again, crashed, is_between, requests, told
+from distlib.project.hints.raft import _broken_rule, explain_stuck
+from distlib.project.hints.shard_events import Told, _crashes, came_again, crashed, is_between, requests, told
 from distlib.project.messages import Request
 from distlib.runtimes.trace import Event, Kind, Trace
 
@@ -34,6 +36,21 @@ def _has_two_groups(trace: Trace) -> bool:
     return any(is_server(name) and group_of(name) == "t" for name in trace.names)
 
 
+def _observe_owner(trace: Trace) -> str:
+    """Say which reply comes from a group that doesn't own the key, given that group s owns every key at first."""
+    completed = replies(trace)
+    for one in reversed([*told(trace)] if _has_two_groups(trace) else []):
+        moves = [each for each in completed if each.operation == ("move", one.key)]
+        count = sum(each.completed.number < one.event.number for each in moves)
+        if group_of(one.server) != "st"[count % 2] and one.operation[0] != "move":
+            since = f"client {moves[0].invoked.node} has been told that it moved there" if count else "it hasn't moved"
+            return (
+                f"{one.server} replies to {one.client}'s request for {one.key}, but {one.key} belongs to group "
+                f"{'st'[count % 2]}, because {since}."
+            )
+    return ""
+
+
 def twice(trace: Trace, one: Told, before: list[Told]) -> str:
     """Return a hint if a migration caused a request to be executed twice, or ""."""
     letter = next((letter for letter in one.text if one.text.count(letter) > 1), "")
@@ -43,14 +60,13 @@ def twice(trace: Trace, one: Told, before: list[Told]) -> str:
               and event.value.operation[-1] == letter}  # fmt: skip
     if len(groups) > 1:
         return (
-            f"“{letter}” was appended to {one.key} in one group, and appended again in the other group after {one.key} "
-            "had moved there. To deduplicate requests across a migration, hand off the last reply to each client "
-            "together with the value."
+            f"Both groups receive the request to append “{letter}”, so each probably executed it once. To deduplicate "
+            "requests across a migration, hand off the last reply to each client together with the value."
         )
     return (
-        f"{one.server} appends “{letter}” to {one.key} twice, because an incoming key brought an older deduplication "
-        "table that overwrote its own. When you merge the two tables, keep the reply with the higher serial number "
-        "for each client."
+        f"Only one group receives the request to append “{letter}”, so an incoming key may have brought an older "
+        "deduplication table that overwrote the group's own. When you merge the two tables, keep the reply with the "
+        "higher serial number for each client."
     )
 
 
@@ -64,9 +80,8 @@ def in_two_places(trace: Trace, one: Told, before: list[Told]) -> str:
         return ""
     if not before or not moves:
         return (
-            f"{one.server} replies to {one.client}'s request for {one.key}, although its group has never owned that "
-            "key. The field `keys` lists the keys that a group owns initially, and a server must ignore requests for "
-            "any key that its group doesn't own."
+            f"{one.server}'s group has never owned {one.key}. The field `keys` lists the keys that a group owns "
+            "initially, and a server must ignore requests for any key that its group doesn't own."
         )
     return still_there(trace, one.event, one.key)
 
@@ -89,26 +104,26 @@ def still_there(trace: Trace, answer: Event, key: str) -> str:
     asked = [each for each in moves if group_of(each.node) == group and each.number < answer.number]
     if not asked:
         return ""
-    two = f"{who} still serves {key} after it has moved to the other group, so {key} now has two owners."
+    two = f"{who} still serves {key} after its group was asked to hand it off."
     if was_asked_before(trace, answer, asked[-1]):
         return (
-            f"{two} The group still owned {key} when {answer.peer}'s request arrived, but a move was applied first. "
-            "Check ownership again when you apply a log entry or reply to a read."
+            f"{two} The group still owned {key} when {answer.peer}'s request arrived, so the server may have "
+            "checked only then. Check ownership again when you apply a log entry or reply to a read."
         )
     if came_again(trace, asked[-1], answer, group):
         return (
-            f"{two} A duplicate of an old handoff message arrived much later. Give each key a version number that "
-            "increases with every move, and ignore any handoff that isn't newer than the version you know."
+            f"{two} A duplicate of an old message from the other group arrived in between, and may have brought the "
+            "key back. Count each key's moves, and ignore any handoff that isn't newer than the count you know."
         )
     if crashed(trace, asked[-1], answer, group) and asked[-1].node == who:
         return (
-            f"{two} After a crash, {who} has forgotten that it handed off the key. Save the change of ownership before "
-            "you send the handoff."
+            f"{two} It crashed in between, so it has probably forgotten that it handed off the key. Save the change of "
+            "ownership before you send the handoff."
         )
     if asked[-1].node != who:
         return (
-            f"{two} {asked[-1].node} handed off the key, but the new leader {who} doesn't know that. Append the move "
-            "to the log, and send the handoff only after that entry is committed."
+            f"{two} The request went to {asked[-1].node}, and the new leader {who} may never have learned of it. "
+            "Append the move to the log, and send the handoff only after that entry is committed."
         )
     return f"{two} As soon as you hand off a key, you must ignore all requests for it."
 
@@ -117,26 +132,26 @@ def lost(trace: Trace, one: Told, before: list[Told]) -> str:
     """Return a hint if an acknowledged write was lost during a migration, or ""."""
     if one.operation[0] == "move" or not (gone := {*"".join(each.text for each in before)} - {*one.text}):
         return ""
-    what = f"The value of {one.key} on {one.server} is missing “{min(gone)}”, so an acknowledged write has been lost."
     last = next(each.event for each in reversed(before) if min(gone) in each.text)
     if group_of(last.node) != group_of(one.server) and (says := still_there(trace, last, one.key)):
         return says
     if came_again(trace, last, one.event, group_of(one.server)):
         if crashed(trace, last, one.event, group_of(one.server)):
             return (
-                f"{what} After a crash, and before the server knew which entries were committed, a duplicate handoff "
-                f"of {one.key} arrived. Check the handoff's version again when you apply its log entry."
+                f"A duplicate message from the other group arrives after a crash, perhaps before {one.server} knows "
+                "which entries are committed. Do you check the handoff's version again when you apply its log entry?"
             )
         return (
-            f"{what} A duplicate of an old handoff message overwrote the newer value of {one.key}. Give each key a "
-            "version number that increases with every move, and ignore any handoff that isn't newer than the version "
-            "you know."
+            "A duplicate message from the other group arrives in between, so an old handoff probably overwrote the "
+            f"newer value of {one.key}. Give each key a version number that increases with every move, and ignore any "
+            "handoff that isn't newer than the version you know."
         )
-    if crashed(trace, last, one.event, group_of(one.server)):
-        return f"{what} The server received {one.key} but lost it in a crash. Save a handoff before you acknowledge it."
+    if group_of(last.node) == group_of(one.server):
+        return ""
     return (
-        f"{what} The handoff must carry the value that the key has when it leaves, and the new owner must not serve "
-        "the key until that value has arrived."
+        f"The two replies come from different groups, so “{min(gone)}” probably went missing in the handoff. The "
+        "handoff must carry the value that the key has when it leaves, and the new owner must not serve the key until "
+        "that value has arrived."
     )
 
 
@@ -150,47 +165,51 @@ def misplaced(trace: Trace, one: Told, before: list[Told]) -> str:
     again = [event for event in came if event.value == came[0].value and group_of(event.node) != group_of(came[0].node)]
     if again and any(is_between(event) and event.node == again[0].node for event in trace.of(Kind.SEND)):
         return (
-            f"Client {mover} asked to move {key} once, but the key moved twice, because {again[0].node} mistook a "
-            f"duplicate of the request for a new one. Include the reply to {mover} in the handoff of {key}, so that "
-            "the new owner can deduplicate the request."
+            f"Both groups receive {mover}'s one request to move {key}, so the key probably moved twice. Include the "
+            f"reply to {mover} in the handoff of {key}, so that the new owner can deduplicate the request."
         )
     if any(is_between(event) for event in trace.of(Kind.SEND)) and (says := still_there(trace, one.event, key)):
         return says
-    return (
-        f"Client {mover} was told that {key} has moved, but {one.server} still serves it. Once a move has been "
-        "acknowledged, only the new owner may reply to requests for that key."
-    )
+    if group_of(one.server) != "st"[1 - len(moves) % 2]:
+        return ""
+    return "Once a move has been acknowledged, only the new owner may reply to requests for that key."
 
 
 def explain_waiting(trace: Trace, client: str) -> str:
     """Return a hint that explains why a client never gets a reply, or "" if the run has only one replica group."""
     if not _has_two_groups(trace):
         return ""
-    if any(event.value.operation[0] == "swap" for event in requests(trace)):
-        return explain_waiting_swap(trace)
-    if said := explain_stuck(trace):
+    if said := explain_stuck(trace) or _broken_rule(trace) or _restores.explain_waiting(trace):
         return said
-    crashes = trace.of(Kind.CRASH)
-    if crashes and group_of(crashes[-1].node) == "t":
+    operations = {event.value.operation[0] for event in requests(trace)}
+    if "swap" in operations:
+        return explain_waiting_swap(trace)
+    return _waiting_move(trace) if "move" in operations else ""
+
+
+def _waiting_move(trace: Trace) -> str:
+    """Return a guess at why a migration never completes, or ""."""
+    sent = [event for event in trace.of(Kind.SEND) if is_between(event)]
+    if crashes := _crashes(trace):
+        who = crashes[-1].node
+        if any(is_between(event) and event.number < crashes[-1].number for event in trace.of(Kind.DELIVER, node=who)):
+            return (
+                f"{who} crashes after it has heard from the other group, so it may have received a key and then lost "
+                "it. Save a handoff before you acknowledge it."
+            )
         return (
-            f"Client {client} waits forever, because {crashes[-1].node} received a key and then lost it in a crash. "
-            "Save a handoff before you acknowledge it."
+            f"{who} crashes, so it may have given up a key and then forgotten to hand it off. Save the pending handoff "
+            "before you acknowledge the move, and retransmit it until the other group acknowledges it."
         )
-    if crashes:
+    if not sent:
         return (
-            f"Client {client} waits forever, because {crashes[-1].node} gave up a key and then crashed, leaving the "
-            "key without an owner. Save the pending handoff before you acknowledge the move, and retransmit it until "
-            "the other group acknowledges it."
+            "Neither group ever sends a message to the other. To move a key, its owner should send it to the servers "
+            "in `others`, using a message type that you define, and reply to the client with an empty string."
         )
-    if not any(one.operation[0] == "move" for one in told(trace)):
-        if 0 < sum(is_between(event) for event in trace.of(Kind.SEND)) < STILL_TALKS:
-            return "The handoff message was lost. Retransmit it periodically until the other group acknowledges it."
+    arrived = {(event.peer, event.value) for event in trace.of(Kind.DELIVER)}
+    if lost := [event for event in sent if (event.node, event.value) not in arrived]:
         return (
-            "A client asks to move a key but never gets a reply. The group that owns the key should send it to the "
-            "servers in `others`, using a message type that you define, and reply to the client with an empty string."
+            f"A message from {lost[-1].node} to the other group is lost and never sent again. If it is a handoff, "
+            "retransmit it periodically until the other group acknowledges this particular move."
         )
-    return (
-        f"Client {client} waits forever, because a key has left one group but never reached the other. The handoff "
-        "message can be lost, so retransmit it periodically until the other group acknowledges this particular move. "
-        "An acknowledgement of an earlier move doesn't count."
-    )
+    return ""
