@@ -2,7 +2,7 @@
 
 A bet is a cell that contains `my_bet = …`. The rest of the chapter builds on the result, so it stays hidden until the
 reader enters a number or skips the bet (`book/_static/bet.js`). In print, or without JavaScript, nothing is hidden. If
-the cell contains only imports and the bet, it is folded.
+the cell contains only imports and constants, such as the bet, it is folded.
 
 The page can report the reader's error if the output gives the result on the same line as the bet, or on the line above:
 
@@ -93,10 +93,19 @@ def described(printed: str, asked: str) -> dict[str, Any]:
 
 
 def is_only_setup(code: str) -> bool:
-    """Return whether a bet's cell has imports, and no other statement apart from the bet."""
+    """Return whether a bet's cell has imports, and otherwise only sets the bet and constants.
+
+    >>> is_only_setup("import math; log = 'abc'; my_bet = 1 / 3"), is_only_setup("import math; my_bet = 1; x = f()")
+    (True, False)
+    """
     statements = ast.parse(code).body
-    imports = [one for one in statements if isinstance(one, ast.Import | ast.ImportFrom)]
-    return bool(imports) and len(statements) == len(imports) + 1
+    others = [one for one in statements if not isinstance(one, ast.Import | ast.ImportFrom)]
+    return len(others) < len(statements) and all(map(_sets_bet_or_constant, others))
+
+
+def _sets_bet_or_constant(statement: ast.stmt) -> bool:
+    is_constant = isinstance(statement, ast.Assign) and isinstance(statement.value, ast.Constant)
+    return is_constant or bool(BET.match(ast.unparse(statement)))
 
 
 def place_fields(app: Sphinx, doctree: nodes.document, page: str) -> None:
