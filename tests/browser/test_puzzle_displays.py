@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from functools import cache
 from typing import NamedTuple
 
 import pytest
 
 from distlib import explore
+from distlib.browser._board import standalone
 from distlib.browser._board.board import Board
 from distlib.browser._board.cell_to_board import PUZZLE
 from distlib.browser._board.displays.puzzles import DISPLAYS
@@ -96,3 +98,28 @@ def test_the_cache_shows_who_holds_its_lock_and_who_is_refused_when_bob_is_locke
         )
         assert cache["status"]["text"] == "locked for Ann"
         assert [(entry["text"], entry["tag"]) for entry in cache["entries"]] == [("Bob", "refused")]
+
+
+def test_bob_hears_that_he_must_wait_before_the_win_is_stamped():
+    last = tour("a page for two").wins[0]["won"]["aftermath"][-1]["event"]
+    assert (last["kind"], last["node"], last["envelope"]["text"]) == ("deliver", "r2", "Wait")
+
+
+def test_the_photo_button_says_what_it_will_do_next():
+    phones = [scene["nodes"][0] for scene in tour("back from the dead").scenes]
+    labels = {(phone["figure"], timer["text"]) for phone in phones for timer in phone["timers"]}
+    assert {pair for pair in labels if pair[1] != "Sync"} == {("", "Take a photo"), ("party.jpg", "Delete it")}
+
+
+def test_a_crash_during_start_up_is_told_in_the_words_of_the_story():
+    boots = [move["outcomes"][0] for move in tour("one yes").board.scene("")["moves"] if move["kind"] == "other"]
+    missed = {boot["missed"]["node"]: boot["missed"]["effect"] for boot in boots}
+    assert missed["customer"]["envelope"]["text"] == "Pay Bob"
+    assert not any(boot["label"] for boot in boots)
+
+
+@pytest.mark.parametrize("name", PUZZLES)
+def test_every_symbol_is_an_icon_that_the_board_can_draw(name):
+    icons = {*re.findall(r'(?m)^    (\w+): "M', standalone.script()), "$"}
+    for scene in tour(name).scenes:
+        assert {part["symbol"] for part in (*scene["nodes"], *scene["stake"]["tokens"])} <= icons

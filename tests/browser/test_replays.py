@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import re
 from importlib import import_module
-from itertools import pairwise
 
 import pytest
 from docutils.nodes import make_id
@@ -98,17 +97,23 @@ def test_the_old_raft_leader_replaces_its_uncommitted_entry():
     assert [row[1] for row in rows[-3:]] == [("+2", "term 1", False), ("+2", "term 2", False), ("+2", "term 2", True)]
 
 
-@pytest.mark.parametrize("chapter", ["consistency/consensus", "consistency/paxos", "file_systems/replication"])
-def test_the_label_of_a_save_differs_from_what_the_disk_showed_before(chapter):
-    saves = [
-        (effect["disk"], card["disk"])
-        for before, frame in pairwise(REPLAYS[chapter].script().film()["frames"])
-        for card in before["scene"]["nodes"]
-        for effect in frame["event"]["effects"]
-        if effect["kind"] == "save" and card["id"] == frame["event"]["node"]
-    ]
-    assert saves
-    assert [new for new, old in saves if new == old] == []
+@EVERY_REPLAY
+def test_a_save_either_has_a_new_label_or_says_that_it_changes_nothing(chapter):
+    frames = REPLAYS[chapter].script().film()["frames"]
+    shown = {card["id"]: card["disk"] for card in frames[0]["scene"]["nodes"]}
+    for event in (frame["event"] for frame in frames[1:]):
+        for save in (effect for effect in event["effects"] if effect["kind"] == "save"):
+            assert (save["disk"] == shown[event["node"]]) == save.get("isRepeat", False), event
+            shown[event["node"]] = save["disk"]
+
+
+def test_raft_keeps_its_log_on_disk_crowns_its_leader_and_has_headings():
+    frames = REPLAYS["consistency/consensus"].script().film()["frames"]
+    for card in (card for frame in frames for card in frame["scene"]["nodes"]):
+        assert card["isLogOnDisk"] == (card["id"] != "client")
+        assert (card["symbol"] == "crown") == (card["status"]["text"] == "leader")
+    headed = [frame["event"]["kind"] for frame in frames if "phase" in frame]
+    assert headed == ["timer", "deliver", "deliver", "timer", "timer", "start"]
 
 
 def test_a_paxos_acceptor_accepts_the_same_value_in_both_ballots():

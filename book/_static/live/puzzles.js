@@ -22,7 +22,7 @@ book.levels = {};
   const onTheCover = (place, name) => {
     const [hasty, careful] = namesOf(place);
     const open = (other) => async () => {
-      await show(place, other);
+      (await show(place, other))?.view.bringIntoView({ withStory: true });
       place.querySelector("button.db-letter")?.focus({ preventScroll: true });
     };
     if (name === hasty) return { opensNormally: true, showsDeadEnds: true, onward: { label: "Now try the fix", go: open(careful) } };
@@ -31,12 +31,14 @@ book.levels = {};
     return { demandsTest: true, reading, onward: { label: "More puzzles", go: () => location.assign("puzzles.html") } };
   };
 
-  /* A solved puzzle leads to the next one, and to the chapter that its explanation links to. */
+  /* A solved puzzle leads to the next unsolved one, and to the chapter that its explanation links to. */
   const afterPuzzle = (place) => {
-    const next = places[places.indexOf(place) + 1]?.closest("section");
+    const here = places.indexOf(place);
+    const others = [...places.slice(here + 1), ...places.slice(0, here)].map((other) => other.closest("section"));
+    const next = () => others.find((section) => !section.matches(".solved")) ?? others[0];
     const chapter = place.closest("section").querySelector(".why a[href*='chapters/']");
     return {
-      onward: next && { label: "Next puzzle", go: () => location.assign(`#${next.id}`) },
+      onward: others[0] && { label: "Next puzzle", go: () => location.assign(`#${next().id}`) },
       reading: chapter && { label: "Read the chapter", go: () => chapter.click() },
     };
   };
@@ -48,7 +50,7 @@ book.levels = {};
       button.classList.toggle("is-solved", Boolean(book.store.get(SOLVED + name)));
       button.ariaCurrent = name === current;
       button.onclick = async () => {
-        await show(place, name);
+        (await show(place, name))?.view.bringIntoView({ withStory: true });
         place.querySelector(".board-levels [aria-current=true]").focus({ preventScroll: true });
       };
       list.append(button);
@@ -60,7 +62,7 @@ book.levels = {};
     watcher.unobserve(place);
     place.dataset.shown = name;
     const level = await load(name);
-    if (place.dataset.shown !== name) return;
+    if (place.dataset.shown !== name) return undefined;
     const cell = place.closest(".cell");
     const number = book.cells.all.indexOf(cell);
     const options = { run, link: (steps) => book.link.write("d", { board: name, run: steps }) };
@@ -69,11 +71,11 @@ book.levels = {};
       options.notice = "Your first move starts Python, which is a download of 16 MB the first time.";
     }
     if (cell.matches(".puzzle")) {
-      dsBoard.play(place, { ...level, title: "" }, { ...options, ...afterPuzzle(place), isPuzzle: true }); // the heading has the title
-    } else {
-      dsBoard.play(place, level, { ...options, ...onTheCover(place, name) });
-      place.prepend(tabs(place, name));
+      return dsBoard.play(place, { ...level, title: "" }, { ...options, ...afterPuzzle(place), isPuzzle: true }); // the heading has the title
     }
+    const game = dsBoard.play(place, level, { ...options, ...onTheCover(place, name) });
+    place.prepend(tabs(place, name));
+    return game;
   };
 
   const watcher = new IntersectionObserver(

@@ -26,7 +26,7 @@ from typing import Any, TypeAlias, TypeVar
 
 from distlib.browser._board.display import Display, Happening
 from distlib.browser._board.scene import Json, Painter
-from distlib.browser.game import MOST_STATES_AT_ONCE, Ahead, Game, Step, WithoutFaults
+from distlib.browser.game import MOST_STATES_AT_ONCE, Ahead, Game, Step, WithoutFaults, _say_boot
 from distlib.figures.wording import words
 from distlib.node import CancelTimer, Choose, Node, ReadClock
 from distlib.runtimes.explorer.state_space import FIELD, Move
@@ -228,7 +228,11 @@ class Board(Game):
 
     def _boot_move(self, step: Step) -> Json:
         label = f"{self.display.name(step.name)} {step.said}"
-        outcome = {"step": step.letters, "label": label, "effects": [], "cuts": [], "note": ""}
+        outcome: Json = {"step": step.letters, "label": label, "effects": [], "cuts": [], "note": ""}
+        reaction = step.move.reaction
+        if reaction is not None and reaction.crashed and step.said == _say_boot(self.space, step.move):
+            effect = self.painter.effect(step.name, _script(step.move)[reaction.applied])
+            outcome |= {"label": "", "missed": {"node": step.name, "effect": effect}}
         return {"key": f"boot {step.letters}", "kind": "other", "node": step.name, "outcomes": [outcome]}
 
     def _moves(self, state: int) -> list[Json]:
@@ -325,7 +329,7 @@ class Board(Game):
                 source, message = self._message_of(move)
                 event["envelope"] = self.painter.envelope(source, step.name, message)
             elif move.event is Kind.TIMER:
-                event["timer"] = self.painter.timer(step.name, move.subject)
+                event["timer"] = self.painter.timer(step.name, move.subject, self.space.world(state))
             frames.append({"scene": self._picture_of(step.state), "event": event})
             state = step.state
         return frames
@@ -357,12 +361,18 @@ class Board(Game):
         while waiting and len(ways) < MOST_STATES_AT_ONCE:
             state = waiting.popleft()
             if self.display.harm(self.space.world(state)):
-                return ways[state]
+                return [*ways[state], *self._bad_news(state)]
             for step in self._steps(state):
                 if step.state not in ways and not (step.move.reaction and step.move.reaction.crashed):
                     ways[step.state] = [*ways[state], step]
                     waiting.append(step.state)
         return []
+
+    def _bad_news(self, state: int) -> list[Step]:
+        """Return the delivery that tells the victim about the harm, if there is one."""
+        deliveries = (step for step in self._steps(state) if step.move.event is Kind.DELIVER and not _is_cut(step.move))
+        news = [step for step in deliveries if self.display.brings_bad_news(step.name, self._message_of(step.move)[1])]
+        return news[:1]
 
 
 def _meaning(claim: Any) -> str:

@@ -27,6 +27,7 @@ class CarefulBanks(Banks):
         "One line has moved: the coordinator now writes its decision to disk before announcing it. In return, you may "
         "lose or resend any message, and crash any machine."
     )
+    key_sentence = 0
     goal = "Make $40 vanish again, or decide that nobody can."
     hint = "Try the same trick: pull the plug as soon as one bank has been told, and then restart the coordinator."
     why = "The decision is on disk before any bank hears it, so no crash can change the answer. Save, then send."

@@ -21,6 +21,14 @@ from distlib.runtimes.trace import Kind
 
 __all__ = ["Display", "Entry", "Happening", "Label", "Stake", "Token", "plain"]
 
+_SYMBOLS = {
+    **dict.fromkeys(("client", "customer", "reader", "writer", "producer", "ann", "bob", "cat"), "person"),
+    **dict.fromkeys(("coordinator", "controller", "directory"), "hub"),
+    **dict.fromkeys(("database", "db", "disk", "store"), "disk"),
+    **{"cache": "bolt", "liar": "mask", "lock": "lock", "shop": "shop", "warehouse": "parcel"},
+}
+"""The icons that a node's name suggests."""
+
 
 class Label(NamedTuple):
     """A short text with a tone, and an optional second line in smaller type."""
@@ -34,7 +42,8 @@ class Entry(NamedTuple):
     """One box in a row on a node's card, such as an entry of a log.
 
     Boxes with the same `shade` have the same colour, and `tag` is a small caption such as a term number. A box is
-    filled if it `is_firm` (committed, say), and has a dashed outline otherwise.
+    filled if it `is_firm` (committed, say), and has a dashed outline otherwise. A negative `shade` leaves
+    only the text.
     """
 
     text: str
@@ -44,7 +53,10 @@ class Entry(NamedTuple):
 
 
 class Token(NamedTuple):
-    """A coin, a parcel or anything else that can be counted. A gap separates tokens of different groups."""
+    """A coin, a parcel or anything else that can be counted. A gap separates tokens of different groups.
+
+    `symbol` is a character, or the name of an icon in `static/board/dom.js`.
+    """
 
     symbol: str
     group: int = 0
@@ -92,6 +104,8 @@ class Display:
     title: str = ""
     story: str = ""
     """Two or three sentences that introduce the actors and the protocol."""
+    key_sentence: int | None = None
+    """The index of the story's sentence that is highlighted, because it states the rule that is under test."""
     goal: str = ""
     """What the player must bring about. By default, the board names the claims."""
     normal: str = ""
@@ -108,6 +122,10 @@ class Display:
     def name(self, name: str) -> str:
         """Return the name on a node's card."""
         return name
+
+    def symbol(self, name: str, world: World) -> str:
+        """Return the icon on a node's card, by its name in `static/board/dom.js`."""
+        return _SYMBOLS.get(name.rstrip("0123456789"), "server")
 
     def status(self, name: str, world: World) -> Label:
         """Return the status of a running node. The default is the node's own `label`."""
@@ -135,6 +153,10 @@ class Display:
         text = "" if saved is None else plain(saved)
         return "" if text == "none" else text
 
+    def beside_log(self, name: str, saved: Any) -> str | None:
+        """Return the rest of the disk's contents if the node's entries are a log on that disk, and otherwise None."""
+        return None
+
     def message(self, message: Any) -> Label:
         """Return the label of a message's envelope."""
         if not is_dataclass(message) or isinstance(message, type):
@@ -146,6 +168,10 @@ class Display:
     def timer(self, name: str, timer: Hashable) -> str:
         """Return the label of the button that fires a timer."""
         return f"Timer: {words(timer)}"
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Return the label of a timer's button in a given state. Override this if its effect depends on the state."""
+        return self.timer(name, timer)
 
     def operation(self, name: str, effect: Any) -> str:
         """Return the line of a client's to-do list for an `Invoke` or a `Complete` effect."""
@@ -166,3 +192,7 @@ class Display:
         A claim may be violated before any harm is visible. The board then continues the run until it is.
         """
         return ""
+
+    def brings_bad_news(self, target: str, message: Any) -> bool:
+        """Return whether this message tells the victim about the harm, so that the board delivers it after a win."""
+        return False

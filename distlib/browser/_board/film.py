@@ -96,6 +96,9 @@ def _event(painter: Painter, group: list[Event], before: World, after: World) ->
     """Describe the events of one frame."""
     first, name = group[0], group[0].node
     effects = [line for event in group if (line := _effect(painter, event))]
+    saves = [line for line in effects if line["kind"] == "save"]
+    if len(saves) == 1 and same(before.saved[name], after.saved[name]):
+        saves[0]["isRepeat"] = True
     is_unchanged = bool(name) and same(before.nodes[name], after.nodes[name])
     is_ignored = first.kind is Kind.DELIVER and len(group) == 1 and is_unchanged
     kind = "continue" if first.kind in EFFECTS else first.kind.value
@@ -105,7 +108,7 @@ def _event(painter: Painter, group: list[Event], before: World, after: World) ->
     elif first.kind is Kind.DUPLICATE:
         told["envelope"] = painter.envelope(name, first.peer or "", first.value)
     elif first.kind is Kind.TIMER:
-        told["timer"] = painter.timer(name, first.value)
+        told["timer"] = painter.timer(name, first.value, before)
     if first.kind in EXPLAINED:
         step = Happening(first.kind, name, first.value, first.peer, before, after, is_ignored)
         told["note"] = painter.display.explain(step)

@@ -44,7 +44,7 @@ class Painter:
         display = self.display
         texts = {key: getattr(display, key) for key in ("title", "story", "goal", "normal", "hint", "why")}
         top = [name for name in display.top if name in self.names] or self.names[: max(1, len(self.names) // 2)]
-        return {**texts, "top": [*top]}
+        return {**texts, "top": [*top], "keySentence": display.key_sentence}
 
     def scene(self, world: World, timers: Mapping[str, Iterable[Any]]) -> Json:
         """Return the scene for a state, given each node's pending timers."""
@@ -59,9 +59,9 @@ class Painter:
         label = self.display.message(message)
         return {"id": f"{source}>{target} {words(message)}", "from": source, "to": target, **label._asdict()}
 
-    def timer(self, name: str, timer: Any) -> Json:
+    def timer(self, name: str, timer: Any, world: World) -> Json:
         """Return a timer's button. One that the display has named may stand for a person's action."""
-        text = self.display.timer(name, timer)
+        text = self.display.action(name, timer, world)
         return {"id": f"{name} {words(timer)}", "text": text, "isNamed": text != Display().timer(name, timer)}
 
     def effect(self, name: str, effect: object) -> Json:
@@ -88,16 +88,20 @@ class Painter:
         changing = [field for field in _fields(example) if field in self._changing[name]]
         memory = None if example is None else display.memory(name, example, changing)
         entries = display.entries(name, world)
+        beside_log = display.beside_log(name, saved)
+        disk = display.disk(name, saved) if beside_log is None else beside_log
         return {
             "id": name,
+            "symbol": display.symbol(name, world),
             "name": display.name(name),
             "isUp": node is not None,
             "status": (Label("") if node is None else display.status(name, world))._asdict(),
             "figure": display.figure(name, world),
             "entries": None if entries is None else [entry._asdict() for entry in entries],
             "memory": None if memory is None else _pairs(() if node is None else memory),
-            "disk": display.disk(name, saved) if name in self._has_disk else None,
-            "timers": [self.timer(name, timer) for timer in timers],
+            "disk": disk if name in self._has_disk or beside_log is not None else None,
+            "isLogOnDisk": beside_log is not None,
+            "timers": [self.timer(name, timer, world) for timer in timers],
         }
 
     def _stake(self, world: World) -> Json | None:

@@ -20,6 +20,7 @@ class _Audit(Story):
         "behind, so the payment will be dated 2:00. A bank that has heard of the payment makes the auditor wait for "
         "it. Envelopes on the same route stay in order."
     )
+    key_sentence = -2
     goal = "Make the auditor’s total come to anything but $200."
     normal = "When the payment gets there first, the auditor waits for it, and finds $90 and $110."
     hint = "Let one bank answer the auditor before it hears of the payment. What will the other bank say?"
@@ -29,6 +30,7 @@ class _Audit(Story):
     )
     top = ("writer", "reader")
     names: ClassVar = {"writer": "Payment app", "reader": "Auditor", "x": "Alice’s bank", "y": "Bob’s bank"}
+    symbols: ClassVar = {"writer": "phone", "reader": "lens", "x": "bank", "y": "bank"}
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]

@@ -39,6 +39,10 @@ class Banks(Display):
         """Return the owner's bank, the coordinator or Alice's app."""
         return f"{OWNERS[name]}’s bank" if name in OWNERS else {"customer": "Alice’s app"}.get(name, "Coordinator")
 
+    def symbol(self, name: str, world: World) -> str:
+        """Return the icon of a bank, the coordinator or Alice's app."""
+        return "bank" if name in OWNERS else {"customer": "phone"}.get(name, "hub")
+
     def figure(self, name: str, world: World) -> str:
         """Return a bank's balance."""
         return f"${self.balance(name, world)}" if name in OWNERS else ""
@@ -146,6 +150,7 @@ class HastyBanks(Banks):
         "Alice is paying Bob $40, using two-phase commit: both banks vote, and a coordinator tells them to commit or "
         "to abort. This coordinator announces its decision first and writes it to disk afterwards."
     )
+    key_sentence = -1
     goal = "Get one bank to commit and the other to abort."
     normal = "When nothing fails, both banks vote yes, both commit, and the $40 arrives."
     hint = "A crash erases memory, but not the disk. What if only one bank has been told when the coordinator crashes?"

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Happening, Label, Stake
+from distlib.browser._board.display import Display, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -22,6 +22,7 @@ class _Branches(Story):
         "marker. It also counts money that arrives from a branch before that branch’s marker. Envelopes between two "
         "branches stay in order."
     )
+    key_sentence = -2
     goal = "Make the finished count come to anything but $300."
     normal = "When no money is moving, each branch notes $100, and the count comes to $300."
     hint = "Start the count while a payment is in flight. Can that money be missed, or counted twice?"
@@ -30,6 +31,7 @@ class _Branches(Story):
         "and otherwise it is still in the balance that the sender noted. This is the Chandy–Lamport snapshot."
     )
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
+    symbols: ClassVar = dict.fromkeys(names, "bank")
     timers: ClassVar = {"look": "Start the count", ("b", 10): "Pay York $10", ("c", 20): "Pay Hull $20"}
     normal_timers = (("a", "look"),)
 
@@ -69,11 +71,12 @@ class _Branches(Story):
 
     def stake(self, world: World) -> Stake:
         figures = [("Real total", f"${_TOTAL}"), ("Counted", f"${snapshot.adds_up(world)}")]
+        coins = [Token("$", is_missing=dollars >= snapshot.adds_up(world)) for dollars in range(0, _TOTAL, 20)]
         if harm := self.harm(world):
-            return Stake(harm, "bad", figures)
+            return Stake(harm, "bad", figures, coins)
         if snapshot.complete(world):
-            return Stake("This time, the count came out right.", "good", figures)
-        return Stake("The count isn’t finished yet.", "wait", figures)
+            return Stake("This time, the count came out right.", "good", figures, coins)
+        return Stake("The count isn’t finished yet.", "wait", figures, coins)
 
     def harm(self, world: World) -> str:
         return "" if snapshot.conserves(_TOTAL)(world) else "The count is wrong"

@@ -25,6 +25,7 @@ class _Chat(Story):
         "holds a message back until it has heard from both other phones, and a “Got it” counts. If it is holding "
         "both suggestions, pizza goes first."
     )
+    key_sentence = -2
     goal = "Send the friends to different restaurants."
     normal = "When envelopes arrive in the order in which they were sent, every phone shows pizza first."
     hint = "Can Ann’s phone hear from Bob’s phone without hearing about pizza?"
@@ -33,6 +34,7 @@ class _Chat(Story):
         "sushi first. This way of ordering messages works only if each sender’s envelopes arrive in order."
     )
     names: ClassVar = {"ann": "Ann’s phone", "bob": "Bob’s phone", "cat": "Cat’s phone"}
+    symbols: ClassVar = dict.fromkeys(names, "phone")
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]

@@ -54,6 +54,10 @@ class Raft(Labelled):
             return f"{term}, log: {' '.join(_command(entry.request) for entry in entries)}"
         return f"{term}, voted for {self.name(saved.voted_for)}" if saved.voted_for else term
 
+    def beside_log(self, name: str, saved: Any) -> str | None:
+        """Return a server's term, and its vote until its log has an entry from that term."""
+        return None if name.startswith("client") else self.disk(name, saved).partition(", log:")[0]
+
     def message(self, message: Any) -> Label:
         """Return a label that distinguishes heartbeats from new entries."""
         if kind_of(message) == "Request":

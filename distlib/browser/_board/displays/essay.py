@@ -5,7 +5,7 @@ from __future__ import annotations
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Happening, Label, Stake
+from distlib.browser._board.display import Display, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -24,6 +24,7 @@ class _Essay(Story):
     normal = "When nothing fails, Ann saves her essay, and it moves to the new server with the file."
     top = ("client", "directory")
     names: ClassVar = {"client": "Ann’s laptop", "directory": "Directory", "s1": "Old server", "s2": "New server"}
+    symbols: ClassVar = {"client": "laptop"}
     timers: ClassVar = {"again": "Retry", "move": "Move the file"}
     normal_timers = (("directory", "move"),)
 
@@ -94,11 +95,12 @@ class _Essay(Story):
             ("Ann was told", "Saved" if client.written else "nothing yet"),
             ("Disks with it", str(_copies(world))),
         ]
+        pages = [Token("page")] * _copies(world) or [Token("page", is_missing=True)]
         if self.harm(world):
-            return Stake("Ann was told “Saved”, but no disk has her essay.", "bad", figures)
+            return Stake("Ann was told “Saved”, but no disk has her essay.", "bad", figures, pages)
         if _copies(world):
-            return Stake("The essay is on a disk.", "good", figures)
-        return Stake("The essay isn’t on a disk yet.", "wait", figures)
+            return Stake("The essay is on a disk.", "good", figures, pages)
+        return Stake("The essay isn’t on a disk yet.", "wait", figures, pages)
 
     def harm(self, world: World) -> str:
         return "" if sharding.nothing_lost(world) else "Essay on no disk"

@@ -10,7 +10,7 @@ from distlib.browser._board.display import Display, Entry, Label, plain
 from distlib.node import Map, World
 
 Pairs = Sequence[tuple[str, str]] | None
-EMPTY_LOG = (Entry("Log: empty", is_firm=False),)
+EMPTY_LOG = (Entry("Log: empty", shade=-1, is_firm=False),)
 
 
 class Labelled(Display):
@@ -33,6 +33,13 @@ class Labelled(Display):
         if numbered and numbered[1] in self.names:
             return f"{self.names[numbered[1]]} {numbered[2]}"
         return self.names.get(name, name[:1].upper() + name[1:])
+
+    def symbol(self, name: str, world: World) -> str:
+        """Return a crown for a node that is in charge, and otherwise the icon of its role."""
+        if world.nodes[name] is not None and self.status(name, world).text in ("leader", "primary"):
+            return "crown"
+        role = self.name(name).split()[0].lower()
+        return "bank" if role == "bank" else super().symbol(role, world)
 
     def message(self, message: Any) -> Label:
         """Return the label from the table, with the message's fields filled in."""

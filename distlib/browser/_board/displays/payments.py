@@ -12,6 +12,7 @@ _TIMEOUT = "If the coordinator times out before it has both votes, it aborts. "
 
 
 class _Payment(Banks):
+    key_sentence = -1
     goal = "Make money vanish, or appear out of thin air."
     normal = HastyBanks.normal
 

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Happening, Label, Stake
+from distlib.browser._board.display import Display, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.file_systems.gossip.protocol import stays_deleted
 from distlib.node import World
@@ -30,7 +31,12 @@ class _Photo(Story):
         "took the photo back. Such a note, called a tombstone, must be kept until every device has seen it."
     )
     names: ClassVar = {"a": "Ann’s phone", "b": "Ann’s laptop"}
-    timers: ClassVar = {"gossip": "Sync", "update": "Take/delete photo"}
+    symbols: ClassVar = {"a": "phone", "b": "laptop"}
+    timers: ClassVar = {"gossip": "Sync", "update": "Take a photo"}
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        node: Any = world.nodes[name]
+        return "Delete it" if timer == "update" and node.seen.get(name) else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -52,7 +58,7 @@ class _Photo(Story):
         old: Any = step.before.nodes[step.name]
         new: Any = step.after.nodes[step.name]
         if step.subject == "update" and new.data.value:
-            return "Ann takes the photo. Press the same button again when she should delete it."
+            return "Ann takes the photo, which so far is only on her phone."
         if step.subject == "update":
             return "Ann deletes the photo, and a “deleted” note takes its place."
         if step.subject == "gossip" and old.data != new.data:
@@ -69,10 +75,11 @@ class _Photo(Story):
         phone: Any = world.nodes["a"]
         laptop: Any = world.nodes["b"]
         figures = [("Laptop", _content(laptop.data)), ("Phone", _content(phone.data))]
+        photos = [Token("photo", is_missing=not device.data.value) for device in (laptop, phone)]
         if harm := self.harm(world):
-            return Stake(harm, "bad", figures)
+            return Stake(harm, "bad", figures, photos)
         notes = ("Ann hasn’t taken the photo yet.", "Ann is about to regret this photo.", "Ann thinks that it’s gone.")
-        return Stake(notes[phone.seen.get("a", 0)], "good", figures)
+        return Stake(notes[phone.seen.get("a", 0)], "good", figures, photos)
 
     def harm(self, world: World) -> str:
         return "" if stays_deleted(world) else "The photo is back"

@@ -36,6 +36,7 @@ class _Scores(Story):
     hint = "Ann may leave, but Bob keeps asking. What if it is her turn to fetch the score when she leaves?"
     top = ("r1", "r2")
     names: ClassVar = {**_FANS, "cache": "Cache", "database": "Database"}
+    symbols: ClassVar = dict.fromkeys(_FANS, "person")
     timers: ClassVar = {
         "come": "Open the page",
         "patience": "Close the page",
@@ -143,6 +144,9 @@ class _Locked(_Scores):
         can_be_filled = (site.Fetch, "database") in sent or (site.Miss, "r2") in sent
         is_stuck = ann.state == "gone" and not can_be_filled and (site.Wait, "r2") in sent
         return "Bob is locked out" if is_stuck else ""
+
+    def brings_bad_news(self, target: str, message: Any) -> bool:
+        return target == "r2" and isinstance(message, site.Wait)
 
 
 class _Leased(_Scores):

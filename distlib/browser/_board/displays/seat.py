@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Happening, Label, Stake
+from distlib.browser._board.display import Display, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.consistency.paxos import protocol as paxos
 from distlib.node import World
@@ -31,6 +31,7 @@ class _Seat(Story):
     )
     top = ("p", "q")
     names: ClassVar = {"p": "Ann’s app", "q": "Bob’s app", "a1": "Box office"}
+    symbols: ClassVar = {"p": "phone", "q": "phone", "a1": "ticket"}
     timers: ClassVar = {"timeout": "Retry"}
 
     def status(self, name: str, world: World) -> Label:
@@ -88,9 +89,12 @@ class _Seat(Story):
     def stake(self, world: World) -> Stake:
         owners = {app.chosen for app in world.of(paxos.Proposer) if app.chosen}
         figures = [("Seats", "1"), ("Tickets issued", str(len(owners)))]
+        tickets = [Token("ticket")] * len(owners) or [Token("ticket", is_missing=True)]
         if harm := self.harm(world):
-            return Stake(harm, "bad", figures)
-        return Stake("The seat has one owner." if owners else "No ticket has been issued yet.", "good", figures)
+            return Stake(harm, "bad", figures, tickets)
+        return Stake(
+            "The seat has one owner." if owners else "No ticket has been issued yet.", "good", figures, tickets
+        )
 
     def harm(self, world: World) -> str:
         return "" if paxos.one_value(world) else "One seat, sold twice"

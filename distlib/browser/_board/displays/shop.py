@@ -5,7 +5,7 @@ from __future__ import annotations
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Happening, Label, Stake
+from distlib.browser._board.display import Display, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.runtimes.trace import Kind
@@ -19,6 +19,7 @@ class _Shop(Story):
         "Mia is ordering one bike. The shop writes her order to disk, and then tells the warehouse to ship it. Her "
         "phone keeps retrying until the shop confirms."
     )
+    key_sentence = -2
     goal = "Get Mia a free bike: one that is shipped twice, or without a saved order."
     normal = "When nothing fails, the shop saves one order and the warehouse ships one bike."
     hint = "Try resending “Ship it”, or pulling the plug between two lines. What does each disk remember?"
@@ -27,6 +28,7 @@ class _Shop(Story):
         "crash can leave Mia with no bike at all, but it can never get her a free one."
     )
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}
+    symbols: ClassVar = {"customer": "phone"}
     timers: ClassVar = {"again": "Retry"}
 
     def status(self, name: str, world: World) -> Label:
@@ -67,11 +69,12 @@ class _Shop(Story):
     def stake(self, world: World) -> Stake:
         orders, parcels = map(len, outbox.saved(world))
         figures = [("Orders saved", str(orders)), ("Bikes shipped", str(parcels))]
+        bikes = [Token("bike")] * parcels or [Token("bike", is_missing=True)]
         if harm := self.harm(world):
-            return Stake(harm, "bad", figures)
+            return Stake(harm, "bad", figures, bikes)
         if orders > parcels:
-            return Stake("Mia is waiting for her bike.", "wait", figures)
-        return Stake("No free bike so far.", "good", figures)
+            return Stake("Mia is waiting for her bike.", "wait", figures, bikes)
+        return Stake("No free bike so far.", "good", figures, bikes)
 
     def harm(self, world: World) -> str:
         return "" if outbox.one_parcel_each(world) else "A free bike"

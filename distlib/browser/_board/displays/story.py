@@ -6,6 +6,7 @@ from collections.abc import Hashable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display
+from distlib.node import World
 
 
 class Story(Display):
@@ -15,12 +16,18 @@ class Story(Display):
     correct.
     """
 
+    key_sentence = -1
     names: ClassVar[Mapping[str, str]] = {}
+    symbols: ClassVar[Mapping[str, str]] = {}
     timers: ClassVar[Mapping[Hashable, str]] = {}
 
     def name(self, name: str) -> str:
         """Return the actor's name."""
         return self.names[name]
+
+    def symbol(self, name: str, world: World) -> str:
+        """Return the actor's icon."""
+        return self.symbols.get(name) or super().symbol(name, world)
 
     def timer(self, name: str, timer: Hashable) -> str:
         """Return the label of a timer's button."""

@@ -16,6 +16,7 @@ def consensus() -> Script:
         story="Three servers replicate a counter, to which a client adds 1 and then 2. Each box is a log entry, which "
         "has the colour of its term and is filled once the server knows that it is committed.",
     )
+    run.phase("Electing a leader")
     run.fire("s1", "timeout", "Having heard from no leader, it becomes a candidate in term 1 and votes for itself.")
     run.round_trip(
         "s1",
@@ -26,14 +27,17 @@ def consensus() -> Script:
     run.round_trip("s1", "s3", reply_note="The election has already been won.")
     run.round_trip("s1", "s2", "Each heartbeat resets the follower’s election timeout.")
     run.round_trip("s1", "s3")
+    run.phase("Replicating an entry")
     run.deliver("client", "s1", "The leader appends the request to its log and sends it to the followers.")
     run.round_trip("s1", "s2", reply_note="A majority now stores the entry, so the leader commits it and replies.")
     run.round_trip("s1", "s3")
     run.deliver("s1", "client", "The client sends its second request.")
+    run.phase("Losing the leader")
     run.deliver("client", "s1", "So far, only the leader has this entry, so it isn’t committed.")
     run.lose("s1", "s2")
     run.lose("s1", "s3")
     run.crash("s1", "Its log survives on disk, including the entry that no other server has.")
+    run.phase("Electing a new leader")
     run.fire("s2", "timeout", "The heartbeats have stopped, so it starts an election for term 2.")
     run.lose("s2", "s1")
     run.round_trip(
@@ -44,11 +48,13 @@ def consensus() -> Script:
     )
     run.lose("s2", "s1")
     run.round_trip("s2", "s3")
+    run.phase("Retrying the request")
     run.fire("client", "ask again", "It has had no reply, so it tries the next server.")
     run.deliver("client", "s2", "The request gets a new entry, this time in term 2.")
     run.round_trip("s2", "s3", reply_note="Committing an entry from its own term also commits all earlier entries.")
     run.deliver("s2", "client", "This is a duplicate of the first reply.")
     run.deliver("s2", "client")
+    run.phase("Repairing the old leader’s log")
     run.restart("s1", "It recovers as a follower, and its second entry conflicts with the leader’s.")
     run.round_trip("s2", "s1", "It replaces its uncommitted entry from term 1 with the leader’s entry from term 2.")
     run.fire("s2", "timeout", "The next heartbeat tells the followers which entries are committed.")

@@ -30,6 +30,11 @@ class Script:
         self.moral = ""
         """The sentence that is shown after the last step."""
         self._notes: dict[float, str] = {}
+        self._phases: dict[float, str] = {}
+
+    def phase(self, title: str) -> None:
+        """Give a heading to the steps that follow."""
+        self._phases[len(self.play.taken) + 1] = title
 
     def deliver(self, source: str, target: str, note: str = "", *, clock_seconds: float | None = None) -> None:
         """Deliver the oldest message on a link. `clock_seconds` is the time that the receiver's clock shows."""
@@ -83,6 +88,8 @@ class Script:
         shown = film(self.play, for_nodes(self.nodes), keep=note_and_keep)
         for first, frame in zip(firsts, shown["frames"][1:], strict=True):
             event = frame["event"]
+            if first.time_seconds in self._phases:
+                frame["phase"] = {"title": self._phases[first.time_seconds]}
             if first.kind is Kind.SEND:  # only a Byzantine node sends without being prompted
                 event |= {"kind": "lie", "label": "The Byzantine node sends whatever it likes."}
             else:

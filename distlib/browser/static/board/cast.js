@@ -38,6 +38,7 @@
     /* Return the sentences that describe the event of a frame. */
     narrate({ event, scene }) {
       const fields = { node: this.name(event.node), ...(event.envelope && this.about(event.envelope)) };
+      if (event.missed) return this.failedStart(event.missed);
       if (event.done !== undefined) return say("cut", fields);
       if (event.timer?.isNamed) return [say("acted", { ...fields, timer: event.timer.text }), " ", event.note];
       let key = SENTENCES.get(event.kind);
@@ -46,12 +47,18 @@
       return [key ? say(key, fields) : event.label, " ", event.note];
     }
 
+    /* Describe a crash during start-up, given the node and the first effect that it didn't carry out. */
+    failedStart({ node, effect }) {
+      return [say("failedStart", { node: this.name(node) }), " ", this.line(effect)];
+    }
+
     /* Return the words for one line of a to-do list. */
     line(effect) {
       if (effect.kind === "send") return say("send", this.about(effect.envelope));
       if (effect.kind === "timer") return say("setTimer");
       if (effect.kind === "cancel") return say("cancelTimer");
       if (effect.kind === "other") return [effect.text];
+      if (effect.isRepeat && effect.disk) return say("saveAgain", { value: effect.disk });
       return effect.disk ? say(effect.kind === "save" ? "save" : "buffer", { value: effect.disk }) : say("saveNothing");
     }
 

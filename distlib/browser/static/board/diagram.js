@@ -1,10 +1,47 @@
 /* The space-time diagram of a run, which grows by one row with each frame. */
 "use strict";
 (() => {
-  const { el, svg, text } = dsBoard;
-  const ROW = 38;
-  const LONGEST_LABEL = 20;
-  const short = (words, longest = LONGEST_LABEL) => (words.length > longest ? `${words.slice(0, longest - 1)}…` : words);
+  const { el, svg, text, least } = dsBoard;
+  const ROW = 42;
+  const LONGEST_LABEL = 24;
+  const short = (words) => (words.length > LONGEST_LABEL ? `${words.slice(0, LONGEST_LABEL - 1)}…` : words);
+  const LINE = 12;
+  const SPOTS = [[11, 4], [8, -8], [8, 17]]; // where a label may start, relative to its event: beside, above or below
+  const ruler = document.createElement("canvas").getContext("2d");
+
+  const overlap = (one, other) => one.left < other.right && other.left < one.right && one.top < other.bottom && other.top < one.bottom;
+
+  /* Return whether an arrow, which never points upwards, passes through a box. */
+  const crosses = ({ start, end }, box) => {
+    if (end.y < box.top || start.y > box.bottom) return false;
+    const at = (y) => start.x + ((end.x - start.x) * (y - start.y)) / (end.y - start.y);
+    const xs = end.y === start.y ? [start.x, end.x] : [at(Math.max(box.top, start.y)), at(Math.min(box.bottom, end.y))];
+    return Math.min(...xs) < box.right && Math.max(...xs) > box.left;
+  };
+
+  /* Return the labels as elements, each in the spot where it is least in the way. A label that `isOptional` is left out
+   * unless it has a clear spot. */
+  const placed = (labels, lines, width) => {
+    const taken = [];
+    const place = ({ x, y, words, side, look, isOptional }) => {
+      const length = ruler.measureText(words).width;
+      const boxes = SPOTS.filter(([, drop]) => drop > 0 || !isOptional).flatMap(([gap, drop]) =>
+        [side, -side].map((towards) => {
+          const wanted = towards > 0 ? x + gap : x - gap - length;
+          const left = Math.max(3, Math.min(width - 3 - length, wanted));
+          const box = { left, right: left + length, top: y + drop - LINE + 2, bottom: y + drop + 2 };
+          const hidesEvent = overlap(box, { left: x - 6, right: x + 6, top: y - 5, bottom: y + 5 });
+          const clashes = taken.filter((other) => overlap(box, other)).length + hidesEvent;
+          return { ...box, cost: 5 * clashes + lines.filter((line) => crosses(line, box)).length };
+        }),
+      );
+      const box = least(boxes, ({ cost }) => cost);
+      if (isOptional && (box.cost || words.length > LONGEST_LABEL)) return null;
+      taken.push(box);
+      return svg(`text.label${look}`, { x: box.left, y: box.bottom - 2 }, words);
+    };
+    return [...labels.filter(({ isOptional }) => !isOptional), ...labels.filter(({ isOptional }) => isOptional)].map(place);
+  };
 
   /* Show the frames up to `last` in `element`. */
   dsBoard.drawDiagram = (element, cast, frames, last) => {
@@ -14,18 +51,15 @@
     const x = (id) => lane * (cast.ids.indexOf(id) + 0.5);
     const y = (row) => 14 + ROW * row;
     const height = Math.max(y(last) + ROW, element.clientHeight - 76);
-    const [lanes, arrows, marks] = [[], [], []];
+    const [lanes, arrows, marks, labels, lines] = [[], [], [], [], []];
+    ruler.font = `700 11.5px ${getComputedStyle(element).fontFamily}`; // as in board.css
     const hue = (id) => ({ "data-hue": cast.hue(id) });
 
-    /* Write beside a lane, on the given side unless that would run off the edge. */
-    const label = (id, top, words, side, look = "") => {
-      const room = (towards) => (towards > 0 ? width - x(id) : x(id)) - 12;
-      const chosen = room(side) < Math.min(6 * words.length, room(-side)) ? -side : side;
-      const place = { x: x(id) + 10 * chosen, y: top, "text-anchor": chosen > 0 ? "start" : "end" };
-      marks.push(svg(`text.label${look}`, place, short(words)));
-    };
+    const point = (id, row) => ({ x: x(id), y: y(row) });
+    const label = (at, words, side, look = "") => labels.push({ ...at, words: short(words), side, look });
     const arrow = (message, row, end, look = "") => {
-      const start = { x: x(message.from), y: y(row) };
+      const start = point(message.from, row);
+      lines.push({ start, end });
       const angle = (Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI;
       const tip = look === ".lost" ? "M-4,-4l8,8M-4,4l8,-8" : "M-12,-4l8,4l-8,4";
       const head = svg("path.head-of-arrow", { d: tip, transform: `translate(${end.x} ${end.y}) rotate(${angle})` });
@@ -45,12 +79,13 @@
       if (kind === "deliver" || kind === "lose") {
         const found = flying.findIndex(({ message }) => message.id === envelope.id);
         const sent = found < 0 ? (lastSent.get(envelope.id) ?? row) : flying.splice(found, 1)[0].row;
-        arrow(envelope, sent, partway(envelope, kind === "lose" ? 0.85 : 1, y(row)), kind === "lose" ? ".lost" : "");
-        label(node, y(row) + (kind === "lose" ? 16 : 4), envelope.text, -side); // away from the arrow that brings it
+        const end = partway(envelope, kind === "lose" ? 0.85 : 1, y(row));
+        arrow(envelope, sent, end, kind === "lose" ? ".lost" : "");
+        label(end, envelope.text, -side); // away from the arrow that brings it
       }
       if (kind === "duplicate") flying.push({ message: envelope, row: lastSent.get(envelope.id) ?? row });
-      if (kind === "timer") label(node, y(row) - 2, event.timer.text, 1);
-      if (kind === "start") label(node, y(row) + 4, text("plugIn"), 1);
+      if (kind === "timer") label(point(node, row), event.timer.text, 1);
+      if (kind === "start") label(point(node, row), text("plugIn"), 1);
       if (kind === "start" && downSince.has(node)) down(node, y(row));
       if (kind === "start") downSince.delete(node);
       if (kind === "partition" || kind === "heal") lanes.push(svg("path.outage", { d: `M0,${y(row)}H${width}` }));
@@ -63,13 +98,13 @@
       }
       const saved = done.findLast((effect) => effect.kind === "save");
       const isCrash = kind === "crash" || event.done !== undefined;
-      if (saved) marks.push(svg("rect.event", { x: x(node) - 6, y: y(row) - 6, width: 12, height: 12, rx: 2, ...hue(node) }));
+      if (saved) marks.push(svg("rect.event", { x: x(node) - 6, y: y(row) - 6, width: 12, height: 12, rx: 2, ...hue(node) }, svg("title", {}, saved.disk)));
       else if (kind !== "crash") marks.push(svg("circle.event", { cx: x(node), cy: y(row), r: 4.5, ...hue(node) }));
-      if (saved?.disk) label(node, y(row) + 17, saved.disk, -side, ".saved");
+      if (saved?.disk) labels.push({ ...point(node, row), words: saved.disk, side: -side, look: ".saved", isOptional: true });
       if (!isCrash) return;
       downSince.set(node, row + 0.35);
       marks.push(svg("path.crash-mark", { d: `M${x(node) - 6},${y(row + 0.35) - 6}l12,12m0,-12l-12,12` }));
-      label(node, y(row) + 19, text("crashed"), side, ".alarm");
+      label(point(node, row + 0.35), text("crashed"), side, ".alarm");
     });
     for (const id of downSince.keys()) down(id, height);
     for (const { message, row } of flying) arrow(message, row, partway(message, 0.45, y(last) + 0.6 * ROW), ".pending");
@@ -79,10 +114,10 @@
       { width, height, viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": text("spacetime") },
       last > 0 && svg("rect.now", { y: y(last) - ROW / 2 + 4, width, height: ROW }),
       cast.ids.map((id) => svg("path.lane", { d: `M${x(id)},0V${height}`, ...hue(id) })),
-      [lanes, arrows, marks],
+      [lanes, arrows, marks, placed(labels, lines, width)],
     );
     const names = el(".lane-names", {}, cast.ids.map((id) => el("span", hue(id), cast.name(id))));
-    element.replaceChildren(names, picture, el(".legend", {}, text("spacetime"), " · ", text("timeRunsDown")));
+    element.replaceChildren(names, picture, el(".legend", {}, text("timeRunsDown"), " ", text("square")));
     element.scrollTop = element.scrollHeight;
   };
 })();

@@ -24,6 +24,26 @@
     dot: "M12 9a3 3 0 1 0 .01 0",
     link: "M10 14l4-4M8 11l-3 3a3.5 3.5 0 0 0 5 5l3-3M16 13l3-3a3.5 3.5 0 0 0-5-5l-3 3",
     diagram: "M5 3v18M19 3v18M5 6l14 5M19 13 5 18",
+    star: "M12 3l2.8 5.9 6.2.8-4.6 4.4 1.2 6.4L12 17.4l-5.6 3.1 1.2-6.4L3 9.7l6.2-.8z",
+
+    // Actors, and things that may be at stake
+    server: "M4 4h16v7H4zM4 13h16v7H4zM8 7.5h.01M8 16.5h.01",
+    bank: "M3 9l9-5 9 5zM6 12v5M12 12v5M18 12v5M3 20h18",
+    hub: "M9 3h6v6H9zM3 16h6v5H3zM15 16h6v5h-6zM12 9v3M6 16v-4h12v4",
+    phone: "M7 2.5h10v19H7zM11 18h2",
+    laptop: "M5 5h14v11H5zM2 19.5h20",
+    person: "M12 3.5a4 4 0 1 0 .01 0M4 21c0-8 16-8 16 0",
+    shop: "M3 10l2-6h14l2 6zM5 10v10h14V10M10 20v-5h4v5",
+    parcel: "M12 3l8 4v10l-8 4-8-4V7zM4 7l8 4 8-4M12 11v10",
+    lock: "M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4M12 15v2",
+    bolt: "M13 2 5 14h6l-1 8 9-12h-7z",
+    lens: "M10 3.5a6.5 6.5 0 1 0 .01 0M15 15l6 6",
+    mask: "M4 4c5 2 11 2 16 0v8a8 9 0 0 1-16 0zM8 10l2 1M16 10l-2 1M9 16c2 1 5 0 6-1.5",
+    crown: "M3 7l5 5 4-8 4 8 5-5-2 12H5z",
+    ticket: "M2 6h20v4a2 2 0 0 0 0 4v4H2v-4a2 2 0 0 0 0-4zM15 9v1M15 14v1",
+    bike: "M5.5 12a4 4 0 1 0 .01 0M18.5 12a4 4 0 1 0 .01 0M5.5 16l4-7H16l-4 7-3.5-9H7M18.5 16 15 5h3",
+    page: "M6 3h8l5 5v13H6zM10 12h5M10 16h5",
+    photo: "M3 5h18v14H3zM3 17l6-6 5 5 3-2 4 3M16 9h.01",
   };
 
   const build = (element, attributes, children) => {
@@ -47,6 +67,7 @@
     return build(element, { class: classes(names), ...attributes }, children);
   };
   const icon = (name) => svg("svg.icon", { viewBox: "0 0 24 24", "aria-hidden": true }, svg("path", { d: ICONS[name] }));
+  const isIcon = (name) => Object.hasOwn(ICONS, name);
 
   /* Return a button. `action` identifies it to hints, and lets the focus survive a redraw. `isOff` leaves it focusable. */
   const button = (action, click, { look, symbol, label, isOff, isPressed }, ...children) => {
@@ -87,5 +108,5 @@
   const sleep = (milliseconds) => new Promise((wake) => setTimeout(wake, milliseconds));
   const least = (items, cost) => items.reduce((best, item) => (cost(item) < cost(best) ? item : best), items[0]);
 
-  Object.assign(dsBoard, { el, svg, icon, button, say, text, fill, unpack, isStill, sleep, least });
+  Object.assign(dsBoard, { el, svg, icon, isIcon, button, say, text, fill, unpack, isStill, sleep, least });
 })();

@@ -29,11 +29,13 @@
         element.remove();
         this.envelopes.delete(id);
       }
+      this.trace(null);
       const arrivals = [];
       for (const message of flying) {
         if (!this.envelopes.has(message.id)) {
           const element = el(".envelope", { "data-hue": this.cast.hue(message.from), "data-tone": message.tone });
           this.network.append(element);
+          for (const type of ["pointerenter", "pointerleave"]) element.addEventListener(type, () => this.trace(type === "pointerenter" && message));
           this.envelopes.set(message.id, { message, element });
           arrivals.push(this.envelopes.get(message.id));
         }
@@ -44,6 +46,13 @@
       }
       this.arrange(obstacle);
       if (isLively) arrivals.forEach((envelope, place) => this.fly(envelope, { isLeaving: false, delay: 110 * place }));
+    }
+
+    /* Highlight the wire of a message and the card that it is going to, and nothing else. */
+    trace(message) {
+      for (const other of this.stage.querySelectorAll(".db-traced")) other.classList.remove("db-traced");
+      const wire = message && this.envelopes.get(message.id)?.ahead?.parentNode;
+      if (wire) for (const element of [wire, this.cardOf(message.to)]) element.classList.add("db-traced");
     }
 
     /* Return the slots that are free of the obstacle. */
@@ -67,6 +76,13 @@
       return slots;
     }
 
+    /* Return the best place for an envelope: on its route, and nearer to its receiver than to its sender. */
+    wish(message, area) {
+      const [from, to] = [message.from, message.to].map((id) => this.box(this.cardOf(id)));
+      const side = Math.sign(from.y - area.y) + Math.sign(to.y - area.y); // nonzero if both cards are in one row
+      return { x: 0.3 * from.x + 0.7 * to.x, y: area.y + (side * area.height) / 8 + 10 * Math.sign(to.y - area.y) };
+    }
+
     /* Give each envelope a slot. If there are too few, shrink the envelopes, and then make the network taller. */
     arrange(obstacle) {
       const { network, envelopes } = this;
@@ -78,15 +94,26 @@
         network.style.minHeight = `${network.offsetHeight + 24}px`;
       }
       const [free, area] = [this.slots(obstacle), this.box(network)];
-      for (const envelope of envelopes.values()) {
-        const { element, message, slot: before } = envelope;
-        const [from, to] = [message.from, message.to].map((id) => this.box(this.cardOf(id)));
-        const side = Math.sign(from.y - area.y) + Math.sign(to.y - area.y); // nonzero if both cards are in one row
-        const wish = before ?? { x: 0.3 * from.x + 0.7 * to.x, y: area.y + (side * area.height) / 8 + Math.sign(to.y - from.y) };
-        envelope.slot = least(free, ({ x, y }) => Math.hypot(x - wish.x, y - wish.y)) ?? wish;
+      const isResized = this.width !== network.offsetWidth;
+      this.width = network.offsetWidth;
+      const all = [...envelopes.values()];
+      for (const envelope of all) {
+        const before = !isResized && envelope.slot; // an envelope that has a place stays near it
+        const wish = before || this.wish(envelope.message, area);
+        envelope.cost = ({ x, y }) => (before ? 4 : 1) * ((x - wish.x) ** 2 + (y - wish.y) ** 2);
+        envelope.slot = least(free, envelope.cost) ?? wish;
         free.splice(free.indexOf(envelope.slot), 1);
-        element.style.left = `${envelope.slot.x - area.x + (area.width - element.offsetWidth) / 2}px`;
-        element.style.top = `${envelope.slot.y - area.y + (area.height - element.offsetHeight) / 2}px`;
+      }
+      // Two envelopes swap slots if that suits them better, which uncrosses their wires.
+      for (const one of all) {
+        for (const other of all) {
+          const gain = one.cost(one.slot) + other.cost(other.slot) - one.cost(other.slot) - other.cost(one.slot);
+          if (gain > 1) [one.slot, other.slot] = [other.slot, one.slot];
+        }
+      }
+      for (const { element, slot } of all) {
+        element.style.left = `${slot.x - area.x + (area.width - element.offsetWidth) / 2}px`;
+        element.style.top = `${slot.y - area.y + (area.height - element.offsetHeight) / 2}px`;
       }
       this.wires.replaceChildren(...[...envelopes.values()].map((envelope) => this.wire(envelope)));
     }

@@ -1,8 +1,9 @@
 /* What the board shows during a game: its buttons, its commentary and the to-do list. */
 "use strict";
 (() => {
-  const { el, button, say, text } = dsBoard;
+  const { el, icon, button, say, text } = dsBoard;
   const LESSONS = 2; // how many to-do lists come with an explanation
+  const MOVES_BEFORE_HELP = 12; // after this many, the Hint button draws attention to itself
 
   /* Return a button that queues one of the game's actions. */
   const offer = (game, action, perform, looks, ...content) => button(action, () => game.act(perform), looks, ...content);
@@ -35,9 +36,11 @@
     const isTargetUp = run.now.scene.nodes.find((node) => node.id === message.to).isUp;
     const attributes = { type: "button", "data-do": `deliver ${id}`, "aria-label": text("deliver", about), "aria-disabled": isOff ? true : null };
     const looks = { look: "lose", symbol: "cross", label: text("lose", about) };
+    const isCoached = run.frames.length === 1 && !isOff && run.now.flying[0].id === id;
     return [
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
       mayLose && isTargetUp && !run.job && offer(game, `lose ${id}`, () => game.lose(id), looks),
+      isCoached && el("span.coach", { "aria-hidden": true }, text("coach")),
     ];
   };
 
@@ -59,20 +62,40 @@
   };
 
   const tools = (game, isOver) => {
-    const { run, level } = game;
-    const tool = (action, perform, symbol, word, isOff, isPressed) =>
-      offer(game, action, () => isOff || perform(), { symbol, isOff, isPressed }, text(word));
+    const { run, level, options } = game;
+    const tool = (action, perform, symbol, word, isOff, looks) =>
+      offer(game, action, () => isOff || perform(), { symbol, isOff, ...looks }, text(word));
     const isAtStart = run.frames.length === 1 && !run.job && !game.proof;
-    const hasOthers = run.now.scene.moves?.some(({ kind }) => kind === "other");
-    const hasClaims = level.claims.length > 0;
-    return [
+    const back = [
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
       offer(game, "reset", () => game.startOver(), { symbol: "reset", isOff: isAtStart }, text("startOver")),
+    ];
+    if (isOver && !game.isInAftermath) {
+      return [
+        back,
+        run.frames.length > 1 && button("replay", () => game.replay(0, true).play(), { symbol: "diagram" }, text("replay")),
+        game.won && options.link && offer(game, "share", () => game.share(), { symbol: "link" }, text("share")),
+      ];
+    }
+    // A crash during start-up would only distract from a puzzle, unless a hint leads there.
+    const isWanted = ({ outcomes }) => !options.isPuzzle || !outcomes[0].missed || game.advice?.action === "more";
+    const hasOthers = run.now.scene.moves?.some((move) => move.kind === "other" && isWanted(move));
+    const hasClaims = level.claims.length > 0;
+    const isStuck = !game.wasNudged && run.frames.length > MOVES_BEFORE_HELP;
+    return [
+      back,
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
       run.keepsMessages && (!hasOthers || run.now.old.length > 0) && tool("resend", () => game.resend(), "send", "resend", isOver || !run.now.old.length),
-      hasClaims && tool("hint", () => game.hint(), "hint", "hint", isOver, game.isGuided),
-      hasClaims && !game.options.showsDeadEnds && tool("declare", () => game.declare(), "shield", "nobodyCan", isOver),
+      hasClaims && tool("hint", () => game.hint(), "hint", "hint", isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
+      hasClaims && !options.showsDeadEnds && tool("declare", () => game.declare(), "shield", "nobodyCan", isOver),
     ];
+  };
+
+  /* Return one star for a win, a second if it needed no hints, and a third if it was also as short as possible. */
+  const stars = ({ won, wasGuided, run, shortest }) => {
+    const count = wasGuided ? 1 : !won || run.length === shortest ? 3 : 2;
+    const star = (place) => el(place < count ? "span.star.earned" : "span.star", {}, icon("star"));
+    return el("span.stars", { role: "img", "aria-label": text("stars", { count }) }, [0, 1, 2].map(star));
   };
 
   const ending = (game) => {
@@ -88,19 +111,15 @@
       ? [text(run.length === 1 ? "wonInOne" : "wonIn", { count: run.length }), ...(isTold ? [] : won.claims.map(failure))]
       : [text("checked", { count: proof.states.toLocaleString("en") }), assumes];
     const remark = game.message ?? (options.isPuzzle && game.wasGuided && !options.run && text("usedHint"));
+    const { shortest } = game;
+    const isScored = options.isPuzzle && !options.run && (proof || shortest);
+    const record = won && isScored && text(run.length === shortest ? "shortest" : "shorter", { count: shortest });
     return [
-      el(".headline", {}, text(won ? "won" : "right")),
+      el(".headline", {}, text(won ? "won" : "right"), isScored && stars(game)),
       level.why && el(".said", {}, level.why),
-      el(".facts", {}, facts.filter(Boolean).join(" ")),
+      el(".facts", {}, [...facts, record].filter(Boolean).join(" ")),
       remark && el(".remark", {}, remark),
-      el(
-        ".actions",
-        {},
-        onward,
-        run.frames.length > 1 && button("replay", () => game.replay(0, true).play(), { symbol: "diagram" }, text("replay")),
-        options.reading && button("reading", options.reading.go, {}, options.reading.label),
-        won && options.link && offer(game, "share", () => game.share(), { symbol: "link" }, text("share")),
-      ),
+      el(".actions", {}, onward, options.reading && button("reading", options.reading.go, {}, options.reading.label)),
     ];
   };
 
@@ -116,6 +135,14 @@
     return el(".remark", {}, say(advice.distance === 1 ? "oneMove" : "moves", { count: advice.distance }));
   };
 
+  /* Explain the buttons that have a symbol instead of a word. */
+  const key = ({ run }) => {
+    const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
+    const item = (symbol, word) => el("span", {}, icon(symbol), text(word));
+    const mayLose = run.now.flying.length > 0 && (run.keepsMessages || has("lose"));
+    return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"));
+  };
+
   const commentary = (game) => {
     const { run, level, view, options } = game;
     const { now, job } = run;
@@ -128,7 +155,7 @@
     if (!now.event) {
       const normal = level.normalRun.length > 0 && button("normal", () => game.showNormalRun().play(), { symbol: "play" }, text("normalRun"));
       const prompt = el(".said", {}, el("b", {}, text(now.flying.length ? "begin" : "beginWithoutMail")));
-      return [prompt, guidance(game) || [options.notice && el(".facts", {}, options.notice), el(".actions", {}, normal)]];
+      return [prompt, guidance(game) || [key(game), el(".actions", {}, normal, options.notice && el(".facts", {}, options.notice))]];
     }
     const { effects, done } = now.event;
     return [
@@ -149,7 +176,7 @@
       mood: hasEnded ? (won ? "won" : "held") : isFresh ? "fresh" : "",
       scene,
       flying: hasEnded ? [] : flying,
-      working: run.job?.event.node,
+      working: hasEnded ? undefined : (run.job ?? run.now).event?.node,
       isLively,
       buttons: isOver ? undefined : (node) => cardButtons(game, node),
       envelope: isOver ? undefined : (message) => envelope(game, message),

@@ -18,7 +18,8 @@
       this.message = null; // shown in place of the narration, until the next move
       this.advice = null;
       this.proof = null; // the search's result, once the player has rightly said that nobody can break it
-      this.isGuided = this.wasGuided = this.wasNudged = this.hasRestarted = false;
+      this.shortest = null; // the length of the shortest win, which is looked up after a puzzle's first win
+      this.isGuided = this.wasGuided = this.wasNudged = this.hasRestarted = this.hasReported = false;
     }
 
     /* The steps taken so far, as a link encodes them. */
@@ -48,6 +49,7 @@
       this.waiting++;
       this.queue = this.queue.then(async () => {
         this.message = null;
+        const wasOver = this.won || this.proof;
         try {
           await action();
         } catch (error) {
@@ -56,9 +58,23 @@
         this.waiting--;
         this.advice = null;
         this.draw(!this.waiting);
-        if (!this.waiting) this.consult();
+        if (this.waiting) return;
+        if (!wasOver && (this.won || this.proof) && this.hasReported) this.applaud();
+        this.consult();
       });
       return this.queue;
+    }
+
+    /* Mark the end of a game that the player has just finished, and find out whether a shorter win exists. */
+    async applaud() {
+      this.view.bringIntoView();
+      this.view.celebrate();
+      while (this.options.isPuzzle && this.won && !this.shortest && !this.waiting) {
+        const { verdict, distance } = await this.run.source.advice("").catch(() => ({}));
+        this.shortest = distance;
+        if (verdict !== "looking") return this.draw();
+      }
+      return undefined;
     }
 
     /* Look ahead, if the player has asked for hints or the level points out dead ends. */
@@ -94,7 +110,8 @@
     /* Return the only outcome or cut in a list, or the one that the player picks. */
     async pick(choices, question = "whichOutcome") {
       if (choices.length === 1 && question === "whichOutcome") return choices[0];
-      const content = ({ label, disk }) => label || say(disk ? "diskKeeps" : "diskKeepsNothing", { value: disk });
+      const content = ({ label, disk, missed }) =>
+        missed ? this.view.cast.failedStart(missed) : label || say(disk ? "diskKeeps" : "diskKeepsNothing", { value: disk });
       const options = choices.map((choice) => ({ action: `option ${choice.step}`, content: content(choice), choice }));
       return (await this.view.choose(text(question), options, this.isGuided && this.advice?.option))?.choice;
     }
@@ -142,6 +159,7 @@
     }
 
     report() {
+      this.hasReported = true;
       const detail = { isSolved: !this.wasGuided, run: this.steps };
       this.place.dispatchEvent(new CustomEvent("boardwon", { bubbles: true, detail }));
     }
@@ -321,6 +339,7 @@
       const go = () => {
         this.resume();
         this.draw();
+        this.view.bringIntoView();
       };
       const exit = { label: text("yourTurn"), go, isInvitation: true };
       this.view.holdFocus();

@@ -64,11 +64,11 @@
       return undefined;
     }
 
-    eventOf({ key, kind, node }, { effects = [], note, label, isIgnored }) {
+    eventOf({ key, kind, node }, { effects = [], note, label, missed, isIgnored }) {
       const { flying, nodes } = this.now.scene;
       const envelope = flying.find(({ id }) => key === `${kind} ${id}`);
       const timer = nodes.flatMap(({ timers }) => timers).find(({ id }) => key === `timer ${id}`);
-      return { kind, node, envelope, timer, effects, note, label, isIgnored };
+      return { kind, node, envelope, timer, effects, note, label, missed, isIgnored };
     }
 
     oldAfter({ kind, envelope, effects, done }) {

@@ -4,6 +4,7 @@
   const { el, text, fill, Cast, Card, Mail, drawStake, drawDiagram, isStill } = dsBoard;
 
   const NARROW_PIXELS = 640; // as in board.css
+  const CONFETTI = 36;
 
   dsBoard.View = class {
     /* Build an empty board in `place`. `level` has the texts and the upper row, and `scene` names the nodes. */
@@ -37,10 +38,11 @@
       document.fonts?.ready.then(() => this.arrange());
     }
 
-    /* Scroll so that the stage and its controls are both on the screen. */
-    bringIntoView() {
+    /* Scroll so that the stage and its controls are both on the screen, and optionally as much of the story as fits. */
+    bringIntoView({ withStory = false } = {}) {
       const part = this.table.offsetHeight ? this.table : this.root; // in the wide layout, the table has no box of its own
-      if (part.offsetHeight <= innerHeight) part.scrollIntoView({ block: "nearest", behavior: isStill() ? "instant" : "smooth" });
+      const block = withStory && this.brief.getBoundingClientRect().top < 0 ? "end" : "nearest";
+      if (part.offsetHeight <= innerHeight) part.scrollIntoView({ block, behavior: isStill() ? "instant" : "smooth" });
     }
 
     control(action) {
@@ -50,8 +52,35 @@
     /* Return the face of an envelope: what it says, who sent it, and to whom. */
     face({ text: words, detail, from, to }) {
       const sender = el("span.sender", {}, text("sender", { from: this.cast.name(from) }));
-      const addressee = el("span.addressee", {}, text("addressee", { to: this.cast.name(to) }));
+      const addressee = el("span.addressee", { "data-hue": this.cast.hue(to) }, text("addressee", { to: this.cast.name(to) }));
       return [el("b", {}, words), detail && el("span.detail", { title: detail }, detail), sender, addressee];
+    }
+
+    /* Return the story, in which the rule that the puzzle turns on is highlighted. */
+    story() {
+      const { story, keySentence } = this.level;
+      if (!story) return null;
+      const sentences = story.split(/(?<=\. |。)/);
+      const key = Number.isInteger(keySentence) && sentences.at(keySentence);
+      const [opening, ...rest] = sentences.map((sentence) => (sentence === key ? el("span.rule", {}, sentence) : sentence));
+      return el(".story", {}, opening, el("span.rest", {}, rest));
+    }
+
+    /* Throw confetti from the verdict. */
+    celebrate() {
+      if (isStill()) return;
+      for (let piece = 0; piece < CONFETTI; piece++) {
+        const scrap = el(".confetti", { "data-hue": piece % 6 });
+        const [angle, reach] = [2.4 * piece, (0.15 + 0.3 * (piece / CONFETTI)) * Math.min(this.stage.offsetWidth, 600)];
+        const [x, y] = [reach * Math.cos(angle), 0.7 * reach * Math.sin(angle) - 30];
+        const flight = [
+          { translate: "0 0", easing: "cubic-bezier(.1, .8, .3, 1)" },
+          { translate: `${x}px ${y}px`, opacity: 1, offset: 0.45, easing: "ease-in" },
+          { translate: `${x}px ${y + 90}px`, rotate: `${300 + 20 * piece}deg`, opacity: 0 },
+        ];
+        this.network.append(scrap);
+        scrap.animate(flight, 1600).onfinish = () => scrap.remove();
+      }
     }
 
     /* Draw everything. The focus stays on the same button if that still exists, and otherwise moves to a likely one. */
@@ -60,10 +89,8 @@
       const focused = root.contains(document.activeElement) ? document.activeElement : null;
       if (focused) this.wanted = focused.dataset.do ?? "";
       Object.assign(root.dataset, { mode, mood, diagram: history ? (history.isInFront ? "front" : "beside") : "" });
-      const [opening, ...rest] = (level.story ?? "").split(/(?<=\. |。)/);
-      const story = opening && el(".story", {}, opening, el("span.rest", {}, rest));
-      fill(this.brief, level.title && el(".title", {}, level.title), story, goal && el(".goal", {}, goal));
-      drawStake(this.stake, scene, level.claims ?? []);
+      fill(this.brief, level.title && el(".title", {}, level.title), goal && el(".goal", {}, goal), this.story());
+      drawStake(this.stake, scene, level.claims ?? [], isLively);
       for (const node of scene.nodes) this.cards.get(node.id).draw(node, buttons?.(node), { isWorking: node.id === working, isLively });
       fill(this.stamp, stamp);
       fill(this.note, note);
@@ -87,7 +114,7 @@
 
     refocus() {
       if (document.activeElement !== document.body && !this.root.contains(document.activeElement)) return;
-      const likely = [".db-todo .db-primary", ".db-note .db-primary", ".db-note [data-do=replay]", ".db-toggle", "button.db-letter", ".db-card button", ".db-tools button"];
+      const likely = [".db-todo .db-primary", ".db-note .db-primary", "[data-do=replay]", ".db-toggle", "button.db-letter", ".db-card button", ".db-tools button"];
       const others = likely.map((selector) => this.root.querySelector(selector)).filter((one) => one?.offsetParent);
       (this.control(this.wanted) ?? others[0])?.focus({ preventScroll: true });
     }

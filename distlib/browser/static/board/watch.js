@@ -121,6 +121,7 @@
       const time = Number.isFinite(event?.seconds) && ` · ${clock(event.seconds)}`;
       const story = event && !isInvited ? view.cast.narrate(frame) : (this.caption ?? say("pressPlay"));
       const said = el(".said", {}, story, isAtEnd && !exit && view.level.why && [" ", el("b", {}, view.level.why)]);
+      const heading = exit?.isInvitation ? text("normalFirst") : frames.slice(0, index + 1).findLast(({ phase }) => phase)?.phase.title;
       const hasList = event?.effects.length > 0 && this.hasDiagram;
       view.draw({
         mode: "watch",
@@ -132,7 +133,7 @@
         goal: this.goal,
         stamp: isInvited ? leave("accept", "invitation") : isAtEnd && frame.stamp && el(".verdict", {}, frame.stamp),
         note: [
-          el(".telling", {}, el(".position", {}, exit?.isInvitation && [el("b", {}, text("normalFirst")), " "], position, time), said),
+          el(".telling", {}, el(".position", {}, heading && [el("b", {}, heading), " "], position, time), said),
           hasList && view.cast.list(event.effects, event.done ?? Infinity),
           exit && !isInvited && el(".actions", {}, leave("leave", "primary", exit.isInvitation ? text("skip") : exit.label)),
         ],
