@@ -3,34 +3,26 @@
 Each project gets an autograder directory and a zip archive of it. Gradescope takes the archive, Classroom 50 takes the
 directory's contents as the files of an assignment, and any other platform can run pytest in the directory.
 
-Each chapter gets a question sheet and an answer sheet. They contain the exercises from the chapter's notebook, and an
-exam if `distlib.project.exam` defines one for that chapter.
+Each chapter gets a question sheet and an answer sheet. They contain questions whose numbers depend on the seed, and
+a "ten servers" exam if `distlib.project.exam` defines one for that chapter.
 """
 
 from __future__ import annotations
 
 import argparse
 import json
-import re
 from collections.abc import Iterator
-from importlib import import_module
 from pathlib import Path
 from shutil import copy, copytree, ignore_patterns, make_archive, rmtree
 
 from distlib._console import tolerate_any_encoding
-from distlib.project.exam import SUBJECTS, ten
+from distlib.project._exams.on_paper import answer_key, question_sheet
+from distlib.project.exam import SUBJECTS
 from distlib.project.grader._results_file import BUDGET_SECONDS
+from tools._exam_questions import questions
 
 ROOT = Path(__file__).parents[1]
 PROJECTS = ("store", "job")
-ASKED = re.compile(r"^(?:\w+\.)?exercises\.(\w+)\.check\(")
-"""Matches a cell that only checks a short answer. Programming exercises are better done in the notebook."""
-ON_PAPER = """\
-## Ten servers
-
-{says} Each of the following servers implements the chapter's protocol with one omission. Which of them still satisfy
-this invariant? For each of the others, write down the shortest counterexample, using at most one crash.
-"""
 SETUP = """\
 #!/usr/bin/env bash
 # Gradescope runs this once to build its image. The default Python on Ubuntu 22.04 is too old.
@@ -98,12 +90,12 @@ def main() -> None:
     tolerate_any_encoding()
     parser = argparse.ArgumentParser(prog="python -m tools.teach", description="Generate the materials for a course.")
     parser.add_argument("--folder", type=Path, default=ROOT / "build" / "teaching", help="the output directory")
-    parser.add_argument("--seed", type=int, default=1, help="selects the servers in the exams, so keep it secret")
+    parser.add_argument("--seed", type=int, default=1, help="selects the questions and the servers, so keep it secret")
     chosen = parser.parse_args()
     for name in PROJECTS:
         pack(name, chosen.folder / name)
     for path in sorted((ROOT / "chapters").glob("*/*.ipynb")):
-        if pairs := [*exercises(path), *exam(path.stem, chosen.seed)]:
+        if pairs := [*questions(f"{path.parent.name}/{path.stem}", chosen.seed), *exam(path.stem, chosen.seed)]:
             for kind, texts in zip(("questions", "answers"), zip(*pairs, strict=True), strict=True):
                 page = chosen.folder / kind / path.parent.name / f"{path.stem}.md"
                 page.parent.mkdir(parents=True, exist_ok=True)
@@ -132,30 +124,10 @@ def pack(name: str, folder: Path) -> None:
     make_archive(str(folder), "zip", folder)
 
 
-def exercises(path: Path) -> Iterator[tuple[str, str]]:
-    """Yield (question, answer) for each exercise in a notebook whose answer is a number or a word."""
-    text = ""
-    for cell in json.loads(path.read_text(encoding="utf-8"))["cells"]:
-        source = "".join(cell["source"])
-        if cell["cell_type"] == "markdown":
-            text = source
-        elif asked := ASKED.match(source):
-            chapter = import_module(f"distlib.{path.parent.name}.{path.stem}.exercises")
-            exercise = getattr(chapter, asked[1])
-            question = text[text.rindex("**", 0, text.rindex("**")) :]
-            yield question, f"{question.split('**')[1]} {exercise.right[0]}: {exercise.explanation}"
-
-
 def exam(name: str, seed: int) -> Iterator[tuple[str, str]]:
     """Yield (questions, answers) for the chapter's exam, if it has one."""
     if name in SUBJECTS:
-        questions, answers = ON_PAPER.format(says=SUBJECTS[name][-1]), "## Ten servers\n"
-        for number, server in enumerate(ten(name, seed), 1):
-            questions += (
-                f"\n{number}. {'with' if server.lacks.startswith(('a ', 'an ')) else 'without'} `{server.lacks}`"
-            )
-            answers += f"\n{number}. " + (f"violated:\n\n```text\n{server.run}\n```\n" if server.run else "holds")
-        yield questions, answers
+        yield question_sheet(name, seed), answer_key(name, seed)
 
 
 if __name__ == "__main__":

@@ -1,9 +1,9 @@
-"""Generate and grade an exam in which each of ten servers omits one action of a protocol.
+"""Generate and grade an exam in which each of ten servers omits or changes one action of a protocol.
 
-Some of the omissions violate the protocol's invariant, and the others are harmless. A seed selects the ten mutants and
+Some of the changes violate the protocol's invariant, and the others are harmless. A seed selects the ten mutants and
 the model checker computes the answers, so only the seed has to be kept secret. Students submit the invariant as a
 predicate on states, `holds(world)`, which must be violated by exactly the faulty servers. In the written form of the
-exam, they are told what each server omits and give the shortest counterexample by hand.
+exam, they are told what each server does differently and give a counterexample by hand.
 
     python -m distlib.project.exam two_phase_commit 7 handed_in/*.py
 """
@@ -24,6 +24,7 @@ from typing import Any, NamedTuple
 from distlib._console import tolerate_any_encoding
 from distlib.analysis.mutation_testing import leave_out
 from distlib.node import World
+from distlib.project._exams import variants as _variants
 from distlib.project.grader.scoring import Result
 from distlib.runtimes.explorer.exploration import explore
 from distlib.runtimes.trace import Trace
@@ -35,8 +36,8 @@ class _Subject(NamedTuple):
     """The protocol that an exam is about, and the invariant that students must find."""
 
     topic: str
-    nodes: Callable[[Any], Any]
-    """Builds the nodes, given the chapter's package."""
+    nodes: Callable[[Any], Any] | None
+    """Builds the nodes, given the chapter's package. It is None if the exam has its own list of changes."""
     invariant: str
     """The invariant's name in the chapter's package."""
     in_words: str
@@ -55,12 +56,36 @@ SUBJECTS: Mapping[str, _Subject] = {
         invariant="nothing_lost",
         in_words="An acknowledged write must never be lost.",
     ),
+    "consensus": _Subject(
+        topic="consistency",
+        nodes=None,
+        invariant="one_number_each",
+        in_words="Each request must have a single result, and no two requests may have the same one.",
+    ),
+    "paxos": _Subject(
+        topic="consistency",
+        nodes=None,
+        invariant="one_value",
+        in_words="No two proposers may learn that different values were chosen.",
+    ),
+    "leader_election": _Subject(
+        topic="consistency",
+        nodes=None,
+        invariant="nothing_lost",
+        in_words="No increment may be lost: every write must add 1 to the counter, and every completed job must count.",
+    ),
+    "log_based": _Subject(
+        topic="transactions",
+        nodes=lambda lb: lb.trip(),
+        invariant="booked_all_or_nothing",
+        in_words="A saga that has completed must hold every booking, and one that has compensated must hold none.",
+    ),
 }
 """The available exams, by chapter name."""
 
 
 class Server(NamedTuple):
-    """A mutant in the exam: what it omits, its arguments for `explore`, and its shortest counterexample, if any."""
+    """A mutant in the exam: its change, its arguments for `explore`, and its shortest counterexample, if any."""
 
     lacks: str
     options: dict[str, Any]
@@ -70,15 +95,24 @@ class Server(NamedTuple):
 @lru_cache
 def ten(name: str, seed: int) -> tuple[Server, ...]:
     """Return the ten mutants for an exam. Three to six of them violate the invariant, and the others are harmless."""
-    (topic, nodes, promise, _), chance = SUBJECTS[name], Random(seed)
+    topic, nodes, promise, _ = SUBJECTS[name]
     chapter = import_module(f"distlib.{topic}.{name}")
-    omissions = leave_out(nodes(chapter), always={"promise": getattr(chapter, promise)}, crashes=1)
-    names = [what for what, _ in omissions.changes]
+    always = {"promise": getattr(chapter, promise)}
+    # The first two exams keep the servers that earlier releases gave them. The others don't resemble one another.
+    chance = Random(seed if name in ("two_phase_commit", "failover") else f"{name} {seed}")
+    if nodes:
+        omissions = leave_out(nodes(chapter), always=always, crashes=1)
+        names = [what for what, _ in omissions.changes]
+    else:
+        names = [*_variants(name)]
     chance.shuffle(names)
     most, wrong, right = chance.randint(3, 6), list[Server](), list[Server]()
     for what in names:
-        if len(wrong) < most or len(wrong) + len(right) < 10:
-            options = omissions.without(what)
+        if len(wrong) < most or most + len(right) < 10:
+            if nodes:
+                options = omissions.without(what)
+            else:
+                options = _variants(name)[what].scenario() | {"always": always, "stop_at_violation": True}
             run = explore(**options).violations.get("promise")
             (wrong if run else right).append(Server(what, options, run))
     servers = [*wrong[:most], *right][:10]

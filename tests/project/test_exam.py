@@ -6,7 +6,10 @@ from importlib import import_module
 
 import pytest
 
-from distlib.project.exam import SUBJECTS, judge, ten
+from distlib import explore
+from distlib.project._exams import material
+from distlib.project._exams.on_paper import answer_key, question_sheet, until_harm
+from distlib.project.exam import SUBJECTS, Server, judge, ten
 from distlib.transactions import two_phase_commit as tpc
 from tests.repository import ROOT
 
@@ -25,6 +28,32 @@ def test_an_exam_has_ten_distinct_mutants_of_which_three_to_six_are_faulty(name)
     topic, _, promise, _ = SUBJECTS[name]
     promise = getattr(import_module(f"distlib.{topic}.{name}"), promise)
     assert {result.says for result in judge(promise, name, 7)} == {"correct"}
+
+
+@pytest.mark.parametrize("name", [name for name, subject in SUBJECTS.items() if subject.nodes is None])
+def test_the_model_checker_agrees_with_every_listed_verdict_and_each_unsafe_change_ends_in_harm(name):
+    topic, _, invariant, _ = SUBJECTS[name]
+    always = {"invariant": getattr(import_module(f"distlib.{topic}.{name}"), invariant)}
+    for variant in material(name).SAFE:
+        assert not explore(**variant.scenario(), always=always).violations, variant.change
+    for variant in material(name).UNSAFE:
+        options = variant.scenario() | {"stop_at_violation": True}
+        run = until_harm(name, Server(variant.change, options, None))
+        assert run, variant.change
+        assert not always["invariant"](run.world), variant.change
+
+
+def test_an_answer_key_runs_on_after_the_invariant_fails_until_the_balances_differ():
+    (server,) = [server for server in ten(NAME, 7) if server.lacks == "Bank.on_ask: save"]
+    assert {bank.balance() for bank in server.run.world.of(tpc.Bank)} == {100}
+    assert sum(bank.balance() for bank in until_harm(NAME, server).world.of(tpc.Bank)) != 200
+
+
+def test_a_question_sheet_gives_no_verdict_and_its_key_gives_ten():
+    sheet, key = question_sheet("failover", 7), answer_key("failover", 7)
+    assert "8. `Database.on_copy` doesn't save." in sheet  # seed 7 has had this server since release 0.5.0
+    assert "Violated" not in sheet
+    assert (key.count("Holds."), key.count("Violated."), key.count("doesn't have it")) == (7, 3, 3)
 
 
 def test_a_constant_invariant_scores_no_points():

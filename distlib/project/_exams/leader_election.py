@@ -1,0 +1,114 @@
+"""The exam on leases and fencing tokens: changes to the lock service, the disk or the workers."""
+# mypy: allow-subclassing-any
+
+from __future__ import annotations
+
+from dataclasses import replace
+from importlib import import_module
+from typing import Any
+
+from distlib.node import Send, World
+from distlib.project._exams import Variant
+
+# A plain import would make mypy check the chapter's code, which has no types.
+_leases = import_module("distlib.consistency.leader_election")
+_Lock: Any = _leases.Lock
+_Disk: Any = _leases.Disk
+
+
+SETTING = (
+    "Two workers, `ann` and `bob`, increment a counter on a disk. For each increment, a worker acquires a lease with a "
+    "fencing token from the lock service, reads the counter, and writes the next value."
+)
+
+
+def harm(world: World) -> str:
+    """Describe a counter that shows fewer increments than the workers have completed."""
+    done = sum(worker.done for worker in world.of(_leases.Worker))
+    for disk in world.of(_Disk):
+        if disk.count < done:
+            return f"The workers have been told that {done} increments succeeded, but the counter shows {disk.count}."
+    return ""
+
+
+class _NeverExpires(_Lock):
+    def on_timer(self, over: str) -> Any:
+        return self, ()
+
+
+class _IgnoresReleases(_Lock):
+    def on_release(self, worker: str, token: int) -> Any:
+        return self, ()
+
+
+class _TrustsAnyRelease(_Lock):
+    def on_release(self, worker: str, token: int) -> Any:
+        return replace(self, holder=""), ()
+
+
+class _GrantsAfterRestart(_Lock):
+    def on_start(self, saved: int | None) -> Any:
+        return replace(self, token=saved or 0), ()
+
+
+class _RefusesSilently(_Disk):
+    def on_message(self, source: str, message: Any) -> Any:
+        node, effects = super().on_message(source, message)
+        return node, tuple(effect for effect in effects if effect != Send(source, _leases.Refused(message.token)))
+
+
+class _AnswersStaleReads(_Disk):
+    def on_read(self, worker: str, token: int) -> Any:
+        if token < self.newest:
+            return _leases.mistakes.PlainDisk.on_read(self, worker, token)
+        return super().on_read(worker, token)
+
+
+class _AcceptsStaleWrites(_Disk):
+    def on_write(self, worker: str, token: int, count: int) -> Any:
+        return self.write(worker, token, count)
+
+
+def _two_tokens(world: World) -> bool:
+    return all(lock.token <= 2 for lock in world.of(_leases.Lock))
+
+
+def _variant(change: str, crashing: str = "", why: str = "", **classes: Any) -> Variant:
+    options = {"timers": {"lock": 1}, "crashes": {crashing: 1} if crashing else 0, "within": _two_tokens}
+    return Variant(change, lambda: {"nodes": _leases.office(**classes), **options}, why)
+
+
+UNSAFE = (
+    _variant("The disk ignores tokens.", disk=_leases.mistakes.PlainDisk),
+    _variant("The disk checks and records tokens on writes, but not on reads.", disk=_leases.mistakes.WriteDisk),
+    _variant("The disk checks tokens on reads, but not on writes.", disk=_AcceptsStaleWrites),
+    _variant("The disk forgets the highest token when it restarts.", "disk", disk=_leases.mistakes.ForgetfulDisk),
+    _variant(
+        "The lock service starts again from token 1 when it restarts.", "lock", lock=_leases.mistakes.ForgetfulLock
+    ),
+    _variant("The lock service grants a lease before it saves the token.", "lock", lock=_leases.mistakes.HastyLock),
+)
+_FENCED = "Two workers may both believe that they hold the lease, but their tokens differ, so the disk fences one off."
+_WAITS = "Workers may wait longer, or forever, which affects only liveness."
+SAFE = (
+    _variant(
+        "The lock service grants a lease with the next token even while a worker holds one.",
+        why=_FENCED,
+        lock=_leases.mistakes.OpenLock,
+    ),
+    _variant("Any release ends the current lease, even one with an old token.", why=_FENCED, lock=_TrustsAnyRelease),
+    _variant(
+        "After a restart, the lock service grants the next token without waiting for the last lease to expire.",
+        "lock",
+        _FENCED,
+        lock=_GrantsAfterRestart,
+    ),
+    _variant("A lease never expires.", why=_WAITS, lock=_NeverExpires),
+    _variant("The lock service ignores releases.", why=_WAITS, lock=_IgnoresReleases),
+    _variant("The disk drops a request with a stale token instead of rejecting it.", why=_WAITS, disk=_RefusesSilently),
+    _variant(
+        "The disk answers a read with a stale token, but keeps its highest token.",
+        why="The write that follows carries the same stale token, so the disk rejects it.",
+        disk=_AnswersStaleReads,
+    ),
+)

@@ -1,0 +1,77 @@
+"""The written form of a "ten servers" exam: its question sheet and its answer key, in Markdown."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from distlib.project._exams import material, variants
+from distlib.project.exam import SUBJECTS, Server, ten
+from distlib.project.grader._trace_text import trace_text
+from distlib.runtimes.explorer.exploration import explore
+from distlib.runtimes.trace import Trace
+
+_TASK = (
+    "Each of the ten versions below differs from the chapter's protocol in one way. Messages may be delayed, "
+    "duplicated or lost, a timer may fire at any time, and one node may crash and restart, even in the middle of a "
+    "handler. Which versions still satisfy the invariant? Only safety counts, so a version that never makes progress "
+    "may satisfy it. For each of the others, describe a run that violates the invariant, and continue it until a user "
+    "can see the harm."
+)
+_PLAINER = {
+    "says everything once": "never sends the same message twice",
+    "does its work once": "sends each node at most one distinct message of each kind",
+    "is dead after its first crash": "ignores its saved state and all later events when it restarts",
+}
+_NO_HARM = "The invariant fails in the last step, although the model checker found no run in which a user can see that."
+
+
+def question_sheet(name: str, seed: int) -> str:
+    """Return the task and the ten changes."""
+    changes = "\n".join(f"{number}. {_change(server)}" for number, server in enumerate(ten(name, seed), 1))
+    invariant = f"**Invariant.** {SUBJECTS[name].in_words}"
+    return "\n\n".join(["## Ten servers", material(name).SETTING, invariant, _TASK, changes])
+
+
+def answer_key(name: str, seed: int) -> str:
+    """Return each server's verdict, with a run that ends in visible harm for each faulty server."""
+    servers = ten(name, seed)
+    faulty = ", ".join(str(number) for number, server in enumerate(servers, 1) if server.run)
+    parts = ["## Ten servers", f"The faulty versions are {faulty}. Each may also have other counterexamples."]
+    for number, server in enumerate(servers, 1):
+        variant = variants(name).get(server.lacks)
+        note = variant.note if variant else ""
+        parts.append(f"**{number}. {'Violated' if server.run else 'Holds'}.** {_change(server)}")
+        if server.run is None:
+            parts.append(note or "The model checker finds no violation in any run with at most one crash.")
+            continue
+        run = until_harm(name, server)
+        parts += [f"Before this run, {note}"] if note else []
+        parts.append(f"```text\n{_printed(name, run or server.run)}\n```")
+        parts.append(material(name).harm(run.world) if run else _NO_HARM)
+    return "\n\n".join(parts)
+
+
+def until_harm(name: str, server: Server) -> Trace | None:
+    """Return the shortest run of a server's scenario that ends in harm that a user can see, if there is one."""
+    harm = material(name).harm
+    found = explore(**server.options | {"always": {"no harm": lambda world: not harm(world)}})
+    return found.violations.get("no harm")
+
+
+def _printed(name: str, run: Trace) -> str:
+    brief = getattr(material(name), "brief", lambda value: value)
+    return trace_text(replace(run, events=tuple(replace(event, value=brief(event.value)) for event in run)))
+
+
+def _change(server: Server) -> str:
+    """Return a sentence that says how a server differs from the chapter's protocol."""
+    if server.lacks.endswith("."):
+        return server.lacks
+    handler, _, effect = server.lacks.partition(": ")
+    if effect.startswith("send "):
+        return f"`{handler}` doesn't send `{effect.removeprefix('send ').title().replace(' ', '')}`."
+    if effect:
+        return f"`{handler}` doesn't {effect.replace(' timer', ' any timer')}."
+    subject, _, behaviour = server.lacks.partition(" that ")
+    article, kind = subject.split()
+    return f"{article.title()} `{kind}` {_PLAINER.get(behaviour, behaviour)}."

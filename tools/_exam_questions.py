@@ -1,0 +1,118 @@
+"""Generate a chapter's exam questions from a seed, with answers that the book's own code computes."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from importlib import import_module
+from random import Random
+from typing import Any
+
+from distlib.consistency.broadcast.clocks import Event, lamport_times, vector_times
+from distlib.consistency.paxos.protocol import Proposer
+from distlib.node import Map
+from tools._exam_calculations import CALCULATIONS, Calculation
+
+# A plain import would make mypy check the chapter's code, which has no types.
+_raft = import_module("distlib.consistency.consensus.protocol")
+_chord = import_module("distlib.caching.distribution.chord")
+
+
+def questions(chapter: str, seed: int) -> Iterator[tuple[str, str]]:
+    """Yield (question, answer) for the chapter with a path such as "consistency/paxos", numbered from 1."""
+    chance = Random(f"{chapter} {seed}")
+    pairs = [_calculate(chapter, calculation, chance) for calculation in CALCULATIONS.get(chapter, ())]
+    if chapter in SITUATIONS:
+        pairs.append(SITUATIONS[chapter](chance))
+    for number, (question, answer) in enumerate(pairs, 1):
+        yield f"**{number}.** {question}", f"**{number}.** {answer}"
+
+
+def _calculate(chapter: str, calculation: Calculation, chance: Random) -> tuple[str, str]:
+    values = {name: chance.choice(choices) for name, choices in calculation.choices.items()}
+    model = import_module(f"distlib.{chapter.replace('/', '.')}.model")
+    answer = float(f"{calculation.answer(model, **values):.3g}")
+    working = calculation.working.format(**values)
+    return calculation.question.format(**values), f"**{answer:,g}{calculation.unit}**, from `{working}`."
+
+
+def _voters(logs: Mapping[str, list[int]], candidate: str) -> list[str]:
+    """Return the servers that would vote for a candidate in a new term, given the terms of each server's entries."""
+    servers: dict[str, Any] = {}
+    for name, terms in logs.items():
+        log = tuple(_raft.Entry(_raft.Place(term, index)) for index, term in enumerate([0, *terms]))
+        servers[name] = _raft.Server(name, (), log=log)
+    last = servers[candidate].last()
+    return [name for name, server in servers.items() if server.on_request_vote(candidate, last.term + 1, last)[1]]
+
+
+def _who_can_win(chance: Random) -> tuple[str, str]:
+    """Play out several terms, so that the logs are ones that Raft can produce, and ask who can win the next one."""
+    logs = {f"s{number}": [1] for number in range(1, 6)}
+    for term in range(2, 7):
+        leader = chance.choice([name for name in logs if len(_voters(logs, name)) >= 3])
+        logs[leader] = logs[leader] + [term] * chance.randint(0, 2)
+        if term in logs[leader]:
+            logs[chance.choice([*logs])] = logs[leader]
+    rows = "\n".join(f"| {name} | {' '.join(map(str, terms))} |" for name, terms in logs.items())
+    votes = {name: _voters(logs, name) for name in logs}
+    winners = ", ".join(name for name in logs if len(votes[name]) >= 3)
+    return (
+        "Five Raft servers are running, and the table shows the term of each entry in their logs. Which servers could "
+        f"win the next election, and whose votes could each of them get?\n\n| Server | Log |\n|---|---|\n{rows}",
+        f"**{winners}**, because a candidate needs three votes, including its own.\n\n"
+        + "\n".join(f"- {name} can get the votes of {', '.join(voters)}." for name, voters in votes.items()),
+    )
+
+
+def _which_value(chance: Random) -> tuple[str, str]:
+    ballots, values = chance.sample(range(1, 12), 3), chance.sample("uvwxyz", 4)
+    reports = {f"a{number}": report for number, report in enumerate(zip(ballots, values, strict=False), 1)}
+    reports |= {"a4": (0, ""), "a5": (0, "")}
+    heard = {name: reports[name] for name in sorted(chance.sample([*reports], 3))}
+    proposer = Proposer(values[3], tuple(reports), 12, (1.0, 1.0), promises=Map(heard))
+    told = ", ".join(f"{name} has accepted {reports[name][1]} in ballot {reports[name][0]}" for name in [*reports][:3])
+    return (
+        f"Of five Paxos acceptors, {told}, and a4 and a5 have accepted nothing. A proposer whose own value is "
+        f"{values[3]} starts ballot 12, and gets promises from {', '.join(heard)}. Which value must it propose? Why?",
+        f"**{proposer.pick_value()}**, the value with the highest ballot among those three promises. For all that the "
+        "proposer knows, the two other acceptors have accepted it too, in which case it has been chosen.",
+    )
+
+
+def _clocks(chance: Random) -> tuple[str, str]:
+    events: list[Event] = []
+    lines = []
+    for number in range(1, 6):
+        sender, receiver = chance.sample("ABC", 2)
+        events += [Event(f"send {number}", sender), Event(f"receive {number}", receiver, f"send {number}")]
+        lines.append(f"{sender} to {receiver}")
+    lamport, vector = lamport_times(events), vector_times(events)
+    received = [event.name for event in events[1::2]]
+    return (
+        f"Three nodes send five messages, each of which arrives before the next is sent: {', '.join(lines)}. All "
+        "clocks start at 0, and count both sends and receives. Give the Lamport timestamp and the vector timestamp of "
+        "each receive event.",
+        f"The vectors list the nodes in the order {', '.join(sorted({event.node for event in events}))}.\n\n"
+        + "\n".join(f"- {name}: Lamport {lamport[name]}, vector {vector[name]}" for name in received),
+    )
+
+
+def _fingers(chance: Random) -> tuple[str, str]:
+    *members, key = chance.sample(range(64), 8)
+    node, members = members[0], sorted(members)
+    fingers = ", ".join(map(str, _chord.finger_tables(members, 6)[node]))
+    return (
+        f"A Chord ring with 6-bit IDs has the nodes {', '.join(map(str, members))}. Write down the finger table of "
+        f"node {node}. Which node owns key {key}?",
+        f"The fingers are the successors of {node} + 1, 2, 4, 8, 16 and 32, modulo 64: **{fingers}**. Key {key} "
+        f"belongs to its successor, **node {_chord.successor_of(key, members)}**.",
+    )
+
+
+SITUATIONS: Mapping[str, Callable[[Random], tuple[str, str]]] = {
+    "caching/distribution": _fingers,
+    "consistency/broadcast": _clocks,
+    "consistency/consensus": _who_can_win,
+    "consistency/paxos": _which_value,
+}
+"""The questions about a generated state or run, by the path of their chapter."""
