@@ -146,14 +146,6 @@ def serves(student: Student) -> Iterator[Moment]:
 
 def rivals(student: Student) -> Iterator[Moment]:
     """Check linearizability while rival leaders take turns and overwrite each other's uncommitted entries."""
-    taking_turns = [
-        any_term(groups=[("s1", "s2")], requests=_AT_MOST_ONE_WRITE, may_crash=True),
-        any_term(groups=_S1_OR_S3_WITH_S2, requests=_AT_MOST_ONE_WRITE, may_crash=True),
-        any_term(groups=_S1_OR_S3_WITH_S2, requests=_AT_MOST_ONE_WRITE, may_crash=True),
-        any_term(groups=_S1_OR_S3_WITH_S2, requests=_AT_MOST_ONE_WRITE),
-    ]
-    yield from histories(Moment(cluster(student, ["a", "b", "c", "d"])), taking_turns)
-
     # s1's log is as long as s2's, but it holds different entries.
     diverging_logs = [
         LeaderTerm("s1", peers=["s2", "s3"]),
@@ -179,16 +171,24 @@ def rivals(student: Student) -> Iterator[Moment]:
         moment.faults = 0
         yield from histories(moment, both_return)
 
+    taking_turns = [
+        any_term(groups=[("s1", "s2")], requests=_AT_MOST_ONE_WRITE, may_crash=True),
+        any_term(groups=_S1_OR_S3_WITH_S2, requests=_AT_MOST_ONE_WRITE, may_crash=True),
+        any_term(groups=_S1_OR_S3_WITH_S2, requests=_AT_MOST_ONE_WRITE, may_crash=True),
+        any_term(groups=_S1_OR_S3_WITH_S2, requests=_AT_MOST_ONE_WRITE),
+    ]
+    yield from histories(Moment(cluster(student, ["a", "b", "c", "d"])), taking_turns)
+
 
 def anybody(student: Student) -> Iterator[Moment]:
     """Check linearizability whichever server leads, even if a client asks a stale leader."""
+    yield from _isolated_read(student)
     scenario = [
         any_term(groups=[("s1", "s2")], requests=_AT_MOST_ONE_WRITE),
         any_term(groups=_ANY_TWO_OF_THREE, requests=_AT_MOST_ONE_WRITE, may_crash=True),
         any_term(groups=_ANY_TWO_OF_THREE, requests=[[WRITE], [READ_AT_LEADER_ONLY], [READ]], may_be_stale=True),
     ]
     yield from histories(Moment(_log_cluster(student, ["a", "b", "c", "r"])), scenario)
-    yield from _isolated_read(student)
 
 
 def _isolated_read(student: Student) -> Iterator[Moment]:
@@ -215,14 +215,7 @@ def messages(student: Student) -> Iterator[Moment]:
 
 def five(student: Student) -> Iterator[Moment]:
     """Check linearizability with five servers, where an entry that one follower acknowledged may still be replaced."""
-    begin = Moment(_log_cluster(student, ["a", "b", "c", "d", "r"], count=5))
-    majorities = [("s1", "s2", "s3"), ("s3", "s4", "s5"), ("s4", "s5", "s3")]
-    changing_majorities = [
-        any_term(groups=[("s1", "s2", "s3")], requests=_AT_MOST_ONE_WRITE, may_crash=True),
-        any_term(groups=majorities, requests=_AT_MOST_ONE_WRITE, may_crash=True),
-        any_term(groups=majorities, requests=[[WRITE]]),
-    ]
-    yield from histories(begin, changing_majorities)
+    begin = Moment(_log_cluster(student, ["a", "b", "c", "d", "e", "r"], count=5))
     for scenario in (
         _DEPOSED_LEADER_REACHES_FOLLOWER,
         _ACKNOWLEDGED_ENTRIES_TRUNCATED,
@@ -230,8 +223,17 @@ def five(student: Student) -> Iterator[Moment]:
     ):
         yield from histories(begin, scenario)
     begin.faults, begin.crashes = 1, False
-    for scenario in (_OLD_ACKNOWLEDGEMENT_ARRIVES, _DEPOSED_LEADER_REACHES_NEWCOMER):
-        yield from histories(begin, scenario)
+    yield from histories(begin, _OLD_ACKNOWLEDGEMENT_ARRIVES)
+    yield from histories(begin, _DEPOSED_LEADER_REACHES_NEWCOMER)
+
+    begin.faults = 0
+    majorities = [("s1", "s2", "s3"), ("s3", "s4", "s5"), ("s4", "s5", "s3")]
+    changing_majorities = [
+        any_term(groups=[("s1", "s2", "s3")], requests=_AT_MOST_ONE_WRITE, may_crash=True),
+        any_term(groups=majorities, requests=_AT_MOST_ONE_WRITE, may_crash=True),
+        any_term(groups=majorities, requests=[[WRITE]]),
+    ]
+    yield from histories(begin, changing_majorities)
 
 
 # s5 follows s2, and then hears from the deposed s1.
@@ -258,12 +260,12 @@ _FOLLOWER_HAS_UNCOMMITTED_ENTRY = [
     LeaderTerm("s2", peers=["s3", "s4"], requests=[READ]),
 ]
 # With one fault, an acknowledgement from s1's first term can arrive in its second.
-_OLD_ACKNOWLEDGEMENT_ARRIVES = [
-    LeaderTerm("s1", peers=["s2", "s3"], requests=[WRITE_TO_FIRST_PEER, WRITE_TO_FIRST_PEER]),
+_OLD_ACKNOWLEDGEMENT_ARRIVES: list[_Stage] = [
+    LeaderTerm("s1", peers=["s2", "s3"], requests=[WRITE_TO_FIRST_PEER, WRITE_TO_FIRST_PEER, WRITE_TO_FIRST_PEER]),
     LeaderTerm("s3", peers=["s4", "s5"], requests=[WRITE]),
     LeaderTerm("s3", peers=["s1", "s2"]),
     LeaderTerm("s1", peers=["s4", "s5"], requests=[WRITE_TO_FIRST_PEER]),
-    LeaderTerm("s3", peers=["s2", "s5"], requests=[READ]),
+    any_term(groups=[("s3", "s2", "s5"), ("s5", "s2", "s3")], requests=[[READ]]),
 ]
 # s5 first hears from s1 after s1 has been deposed.
 _DEPOSED_LEADER_REACHES_NEWCOMER = [
@@ -284,6 +286,9 @@ def waits(student: Student) -> Iterator[Moment]:
 
 # Step 5: log compaction.
 
+_GROWTH_OF_A_LOG = 60
+"""Twenty more entries add at least 80 characters to a printed state, while larger indexes add only a few digits."""
+
 
 def _compacting_cluster(
     student: Student, clients: list[str], *, longest: int, customers: Any = _WITHOUT_READS
@@ -293,19 +298,20 @@ def _compacting_cluster(
 
 
 def stays_small(student: Student) -> Iterator[Moment]:
-    """Check that the saved state is about the same size after thirty requests as after ten."""
+    """Check that the largest saved state is about the same size over thirty requests as over the first ten."""
     writes = tuple(("write", "x", letter) for letter in "abcdefghijklmnopqrstuvwxyzabcd")
+    begin = Moment(_compacting_cluster(student, ["a"], longest=3, customers={"a": writes}))
+    after = _settle(begin, seconds=9.0)
+    require(after)
+    if not after.is_served():
+        raise _no_progress(begin, after)
+    yield after
+    trace = after.play().trace
     sizes = []
-    for count in (10, 30):
-        nodes = _compacting_cluster(student, ["a"], longest=3, customers={"a": writes[:count]})
-        begin = Moment(nodes)
-        after = _settle(begin, seconds=9.0)
-        require(after)
-        if not after.is_served():
-            raise _no_progress(begin, after)
-        sizes.append(max(saved.look("size") for saved in after.saved.values() if saved))
-        yield after
-    if sizes[1] > 1.5 * sizes[0]:
+    for end in (trace.of(Kind.COMPLETE)[9], trace[-1]):
+        saved = {event.value for event in trace.of(Kind.SAVE) if event.number < end.number}
+        sizes.append(max((value.look("size") for value in saved), default=0))
+    if sizes[1] - sizes[0] >= _GROWTH_OF_A_LOG:
         raise Failed(
             f"A client keeps overwriting the same key, yet the saved state grows from {sizes[0]:,} characters after 10 "
             f"requests to {sizes[1]:,} after 30. Every check of this step requires compaction. Keep at most `longest` "
@@ -338,14 +344,7 @@ def cuts_late(student: Student) -> Iterator[Moment]:
     """Check linearizability with snapshots when messages are lost or duplicated, or their receivers crash."""
     yield from stays_small(student)  # a store that never compacts would pass what follows
     clients = ["a", "b", "c", "d", "r"]
-    begin = Moment(_compacting_cluster(student, clients, longest=0), faults=1)
-    catching_up: list[_Stage] = [
-        any_term(groups=[("s1", "s2")], requests=_ONE_OR_TWO_WRITES, may_crash=True),
-        any_term(groups=[("s1", "s3"), ("s3", "s2")], requests=[[WRITE]]),
-        LeaderTerm("s3", peers=["s2"], requests=[READ]),
-    ]
-    yield from histories(begin, catching_up)
-    begin.faults = 0
+    begin = Moment(_compacting_cluster(student, clients, longest=0))
     yield from cuts_behind(begin)
 
     # The follower that fell behind already has part of the log.
@@ -362,6 +361,14 @@ def cuts_late(student: Student) -> Iterator[Moment]:
         begin = _last_state(Moment(_compacting_cluster(student, clients, longest=0), crashes=False), scenario.setup)
         begin.faults = 1
         yield from histories(begin, scenario.with_fault)
+
+    begin = Moment(_compacting_cluster(student, clients, longest=0), faults=1)
+    catching_up: list[_Stage] = [
+        any_term(groups=[("s1", "s2")], requests=_ONE_OR_TWO_WRITES, may_crash=True),
+        any_term(groups=[("s1", "s3"), ("s3", "s2")], requests=[[WRITE]]),
+        LeaderTerm("s3", peers=["s2"], requests=[READ]),
+    ]
+    yield from histories(begin, catching_up)
 
 
 class _LateFault(NamedTuple):

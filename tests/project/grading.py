@@ -5,18 +5,19 @@ import sys
 from pathlib import Path
 from types import ModuleType
 
+from distlib.project.grader.scoring import Check
 from distlib.project.grader.student_process import Student
 from distlib.project.store import PROJECT
 from tests.repository import ROOT
 
+STORES = Path(__file__).parent / "stores"
+
 
 def checks_of(part):
-    """Return the store's checks for a step, given by its number, or the one check that runs a given function."""
-    steps = list(PROJECT.steps.values())
+    """Return the store's checks for a step, given by its number, or one check that runs a given function."""
     if isinstance(part, int):
-        return steps[part - 1]
-    (check,) = [check for checks in steps for check in checks if check.tries is part]
-    return [check]
+        return list(PROJECT.steps.values())[part - 1]
+    return [Check(part.__name__, 1, part)]
 
 
 def first_failure(given, checks):
@@ -32,6 +33,15 @@ def load_store(source, monkeypatch):
     monkeypatch.setitem(sys.modules, "my_store", store)
     exec(source, vars(store))
     return store
+
+
+def changed_store(file, right, wrong, monkeypatch):
+    """Return a correct store in which a piece of code, or each in a tuple of pieces, has been replaced."""
+    text = (STORES / file).read_text("utf-8")
+    for old, new in [(right, wrong)] if isinstance(right, str) else zip(right, wrong, strict=True):
+        assert old in text
+        text = text.replace(old, new)
+    return load_store(text, monkeypatch)
 
 
 def run_grader(path: Path, *options: str) -> subprocess.CompletedProcess[str]:

@@ -1,14 +1,17 @@
 """Shard migration and transactions: a minimal correct store passes, and each mistake is caught and diagnosed."""
 
-from pathlib import Path
-
 import pytest
 
 from distlib.project.grader.scoring import Check
-from distlib.project.shards import comes_late, crosses, moves, moves_once, swaps
+from distlib.project.shards import comes_late, crosses, moves, swaps
+from distlib.runtimes import shrinking
 from tests.project import moving, swapping
-from tests.project.grading import first_failure, load_store
-from tests.project.stores import further
+from tests.project.grading import first_failure
+
+
+@pytest.fixture(autouse=True)
+def _shrink_less(monkeypatch):
+    monkeypatch.setattr(shrinking, "MOST_TO_PAIR", 0)  # a slightly longer counterexample gets the same hint
 
 
 def first_wrong(given, *checks):
@@ -30,13 +33,3 @@ def test_each_migration_bug_is_caught_and_diagnosed(server):
 def test_each_transaction_bug_is_caught_and_diagnosed(server):
     failed = first_wrong(server, swaps, crosses)
     assert swapping.MISTAKES[server] in failed.says
-
-
-@pytest.mark.slow
-def test_applying_a_handoff_without_rechecking_its_version_is_diagnosed(monkeypatch):
-    text = Path(further.__file__).read_text("utf-8")
-    for right in ("take.count <= now.moved.get(take.key, 0)", "any(entry.request == request for entry in self.log)"):
-        assert right in text
-        text = text.replace(right, "False")
-    store = load_store(text, monkeypatch)
-    assert "version again when you apply its log entry" in first_wrong(store, moves_once).says

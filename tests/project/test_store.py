@@ -1,18 +1,27 @@
 """The store project: correct stores pass in any style, and each mistake is caught and named."""
 
 from importlib import import_module
-from pathlib import Path
 
 import pytest
 
+from distlib.project import shards, store
+from distlib.project.grader.student_process import Student
 from distlib.project.store import PROJECT
 from distlib.runtimes import shrinking
-from tests.project.grading import checks_of, first_failure, load_store
-from tests.project.mistakes import CHANGED, MISTAKES
+from tests.project import solution
+from tests.project.grading import STORES, changed_store, checks_of, first_failure
+from tests.project.mistakes import CHANGED, IGNORES, MISTAKES, SMALL_READ_QUORUM, excerpts
 
-STORES = Path(__file__).parent / "stores"
 COMPLETE_STORE = "further"
 """The only correct store that implements all eight steps. The others stop after step 4."""
+STEP_OF = {
+    **dict.fromkeys([store.replaces], 3),
+    **dict.fromkeys([store.waits, store.rivals, store.anybody, store.five], 4),
+    **dict.fromkeys([store.cuts, store.cuts_late], 5),
+    **dict.fromkeys([store.reads_save_nothing, store.reads_truly], 6),
+    **dict.fromkeys([shards.moves, shards.comes_late, shards.keeps_serving, shards.moves_once], 7),
+    **dict.fromkeys([shards.swaps, shards.crosses, shards.outlives], 8),
+}
 
 
 @pytest.fixture(autouse=True)
@@ -22,7 +31,7 @@ def _shrink_less(monkeypatch):
 
 def step_of(part):
     """Return the number of the step that a part belongs to. A part is a step's number or a check's function."""
-    return next(number for number, checks in enumerate(PROJECT.steps.values(), 1) if checks_of(part)[0] in checks)
+    return part if isinstance(part, int) else STEP_OF[part]
 
 
 def slow_except_one_per_step(parts):
@@ -31,9 +40,9 @@ def slow_except_one_per_step(parts):
     The first store for each step is in the default run, and the others are marked as slow.
     """
     parameters, covered = [], set()
-    for store, part in parts.items():
+    for name, part in parts.items():
         step = step_of(part)
-        parameters.append(pytest.param(store, marks=[pytest.mark.slow] if step in covered else []))
+        parameters.append(pytest.param(name, marks=[pytest.mark.slow] if step in covered else []))
         covered.add(step)
     return parameters
 
@@ -60,17 +69,58 @@ def test_correct_stores_pass_in_any_style(style):
 def test_each_mistake_is_caught_in_its_step_and_diagnosed(server):
     part, hint = MISTAKES[server]
     failed = first_failure(server, checks_of(part))
-    assert hint in failed.says
+    assert all(excerpt in failed.says for excerpt in excerpts(hint)), failed.says
     assert failed.picture()
 
 
 @pytest.mark.parametrize("name", slow_except_one_per_step({name: part for name, (*_, part, _) in CHANGED.items()}))
 def test_a_store_with_one_wrong_line_loses_points(name, monkeypatch):
     style, right, wrong, part, hint = CHANGED[name]
-    text = (STORES / style).read_text("utf-8")
-    assert right in text
-    store = load_store(text.replace(right, wrong), monkeypatch)
-    assert hint in first_failure(store, checks_of(part)).says
+    says = first_failure(changed_store(style, right, wrong, monkeypatch), checks_of(part)).says
+    assert all(excerpt in says for excerpt in excerpts(hint)), says
+
+
+def points_of(given, checks):
+    """Return the points that a store gets for each of the checks."""
+    with Student(given) as student:
+        return [check.judge(student).points for check in checks]
+
+
+WITHOUT_STEP = {
+    5: ("if node.now.index - node.base.index > node.longest:", "if False:"),
+    6: ('if operation[0] != "read":', "if True:"),
+    7: IGNORES["move"],
+    8: IGNORES["swap"],
+}
+
+
+@pytest.mark.parametrize("step", [5, *(pytest.param(step, marks=pytest.mark.slow) for step in (6, 7, 8))])
+def test_a_store_that_skips_a_step_gets_nothing_for_it(step, monkeypatch):
+    assert not any(points_of(changed_store("further.py", *WITHOUT_STEP[step], monkeypatch), checks_of(step)))
+
+
+@pytest.mark.parametrize(("server", "step"), [(solution.Store, 3), (solution.Elected, 4)])
+def test_the_solution_to_one_step_gets_nothing_for_the_next(server, step):
+    assert not any(points_of(server, checks_of(step)))
+
+
+def test_a_large_constant_in_the_saved_state_does_not_hide_a_growing_log(monkeypatch):
+    right, wrong = WITHOUT_STEP[5]
+    padded = (right, "Save(disk)", "saved or ("), (wrong, "Save((*disk, 500 * 'x'))", "saved and saved[:4] or (")
+    assert points_of(changed_store("further.py", *padded, monkeypatch), checks_of(store.stays_small)) == [0]
+
+
+def test_reads_without_a_confirmation_get_nothing_for_step_6(monkeypatch):
+    given = changed_store("further.py", "if self.is_majority(read[3])}", "}", monkeypatch)
+    assert not any(points_of(given, checks_of(6)))
+
+
+@pytest.mark.slow
+def test_mistakes_in_read_index_cost_no_points_in_steps_4_and_5(monkeypatch):
+    right = SMALL_READ_QUORUM[0], " or self.now.term != self.term:", "if number == asked else names"
+    wrong = SMALL_READ_QUORUM[1], ":", "if True else names"
+    checks = [*checks_of(4), *checks_of(5)]
+    assert first_failure(changed_store("further.py", right, wrong, monkeypatch), checks) is None
 
 
 def test_a_step_can_be_looked_up_by_its_old_title():

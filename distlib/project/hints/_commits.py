@@ -56,7 +56,8 @@ def _committed(turn: Turn, sent: list[AppendEntries]) -> int:
     announced = [message.commit_index for message in sent if message.term == sent[-1].term]
     earlier = announced[: len(announced) - len(turn.told(AppendEntries))]
     found = [announced[-1]] if earlier and announced[-1] > max(earlier) else []
-    entries = [entry for message in sent if message.term == sent[-1].term for entry in message.entries]
+    received = [each.got for each in turn.past if isinstance(each.got, AppendEntries)]
+    entries = [entry for message in (*received, *sent) for entry in message.entries]
     for client, answer in turn.told(Answer) if isinstance(turn.got, Appended) else ():
         places = [entry.index for entry in entries if (entry.client, entry.request.serial) == (client, answer.serial)]
         found.append(min(places, default=0))  # a retried request can be in the log twice

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from distlib.project.hints import _restores, fallback, raft, shard_moves
-from distlib.project.hints._observation import observe_promises, observe_replies, observe_waiting
+from distlib.project.hints._observation import observe_owner, observe_promises, observe_replies, observe_waiting
 from distlib.runtimes.trace import Kind, Trace
 
 
 def diagnose(trace: Trace) -> str:
     """Return the message for a shrunk run that violates a safety property. It is never empty."""
-    observed = observe_promises(trace) or observe_replies(trace) or shard_moves._observe_owner(trace)
+    observed = observe_promises(trace) or observe_replies(trace) or observe_owner(trace)
     advice = (
         raft._broken_rule(trace)
         or _restores.explain(trace)

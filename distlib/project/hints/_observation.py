@@ -5,8 +5,9 @@ from __future__ import annotations
 from typing import Any, NamedTuple
 
 from distlib.judge.linearizability import linearizable
-from distlib.project._names import is_server
+from distlib.project._names import group_of, is_server
 from distlib.project._specification import TOGETHER
+from distlib.project.hints.shard_events import told
 from distlib.project.messages import promise
 from distlib.runtimes.trace import Event, Kind, Trace
 
@@ -116,6 +117,22 @@ def observe_replies(trace: Trace) -> str:
     return f"{listed} A store that executes one request at a time can't do that, so the history isn't linearizable."
 
 
+def observe_owner(trace: Trace) -> str:
+    """Say which reply comes from a group that doesn't own the key, given that group s owns every key at first."""
+    completed = replies(trace)
+    for one in reversed([*told(trace)]):
+        moves = [each for each in completed if each.operation == ("move", one.key)]
+        count = sum(each.completed.number < one.event.number for each in moves)
+        owner = "t" if count % 2 else "s"
+        if group_of(one.server) != owner and one.operation[0] != "move":
+            why = f"client {moves[0].invoked.node} was told that {one.key} has moved" if count else "it hasn't moved"
+            return (
+                f"{one.server} replies to {one.client}'s request for {one.key}, but {one.key} belongs to group "
+                f"{owner}, because {why}."
+            )
+    return ""
+
+
 def observe_waiting(trace: Trace, client: str) -> str:
     """Say which request is never answered or, if `client` is "", that the servers are left without a leader."""
     last = {event.node: event.kind for event in trace.of(Kind.START, Kind.CRASH) if is_server(event.node)}
@@ -125,4 +142,4 @@ def observe_waiting(trace: Trace, client: str) -> str:
         return f"No new leader is elected, {although}."
     invoked = trace.of(Kind.INVOKE, node=client)
     what = asks(invoked[-1].value) if len(invoked) > len(trace.of(Kind.COMPLETE, node=client)) else "sends a request"
-    return f"Client {client} {what} and keeps retrying, but never gets its reply, {although}."
+    return f"Client {client} {what} and keeps retrying, but never gets a reply, {although}."

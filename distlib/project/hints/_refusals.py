@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from distlib.project.hints.raft_snapshots import is_own
 from distlib.project.hints.turns import Turn, turns
 from distlib.project.messages import AppendEntries, RequestVote, Vote
 from distlib.runtimes.trace import Kind, Trace
@@ -36,13 +37,23 @@ def last_entry(turn: Turn) -> tuple[int, int] | None:
     return None
 
 
+def _is_new(term: int, turn: Turn) -> bool:
+    """Return whether a server certainly hasn't reached `term` before this turn."""
+    for each in reversed(turn.past[1:]):
+        if each.told(RequestVote) or each.told(Vote):
+            break
+        if each.kind is Kind.START or is_own(each.got, each.source):  # either can raise the term unseen
+            return False
+    return term > max([turn.term, *(getattr(each.got, "term", 0) for each in turn.past)])
+
+
 def ballots(trace: Trace) -> Iterator[Ballot]:
     """Yield each request for a vote in a new term from a candidate whose log is at least as up to date."""
     interrupted = {(event.node, event.time_seconds) for event in trace.of(Kind.CRASH)}
     handled = [event for event in trace if hasattr(event.state, "look")]
     for event, turn in zip(handled, turns(trace), strict=True):
         got = turn.got
-        if isinstance(got, RequestVote) and got.term > turn.term and (own := last_entry(turn)):
+        if isinstance(got, RequestVote) and _is_new(got.term, turn) and (own := last_entry(turn)):
             theirs = got.last_term, got.last_index
             if theirs >= own and (event.node, event.time_seconds) not in interrupted:
                 yield Ballot(turn, own, theirs)

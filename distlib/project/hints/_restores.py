@@ -81,21 +81,7 @@ def explain(trace: Trace) -> str:
             f"This happens after {_describe(turn)}, so the snapshot probably lacks the deduplication table. Store the "
             "last reply to each client in the snapshot, and restore it along with the values."
         )
-    return _stale(suspects) or _incomplete(trace, turn)
-
-
-def _stale(found: list[Turn]) -> str:
-    """Return a hint if a server receives a snapshot that ends before entries which it has acknowledged, or ""."""
-    for turn in found:
-        held = max((ack.index for each in turn.past for _, ack in each.told(Appended, turn.term)), default=0)
-        for _, ack in turn.told(Appended, turn.term):
-            if ack.index < held:
-                return (
-                    f"{turn.server} has acknowledged entry {held} when it receives what looks like an older snapshot, "
-                    f"which ends at entry {ack.index}. Installing it has probably rolled back the server's state. "
-                    "Ignore a snapshot unless it ends after your commit index."
-                )
-    return ""
+    return _incomplete(trace, turn)
 
 
 def explain_endless(trace: Trace) -> str:
@@ -106,7 +92,7 @@ def explain_endless(trace: Trace) -> str:
                 f"{turn.server} acknowledges what looks like a snapshot and later restarts, so it may have lost that "
                 "snapshot. Do you save a snapshot before you acknowledge it?"
             )
-    return _stale([*restores(trace)])
+    return ""
 
 
 def explain_waiting(trace: Trace) -> str:

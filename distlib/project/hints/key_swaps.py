@@ -42,9 +42,20 @@ def explain_swap(trace: Trace) -> str:
                 f"Client {last.node} swaps {one} and {two} while {min(held)} may still be locked for the swap of {key} "
                 f"and {other}. Ignore the request until the lock is released, since {last.node} will keep retrying."
             )
-        return "One group owns both keys here. Does it update them together, and reply with the first key's new value?"
+        if sum(event.value == last.value for event in trace.of(Kind.DELIVER)) > 1:
+            return (
+                f"The request to swap {one} and {two} arrives twice, so the keys may have been swapped back. "
+                "Deduplicate a swap at the moment when you apply it, like any other request."
+            )
+        return ""
     if not any(is_between(event) and event.number > first.number for event in trace.of(Kind.SEND)):
         return f"The keys {key} and {other} belong to different groups, but neither group contacts the other. {BEGIN}"
+    before = {one.key: one.text for one in answers if one.event.number < first.number}
+    if any(one.operation == first.value.operation and one.text == before.get(key) for one in answers):
+        return (
+            f"Client {client} receives “{before[key]}”, which is the value that {key} had before the swap. The reply "
+            f"should contain the value that {key} has after the swap."
+        )
     began = [event.node for event in trace.of(Kind.DELIVER) if event.value == first.value]
     if others := [one.server for one in answers if began and is_successor(one, began[0], first)]:
         return (
@@ -61,12 +72,6 @@ def explain_swap(trace: Trace) -> str:
         return (
             "A message between the groups arrives twice, and probably both copies took effect. Record which swaps have "
             "finished, and check that record when you apply a message or its log entry."
-        )
-    before = {one.key: one.text for one in answers if one.event.number < first.number}
-    if any(one.operation == first.value.operation and one.text == before.get(key) for one in answers):
-        return (
-            f"Client {client} receives “{before[key]}”, which is the value that {key} had before the swap. The reply "
-            f"should contain the value that {key} has after the swap."
         )
     return (
         "A request may have been served in the middle of a swap. A group must keep its key locked, ignoring reads as "
@@ -108,16 +113,17 @@ def explain_waiting_swap(trace: Trace) -> str:
     if waiting and are_together(trace, first):
         return f"One group owns both {key} and {other}, so it can swap them without contacting the other group."
     if not sent:
-        return f"Neither group ever sends a message to the other. {BEGIN}"
+        return f"Neither group ever contacts the other about the swap. {BEGIN}"
     arrived = {(event.peer, event.value) for event in trace.of(Kind.DELIVER)}
     if any((event.node, event.value) not in arrived for event in sent):
         return (
             "A message between the groups is lost and never sent again, so a key probably stays locked. Retransmit "
             "each message periodically until the other group acknowledges it."
         )
-    if any(came_again(trace, swaps(trace)[0], trace[-1], group) for group in ("s", "t")):
+    if any(is_between(event) for event in trace.of(Kind.DUPLICATE)):
         return (
-            "A group receives the same message more than once. Could a duplicate make it lock its key again for a swap "
-            "that has already finished? Record which swaps have finished, and don't take a lock for them again."
+            "The network duplicates a message between the groups. Could the duplicate make a group lock its key again "
+            "for a swap that has already finished? Record which swaps have finished, and don't take a lock for them "
+            "again."
         )
     return ""

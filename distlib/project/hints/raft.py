@@ -70,10 +70,10 @@ def first_said(trace: Trace, *rules: Callable[[Turn], Iterator[str]]) -> str:
 
 def explain_waiting(trace: Trace, client: str, idle: Sequence[str]) -> str:
     """Return a hint that explains why a client never gets a reply, or "". `idle` lists the servers with no timer."""
-    if "s2" not in trace.names:
-        return _single_server_silent(trace, client)
     if "t1" in trace.names:
         return _broken_rule(trace)
+    if "s2" not in trace.names:
+        return _single_server_silent(trace, client)
     leader = _current_leader(trace)
     if not leader or leader in idle or not client:
         return _no_leader(trace, idle)

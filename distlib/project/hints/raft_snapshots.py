@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from distlib.project._names import group_of, is_server
-from distlib.project.hints._observation import contradicted, replies
+from distlib.project.hints._observation import replies
 from distlib.project.hints.turns import Turn, turns
 from distlib.project.messages import Answer, Appended, AppendEntries, Entry, Request, RequestVote, Vote
 from distlib.runtimes.trace import Event, Kind, Trace
@@ -76,7 +76,7 @@ def explain(trace: Trace) -> str:
             return said
         known[turn.server].learn(turn)
     told = replies(trace)
-    return early_read(trace, told[-1].sent) if told and contradicted(trace, told[-1]) else ""
+    return early_read(trace, told[-1].sent) if told else ""
 
 
 def contradictions(turn: Turn, known: Known) -> Iterator[str]:
@@ -99,8 +99,9 @@ def contradictions(turn: Turn, known: Known) -> Iterator[str]:
             )
         elif known.caught_up and term:
             yield (
-                f"{forgets} It probably discarded the entry when it installed a snapshot from {known.caught_up}. If "
-                "your log contains the snapshot's last entry, with the same term, keep the entries that follow it."
+                f"{forgets} It probably discarded the entry when it installed a snapshot from {known.caught_up}. "
+                "Ignore a snapshot unless it ends after your commit index. If your log contains the snapshot's last "
+                "entry, with the same term, keep the entries that follow it."
             )
         else:
             yield (
@@ -159,7 +160,8 @@ def early_read(trace: Trace, answer: Event) -> str:
     own = min((entry.index for one in spoke for entry in one.entries if entry.term == term), default=None)
     sure = {event.peer for event in heard if isinstance(event.value, Appended) and event.value.term == term
             and own is not None and event.value.index >= own}  # fmt: skip
-    if 2 * (1 + len(sure)) <= sum(_are_peers(name, who) for name in trace.names):
+    uses_appended = any(isinstance(event.value, Appended) for event in sent)
+    if uses_appended and 2 * (1 + len(sure)) <= sum(_are_peers(name, who) for name in trace.names):
         return (
             f"{who}, the leader of term {term}, replies to {client}'s read before it knows which entries earlier "
             "leaders have committed. ReadIndex requires a new leader to append a no-op entry, and to serve reads only "
@@ -181,9 +183,11 @@ def _unconfirmed_read(trace: Trace, asked: Event, since: list[Event], term: int)
     if not peers:
         return (
             f"{who} replies to {client}'s read without hearing from another server, using only its local state, "
-            "although a newer leader has been elected. Append the read to the log like a write or, in step 6, have a "
+            "although it isn't the latest leader. Append the read to the log like a write or, in step 6, have a "
             "majority confirm that you are still the leader."
         )
+    if not term:  # a follower may serve a read with its leader's permission
+        return ""
     deposed = f"{who} replies to {client}'s read although a newer leader has been elected."
     if 2 * (1 + len(peers)) <= servers:
         return (
@@ -192,13 +196,21 @@ def _unconfirmed_read(trace: Trace, asked: Event, since: list[Event], term: int)
             "confirmations you wait for."
         )
     later = {(event.node, event.value) for event in trace.of(Kind.SEND) if event.number > asked.number}
-    if old := [event.peer for event in since if (event.peer, event.value) not in later]:
+    fresh = {event.peer for event in since if (event.peer, event.value) in later}
+    if 2 * (1 + len(fresh)) <= servers:
+        old = [peer for peer in peers if peer not in fresh]
         return (
             f"{deposed} The confirmation from {old[-1]} was sent before the read arrived, so it says nothing about who "
             "leads now. Number your rounds of confirmation, and count only the replies to a round that began after "
             "the read arrived."
         )
-    if moved_on := [turn.server for turn in turns(trace) if turn.server in peers and turn.term > term]:
+    arrived = {(event.peer, event.value) for event in since}
+    senders = [
+        turn for turn in turns(trace) if any(to == who and (turn.server, one) in arrived for to, one in turn.sent)
+    ]
+    loyal = {turn.server for turn in senders if turn.term <= term}
+    if 2 * (1 + len(loyal)) <= servers:
+        moved_on = [peer for peer in peers if peer not in loyal]
         return (
             f"{deposed} It seems to count a confirmation from {moved_on[0]}, which has already seen a higher term. "
             "Does a follower check the term before it confirms a leader, and does the leader check the reply's term?"

@@ -9,7 +9,6 @@ from itertools import pairwise
 
 from distlib.project._names import group_of, is_server
 from distlib.project.hints import _restores
-from distlib.project.hints._observation import replies
 from distlib.project.hints.key_swaps import explain_swap, explain_waiting_swap
 from distlib.project.hints.raft import _broken_rule, explain_stuck
 from distlib.project.hints.shard_events import Told, _crashes, came_again, crashed, is_between, requests, told
@@ -34,21 +33,6 @@ def explain(trace: Trace) -> str:
 def _has_two_groups(trace: Trace) -> bool:
     """Return whether a run includes servers of the second group, t."""
     return any(is_server(name) and group_of(name) == "t" for name in trace.names)
-
-
-def _observe_owner(trace: Trace) -> str:
-    """Say which reply comes from a group that doesn't own the key, given that group s owns every key at first."""
-    completed = replies(trace)
-    for one in reversed([*told(trace)] if _has_two_groups(trace) else []):
-        moves = [each for each in completed if each.operation == ("move", one.key)]
-        count = sum(each.completed.number < one.event.number for each in moves)
-        if group_of(one.server) != "st"[count % 2] and one.operation[0] != "move":
-            since = f"client {moves[0].invoked.node} has been told that it moved there" if count else "it hasn't moved"
-            return (
-                f"{one.server} replies to {one.client}'s request for {one.key}, but {one.key} belongs to group "
-                f"{'st'[count % 2]}, because {since}."
-            )
-    return ""
 
 
 def twice(trace: Trace, one: Told, before: list[Told]) -> str:
@@ -117,8 +101,8 @@ def still_there(trace: Trace, answer: Event, key: str) -> str:
         )
     if crashed(trace, asked[-1], answer, group) and asked[-1].node == who:
         return (
-            f"{two} It crashed in between, so it has probably forgotten that it handed off the key. Save the change of "
-            "ownership before you send the handoff."
+            f"{two} It crashed in between, so it seems that {who} has forgotten that it handed off the key. Save the "
+            "change of ownership before you send the handoff."
         )
     if asked[-1].node != who:
         return (
@@ -165,14 +149,12 @@ def misplaced(trace: Trace, one: Told, before: list[Told]) -> str:
     again = [event for event in came if event.value == came[0].value and group_of(event.node) != group_of(came[0].node)]
     if again and any(is_between(event) and event.node == again[0].node for event in trace.of(Kind.SEND)):
         return (
-            f"Both groups receive {mover}'s one request to move {key}, so the key probably moved twice. Include the "
-            f"reply to {mover} in the handoff of {key}, so that the new owner can deduplicate the request."
+            f"Both groups receive {mover}'s request, so it looks as if {mover} asked once but the key moved twice. "
+            f"Include the reply to {mover} in the handoff of {key}, so that the new owner can deduplicate the request."
         )
     if any(is_between(event) for event in trace.of(Kind.SEND)) and (says := still_there(trace, one.event, key)):
         return says
-    if group_of(one.server) != "st"[1 - len(moves) % 2]:
-        return ""
-    return "Once a move has been acknowledged, only the new owner may reply to requests for that key."
+    return ""
 
 
 def explain_waiting(trace: Trace, client: str) -> str:
@@ -207,9 +189,14 @@ def _waiting_move(trace: Trace) -> str:
             "in `others`, using a message type that you define, and reply to the client with an empty string."
         )
     arrived = {(event.peer, event.value) for event in trace.of(Kind.DELIVER)}
+    if not any(is_between(event) for event in trace.of(Kind.DELIVER)):
+        return (
+            "The handoff message was lost and is never sent again. Any message can be lost, so retransmit it "
+            "periodically until the other group acknowledges it."
+        )
     if lost := [event for event in sent if (event.node, event.value) not in arrived]:
         return (
             f"A message from {lost[-1].node} to the other group is lost and never sent again. If it is a handoff, "
-            "retransmit it periodically until the other group acknowledges this particular move."
+            "retransmit it until the other group acknowledges this particular move, rather than an earlier one."
         )
     return ""
