@@ -68,7 +68,7 @@ def _which_value(chance: Random) -> tuple[str, str]:
     ballots, values = chance.sample(range(1, 12), 3), chance.sample("uvwxyz", 4)
     reports = {f"a{number}": report for number, report in enumerate(zip(ballots, values, strict=False), 1)}
     reports |= {"a4": (0, ""), "a5": (0, "")}
-    heard = {name: reports[name] for name in sorted(chance.sample([*reports], 3))}
+    heard = {name: reports[name] for name in [*sorted(chance.sample(["a1", "a2", "a3"], 2)), "a4"]}
     proposer = Proposer(values[3], tuple(reports), 12, (1.0, 1.0), promises=Map(heard))
     told = ", ".join(f"{name} has accepted {reports[name][1]} in ballot {reports[name][0]}" for name in [*reports][:3])
     return (

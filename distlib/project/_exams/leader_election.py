@@ -11,7 +11,9 @@ from distlib.node import Send, World
 from distlib.project._exams import Variant
 
 # A plain import would make mypy check the chapter's code, which has no types.
-_leases = import_module("distlib.consistency.leader_election")
+_leases = import_module("distlib.consistency.leader_election.protocol")
+_mistakes = import_module("distlib.consistency.leader_election.mistakes")
+_runs = import_module("distlib.consistency.leader_election.runs")
 _Lock: Any = _leases.Lock
 _Disk: Any = _leases.Disk
 
@@ -29,6 +31,16 @@ def harm(world: World) -> str:
         if disk.count < done:
             return f"The workers have been told that {done} increments succeeded, but the counter shows {disk.count}."
     return ""
+
+
+def brief(value: Any) -> Any:
+    """Return the disk's state, or a message with a token, in a form that names its fields."""
+    if isinstance(value, _Disk):
+        return f"(count {value.count}, highest token {value.newest})"
+    if hasattr(value, "token"):
+        count = f", count {value.count}" if hasattr(value, "count") else ""
+        return f"{type(value).__name__}(token {value.token}{count})"
+    return "Acquire" if isinstance(value, _leases.Acquire) else value
 
 
 class _NeverExpires(_Lock):
@@ -60,7 +72,7 @@ class _RefusesSilently(_Disk):
 class _AnswersStaleReads(_Disk):
     def on_read(self, worker: str, token: int) -> Any:
         if token < self.newest:
-            return _leases.mistakes.PlainDisk.on_read(self, worker, token)
+            return _mistakes.PlainDisk.on_read(self, worker, token)
         return super().on_read(worker, token)
 
 
@@ -75,18 +87,16 @@ def _two_tokens(world: World) -> bool:
 
 def _variant(change: str, crashing: str = "", why: str = "", **classes: Any) -> Variant:
     options = {"timers": {"lock": 1}, "crashes": {crashing: 1} if crashing else 0, "within": _two_tokens}
-    return Variant(change, lambda: {"nodes": _leases.office(**classes), **options}, why)
+    return Variant(change, lambda: {"nodes": _runs.office(**classes), **options}, why)
 
 
 UNSAFE = (
-    _variant("The disk ignores tokens.", disk=_leases.mistakes.PlainDisk),
-    _variant("The disk checks and records tokens on writes, but not on reads.", disk=_leases.mistakes.WriteDisk),
+    _variant("The disk ignores tokens.", disk=_mistakes.PlainDisk),
+    _variant("The disk checks and records tokens on writes, but not on reads.", disk=_mistakes.WriteDisk),
     _variant("The disk checks tokens on reads, but not on writes.", disk=_AcceptsStaleWrites),
-    _variant("The disk forgets the highest token when it restarts.", "disk", disk=_leases.mistakes.ForgetfulDisk),
-    _variant(
-        "The lock service starts again from token 1 when it restarts.", "lock", lock=_leases.mistakes.ForgetfulLock
-    ),
-    _variant("The lock service grants a lease before it saves the token.", "lock", lock=_leases.mistakes.HastyLock),
+    _variant("The disk forgets the highest token when it restarts.", "disk", disk=_mistakes.ForgetfulDisk),
+    _variant("The lock service starts again from token 1 when it restarts.", "lock", lock=_mistakes.ForgetfulLock),
+    _variant("The lock service grants a lease before it saves the token.", "lock", lock=_mistakes.HastyLock),
 )
 _FENCED = "Two workers may both believe that they hold the lease, but their tokens differ, so the disk fences one off."
 _WAITS = "Workers may wait longer, or forever, which affects only liveness."
@@ -94,7 +104,7 @@ SAFE = (
     _variant(
         "The lock service grants a lease with the next token even while a worker holds one.",
         why=_FENCED,
-        lock=_leases.mistakes.OpenLock,
+        lock=_mistakes.OpenLock,
     ),
     _variant("Any release ends the current lease, even one with an old token.", why=_FENCED, lock=_TrustsAnyRelease),
     _variant(

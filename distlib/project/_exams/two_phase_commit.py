@@ -7,7 +7,7 @@ from importlib import import_module
 from distlib.node import World
 
 # A plain import would make mypy check the chapter's code, which has no types.
-_tpc = import_module("distlib.transactions.two_phase_commit")
+_tpc = import_module("distlib.transactions.two_phase_commit.protocol")
 
 
 SETTING = "A coordinator runs one transfer between two banks, `p1` and `p2`."
