@@ -99,7 +99,7 @@ def test_a_reader_can_run_edit_save_and_reopen_a_chapter(browser: Browser, addre
     reader.context.close()
 
 
-def test_the_board_widget_plays_a_game_in_the_theme_of_jupyterlab(browser: Browser, address: str) -> None:
+def test_the_board_widget_plays_a_game_and_a_replay_in_the_theme_of_jupyterlab(browser: Browser, address: str) -> None:
     expect.set_options(timeout=PATIENCE_MILLISECONDS)
     reader = Reader(browser, address, "light", DESK)
     page = reader.page
@@ -117,5 +117,12 @@ def test_the_board_widget_plays_a_game_in_the_theme_of_jupyterlab(browser: Brows
     expect(board).to_have_css("color-scheme", "light")
     page.emulate_media(color_scheme="dark")  # the book's settings make JupyterLab follow the system's theme
     expect(board).to_have_css("color-scheme", "dark")
+
+    run = 'explore(**puzzle("one yes"), stop_at_violation=True).violations["all or nothing"]'
+    change(page, imports, f"from distlib import explore; board({run})")
+    page.keyboard.press("Control+Enter")
+    board.get_by_role("button", name="Next step").press("Enter")
+    expect(board).to_contain_text("Coordinator gets Pay Bob")
+    expect(board.get_by_role("img", name="Space-time diagram")).to_be_visible()
     assert reader.foreign == []
     reader.context.close()

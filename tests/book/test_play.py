@@ -156,6 +156,20 @@ def test_wrongly_saying_that_nobody_can_break_it_keeps_the_moves(page: Page) -> 
     assert "You have solved 0 of " in str(page.locator(".solved-count").text_content())
 
 
+def test_a_hint_is_visible_to_a_mouse_user_and_costs_two_stars(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=one-yes]")
+    board.scroll_into_view_if_needed()
+    board.locator("[data-do=hint]").click()
+    board.locator("[data-do=hint]").click()  # the first hint was a nudge
+    ready = board.locator(".db-pointed, .db-stars")
+    while ready.evaluate("next => next.matches('button')"):
+        expect(ready).to_have_css("outline-width", "4px")
+        ready.click()
+    expect(ready).to_have_accessible_name("Stars: 1 of 3")
+    expect(board.locator(".db-facts")).to_contain_text("No win is shorter.")
+
+
 def test_markup_in_a_scene_is_shown_as_text(page: Page) -> None:
     page.goto("/book/index.html")
     page.locator(".db-board").wait_for()

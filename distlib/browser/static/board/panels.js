@@ -3,7 +3,7 @@
 (() => {
   const { el, icon, button, say, text } = dsBoard;
   const LESSONS = 2; // how many to-do lists come with an explanation
-  const MOVES_BEFORE_HELP = 12; // after this many, the Hint button draws attention to itself
+  const MOVES_BEFORE_HELP = 12; // then the Hint button draws attention to itself, or sooner if nothing is in flight
 
   /* Return a button that queues one of the game's actions. */
   const offer = (game, action, perform, looks, ...content) => button(action, () => game.act(perform), looks, ...content);
@@ -81,7 +81,7 @@
     const isWanted = ({ outcomes }) => !options.isPuzzle || !outcomes[0].missed || game.advice?.action === "more";
     const hasOthers = run.now.scene.moves?.some((move) => move.kind === "other" && isWanted(move));
     const hasClaims = level.claims.length > 0;
-    const isStuck = !game.wasNudged && run.frames.length > MOVES_BEFORE_HELP;
+    const isStuck = !game.wasNudged && run.length >= (run.now.flying.length ? MOVES_BEFORE_HELP : MOVES_BEFORE_HELP / 3);
     return [
       back,
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),

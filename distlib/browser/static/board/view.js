@@ -78,7 +78,7 @@
           { translate: `${x}px ${y}px`, opacity: 1, offset: 0.45, easing: "ease-in" },
           { translate: `${x}px ${y + 90}px`, rotate: `${300 + 20 * piece}deg`, opacity: 0 },
         ];
-        this.network.append(scrap);
+        this.stamp.before(scrap);
         scrap.animate(flight, 1600).onfinish = () => scrap.remove();
       }
     }
