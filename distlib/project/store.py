@@ -262,7 +262,7 @@ _FOLLOWER_HAS_UNCOMMITTED_ENTRY = [
 # With one fault, an acknowledgement from s1's first term can arrive in its second.
 _OLD_ACKNOWLEDGEMENT_ARRIVES: list[_Stage] = [
     LeaderTerm("s1", peers=["s2", "s3"], requests=[WRITE_TO_FIRST_PEER, WRITE_TO_FIRST_PEER, WRITE_TO_FIRST_PEER]),
-    LeaderTerm("s3", peers=["s4", "s5"], requests=[WRITE]),
+    any_term(groups=[("s3", "s4", "s5")], requests=[[], [WRITE]]),  # a no-op entry can take the place of the write
     LeaderTerm("s3", peers=["s1", "s2"]),
     LeaderTerm("s1", peers=["s4", "s5"], requests=[WRITE_TO_FIRST_PEER]),
     any_term(groups=[("s3", "s2", "s5"), ("s5", "s2", "s3")], requests=[[READ]]),

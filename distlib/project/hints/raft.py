@@ -157,6 +157,13 @@ def _leader_silent(trace: Trace, leader: str, client: str) -> str:
                 f"{leader} hasn't appended an entry in term {sent[-1].term}, so it may be waiting for one to commit "
                 "before it serves reads. A new leader should start its term with a no-op entry."
             )
+        arrived = [event for event in trace.of(Kind.DELIVER, node=leader) if event.number > invoked[-1].number]
+        if confirming := [event.peer for event in arrived if raft_snapshots.is_own(event.value, event.peer)]:
+            return (
+                f"{leader} is the leader, and {confirming[0]} seems to confirm that after the read arrives. What else "
+                "is the read waiting for? A majority that includes the leader is enough, together with one committed "
+                "entry from the current term, which may already be in the snapshot."
+            )
         return (
             f"{leader} is the leader and receives the read. Does it ask a majority to confirm its leadership for every "
             "read, even while another read is pending, and does it ask again when the client retries?"
