@@ -93,24 +93,27 @@ def brief(message: Any) -> str:
 
 @dataclass(frozen=True)
 class Check:
-    """A property that the student's code must satisfy, and the number of points that it is worth."""
+    """A property that the student's code must satisfy, and the number of points that it is worth.
+
+    `tries` yields each state that it examines. If they all pass, the optional `search` yields after each random run.
+    """
 
     name: str
     points: int
     tries: Callable[[Student], Iterator[Any]]
+    search: Callable[[Student], Iterator[Any]] | None = None
 
     def judge(self, student: Student, seconds: float = math.inf) -> Result:
         """Run the check for at most `seconds`. Errors in the student's code are reported as a failed check."""
         seconds = min(seconds, LIMIT_SECONDS)
-        situations, end = 0, time.monotonic() + seconds
+        situations, runs, end = 0, 0, time.monotonic() + seconds
         says, trace = "", None
         try:
-            # The second limit catches a student's process that was still starting when the first one expired.
-            with student.limited(seconds), student.limited(seconds + 1):
-                for _ in self.tries(student):
+            with student.limited(seconds):
+                for _ in _until(end, self.tries(student)):
                     situations += 1
-                    if time.monotonic() > end:
-                        raise StoppedError
+                for _ in _until(end, self.search(student)) if self.search else ():
+                    runs += 1
         except Failed as failed:
             says, trace = str(failed), failed.trace
         except StoppedError as stopped:
@@ -121,7 +124,16 @@ class Check:
             says = f"{type(error).__name__}: {error}"
         if says:
             return Result(self.name, 0, self.points, says, trace)
-        return Result(self.name, self.points, self.points, f"{situations:,} states")
+        tried = f"{situations:,} states and {runs:,} random runs" if runs else f"{situations:,} states"
+        return Result(self.name, self.points, self.points, tried)
+
+
+def _until(end: float, items: Iterator[Any]) -> Iterator[Any]:
+    """Yield the items, but raise `StoppedError` once the monotonic clock has passed `end`."""
+    for item in items:
+        yield item
+        if time.monotonic() > end:
+            raise StoppedError
 
 
 class _Grading:

@@ -28,11 +28,13 @@ from typing import Any
 from distlib._console import tolerate_any_encoding
 from distlib.node import CancelTimer, Choose, Save, Send, SetTimer, require_nodes, values_of
 from distlib.project.grader import _limits
+from distlib.project.grader._quick_calls import QuickAnswers
 from distlib.runtimes import purity
 from distlib.runtimes.equality import Exactly
 from distlib.runtimes.validation import require_step
 
 EFFECTS = {kind.__name__: kind for kind in (Send, Save, SetTimer, CancelTimer)}
+_ATOMS = frozenset({type(None), bool, int, float, str})
 MEMORY_BYTES = 300 << 20
 LONGEST_ANSWER = 1 << 18
 HANDLER_SECONDS = 3.0
@@ -113,10 +115,10 @@ def one(value: Any) -> Any:
 
 def encode(value: Any, kinds: dict[str, type], number: Callable[[Any], int]) -> Any:
     """Convert a value to JSON-compatible data. `number` assigns an ID to each object of an unknown class."""
-    if value is None or type(value) in (bool, int, float, str):
+    if type(value) in _ATOMS:
         return value
     if type(value) in (tuple, list):
-        return [encode(each, kinds, number) for each in value]
+        return [each if type(each) in _ATOMS else encode(each, kinds, number) for each in value]
     name = type(value).__name__
     if name == "Save":
         return {name: [{"Thing": [number(value.value), str(value.value)[:200]]}, True]}
@@ -128,7 +130,7 @@ def encode(value: Any, kinds: dict[str, type], number: Callable[[Any], int]) -> 
 def decode(plain: Any, kinds: dict[str, type], thing: Callable[[int, str], Any]) -> Any:
     """Reverse `encode`. `thing` returns the object of an unknown class that has a given ID and text."""
     if isinstance(plain, list):
-        return tuple([decode(each, kinds, thing) for each in plain])
+        return tuple([each if type(each) in _ATOMS else decode(each, kinds, thing) for each in plain])
     if not isinstance(plain, dict):
         return plain
     ((name, values),) = plain.items()
@@ -182,7 +184,11 @@ class Student:
         """Send an encoded call to the student's process, starting it if necessary, and return the response."""
         if self.process is None:
             command = [sys.executable, "-m", "distlib.project.grader.student_process", str(self.given), self.messages]
-            self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+            # A fixed hash seed makes the order of a set, and therefore the verdict, the same on every run.
+            environment = os.environ | {"PYTHONHASHSEED": "0"}
+            self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment)
+            if self.stopped:  # the time ran out before the process had started
+                self.kill()
         with suppress(OSError, ValueError):  # if the process has exited, the empty response below reveals it
             self.process.stdin.write(json.dumps(question).encode() + b"\n")
             self.process.stdin.flush()
@@ -236,6 +242,7 @@ class Answers:
         self.numbers: dict[Exactly, int] = {}
         self.things: list[Any] = []
         self.asked: Counter[Any] = Counter()
+        self._quick = QuickAnswers(self.known)
 
     def number(self, value: Any) -> int:
         """Return the ID of a value, assigning a new one if the value hasn't been seen before."""
@@ -249,8 +256,10 @@ class Answers:
         try:
             _limits.start_alarm(HANDLER_SECONDS, too_long)
             number, handler, *given = decode(question, self.known, lambda number, _: self.things[number])
-            if number is None:
-                answer: Any = self.load(handler)(*given), ()
+            if handler == "quickly":
+                answer: Any = self._quick.answer(*given)
+            elif number is None:
+                answer = self.load(handler)(*given), ()
                 require_nodes({handler: answer[0]})
             elif handler == "look":
                 thing = self.things[number]
