@@ -88,5 +88,9 @@ SPACETIME = Hook()
 """For `spacetime`."""
 DIAL_FIGURE = Hook()
 """For the HTML of a figure with dials."""
+BOARD_FILE = Hook()
+"""For the text of one of the board's scripts or style sheets."""
+BOARD_SCENE = Hook()
+"""For what a notebook's board is sent: a film, a level, a scene or advice."""
 RANDOM_FRACTIONS = Hook()
 """For the simulator's streams of uniform random numbers."""

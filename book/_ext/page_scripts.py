@@ -23,8 +23,8 @@ from distlib.browser._board import cover, standalone
 from distlib.browser._board.board import Board
 from distlib.browser._board.cell_to_board import PUZZLE
 from distlib.browser._board.displays.puzzles import for_puzzle
-from distlib.browser._board.scene import pack, translated
-from distlib.browser.translation import Words
+from distlib.browser._board.scene import Json, pack, translated
+from distlib.browser.translation import _UNTRANSLATED, Words
 from distlib.puzzles import puzzle
 
 LIVE_CLASS = "tag_live"
@@ -87,13 +87,22 @@ def file_name(board: str) -> str:
     return re.sub(r"\W+", "-", board)
 
 
+def in_its_language(shown: Json, app: Sphinx, page: str) -> Json:
+    """Translate a board or a film if its page is translated, and label the text that has no translation."""
+    said = Path(app.srcdir, "said")  # exists only in a translated edition
+    own = json.loads((said / f"{page}.json").read_text(encoding="utf-8"))["words"] if said.exists() else {}
+    if not own:
+        return shown
+    words = Words(own | json.loads((said / "replays.json").read_text(encoding="utf-8")))
+    result: Json = translated(shown, lambda text: words.say(text) or f"{text} {_UNTRANSLATED}")
+    return result
+
+
 def write_board(app: Sphinx, page: str, name: str) -> None:
     """Write a board's scenes as a script, which unlike JSON can be loaded by a page that is opened as a file."""
     board = COVER[name]() if name in COVER else Board(display=for_puzzle(name), **puzzle(name))
     level = {**board.level(), "scenes": board.every_scene(MOST_SCENES)}
-    said = Path(app.srcdir, "said", f"{page}.json")  # exists only in a translated edition
-    if said.exists():
-        level = translated(level, Words(json.loads(said.read_text(encoding="utf-8"))["words"]).say)
+    level = in_its_language(level, app, page)
     path = Path(app.outdir, "_static", "boards", f"{file_name(name)}.js")
     path.parent.mkdir(parents=True, exist_ok=True)
     path.write_text(f'book.levels["{path.stem}"] = dsBoard.unpack({pack(level)});\n', encoding="utf-8")

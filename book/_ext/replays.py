@@ -7,35 +7,23 @@ as a file.
 
 from __future__ import annotations
 
-import json
 from html import escape
 from pathlib import Path
 from typing import Any
 
 from docutils import nodes
-from page_scripts import add_board, file_name
+from page_scripts import add_board, file_name, in_its_language
 from sphinx.application import Sphinx
 from sphinx.util import logging
 
 from distlib.browser._board.replays import REPLAYS
-from distlib.browser._board.scene import Json, pack, translated
-from distlib.browser.translation import Words
+from distlib.browser._board.scene import pack
 
 FOLDER = "chapters/"
 FIGURE = """<figure class="replay" id="replay">
 <figcaption><a href="#replay">{title}</a> {story}</figcaption>
 <div class="replay-place" data-film="{name}"></div>
 </figure>"""
-
-
-def in_its_language(film: Json, app: Sphinx, page: str) -> Json:
-    """Translate a film if its page is translated. The folder `said` exists only in a translated edition."""
-    said = Path(app.srcdir, "said")
-    if not said.exists() or not json.loads((said / f"{page}.json").read_text(encoding="utf-8"))["is_offered"]:
-        return film
-    words = Words(json.loads((said / "replays.json").read_text(encoding="utf-8")))
-    result: Json = translated(film, words.say)
-    return result
 
 
 def insert_replay(app: Sphinx, doctree: nodes.document, page: str) -> None:

@@ -27,7 +27,7 @@ from typing import Any
 from distlib import _hooks
 from distlib.analysis.explore import OwnExploration, about
 from distlib.browser.game import Game
-from distlib.browser.translation import in_its_language, words_of
+from distlib.browser.translation import _board_words_of, in_its_language, words_of
 from distlib.figures.figure import Shown
 from distlib.figures.spacetime import spacetime
 from distlib.figures.svg import escape
@@ -140,6 +140,7 @@ def rehearse() -> None:
     last.clear()
     games.clear()
     words_of.cache_clear()
+    _board_words_of.cache_clear()
 
 
 @in_its_language

@@ -37,6 +37,11 @@ CODE = re.compile(
 )
 HAN, WIDE = "[\u3400-\u9fff]", "[\u3000-\u303f\u3400-\u9fff\uff00-\uffef]"
 MARK = "[\u3001\u3002\uff00-\uffef]"
+_CLOSING = "[，。、；：？！）”]"
+"""Matches the punctuation that must not start a line."""
+_PHONE_EMS = 22
+_UNTRANSLATED = "〔未翻译〕"
+"""Follows English text in a Chinese page; see `tools/translation/marks.py`."""
 READ = re.compile(
     r"""<pre>(?P<printed>[^<]*)</pre>
     | <figcaption>(?P<caption>.*?)</figcaption> | <script\ type="application/json">(?P<data>.*?)</script>
@@ -47,7 +52,10 @@ READ = re.compile(
 LANE = re.compile(r'<text x=\\?"([\d.]+)[^>]* class=\\?"ds-strong ds-m')  # also matches in a dial's JSON data
 BESIDE = re.compile(r'(?<=<text x=")([\d.]+)(?="[^>]* class="ds-small ds-halo[^>]*>([^<]*))')
 LEGEND = re.compile(r'([\d.]+)( [\d.]+ L )\1(?=[^>]*--d-paper\)" />(.*?)<defs>)')
-FULL = re.compile(r"^(.{50,})\n(?= *(?!\w+Error:|\d+ of \d+ |Step \d)(\S+))", re.MULTILINE)
+_PARAGRAPH = re.compile(r'(?:<text x="0" y="[\d.]+">[^<]+</text>){2,}')
+"""Matches consecutive lines of plain text at the left edge of a drawing, which may be one wrapped paragraph."""
+_NEW_LINE = re.compile(r"\w+Error:|\d+ of \d+ |Step \d")
+_BETWEEN_SENTENCES = re.compile(r"(?<=[.?]) (?=[A-Z])")
 
 
 def general(text: str) -> tuple[str, list[str]]:
@@ -88,6 +96,12 @@ class Words:
                 said = {name: self._part(name, part, inner or pattern.tells) for name, part in pattern.parts(text)}
                 if said and None not in said.values():
                     return spaced(FIELD.sub(lambda field, said=said: said[field[1]], pattern.other))  # type: ignore[misc]
+        if text.endswith(",") and (item := self.say(text[:-1], inner)):  # a line of a list that is wrapped in a figure
+            return f"{item}，"
+        for gap in _BETWEEN_SENTENCES.finditer(text):  # as in a figure's description followed by its summary
+            first, rest = text[: gap.start()], text[gap.end() :]
+            if first in self.table and (said_rest := self.say(rest)) is not None:
+                return spaced(f"{self.table[first]} {said_rest}")
         return text if is_code else None
 
     def _part(self, name: str, part: str, inner: bool) -> str | None:
@@ -106,7 +120,15 @@ class Pattern:
     @cached_property
     def form(self) -> re.Pattern[str]:
         """The regular expression that matches this pattern."""
-        kinds = [f"({THING})" if name.isdigit() else KINDS.get(name, "(.+?)") for name in self.names]
+        return self._form("(.+?)")
+
+    @cached_property
+    def _balanced_form(self) -> re.Pattern[str]:
+        """Like `form`, except that no field starts or ends inside parentheses."""
+        return self._form(r"((?:[^()]|\([^()]*\))+?)")
+
+    def _form(self, any_text: str) -> re.Pattern[str]:
+        kinds = [f"({THING})" if name.isdigit() else KINDS.get(name, any_text) for name in self.names]
         return re.compile("".join(map(str.__add__, map(re.escape, self.between), [*kinds, ""])))
 
     def parts(self, text: str) -> list[tuple[str, str]]:
@@ -114,15 +136,29 @@ class Pattern:
         if self.between == ["", ""]:  # a lone field would match any text, and translating that would never end
             return []
         found = all(part in text for part in self.between) and self.form.fullmatch(text)
+        if found and "(" in text:
+            found = self._balanced_form.fullmatch(text) or found
         return [*zip(self.names, found.groups(), strict=True)] if found else []
 
 
 def in_html(markup: str, say: Say, lanes: Sequence[float] = ()) -> str:
     """Translate the readable text in HTML or SVG. `lanes` gives a diagram's lane positions if `markup` lacks them."""
     lanes = lanes or [float(x) for x in LANE.findall(markup)]
+    rewrapped: set[str] = set()
+
+    def paragraph(found: re.Match[str]) -> str:
+        tags, lines = zip(*re.findall("(<text[^>]*>)([^<]+)", found[0]), strict=True)
+        text = unescape(" ".join(lines))
+        if not re.fullmatch(r"[A-Z].*\.", text):
+            return found[0]
+        said = say(text)
+        new = _wrapped(said, len(lines)) if said and said != text else [*map(unescape, lines)]
+        rewrapped.update(new)
+        return "".join(f"{tag}{escape(line, quote=False)}</text>" for tag, line in zip(tags, new, strict=False))
 
     def told(words: str) -> str:
-        return escape(say(unescape(words)) or unescape(words), quote=False).replace('"', "&quot;")
+        text = unescape(words)
+        return escape(text if text in rewrapped else say(text) or text, quote=False).replace('"', "&quot;")
 
     def width(words: str, pixels: float) -> float:
         return text_width(unescape(told(words)), pixels)
@@ -163,26 +199,57 @@ def in_html(markup: str, say: Say, lanes: Sequence[float] = ()) -> str:
             new = say(text) or text
         return json.dumps(new, ensure_ascii=False).replace("</", r"<\/") + found[2]
 
-    markup = READ.sub(piece, LEGEND.sub(legend, BESIDE.sub(beside, markup)))
+    markup = READ.sub(piece, LEGEND.sub(legend, BESIDE.sub(beside, _PARAGRAPH.sub(paragraph, markup))))
     return re.sub(rf"(?<={WIDE})(</\w+>)\. ?", r"\1。", markup)
+
+
+def _wrapped(text: str, most_lines: int) -> list[str]:
+    """Break Chinese text into lines that fit a phone, or into longer ones if there would be too many."""
+    room = max(_PHONE_EMS, text_width(text, 1) / most_lines + 2)
+    lines = [""]
+    for word in re.findall(rf"(?:[!-~]+|.){_CLOSING}*", text):
+        if text_width(lines[-1] + word, 1) > room and len(lines) < most_lines:
+            lines.append("")
+        lines[-1] += word
+    return [line.strip() for line in lines]
 
 
 def in_lines(printed: str, say: Say) -> str:
     """Translate printed output, treating a sentence that wraps over several lines as one text."""
-
-    def joined(found: re.Match[str]) -> str:
-        end, length = found[1][-1], len(found[1])
-        is_full = length + len(found[2]) > 87 and end != ":" and (length < 89 or end not in ".?")
-        is_full |= found[2][0].islower() and end not in ".:?"
-        return f"{found[1]}\v" if is_full else found[0]
-
     told = []
-    for line in FULL.sub(joined, printed).split("\n"):
-        text = " ".join(part.strip() for part in line.split("\v"))
+    for lines in _unwrapped(printed):
+        text = " ".join(line.strip() for line in lines)
         said = say(text) if text else None
-        indent = line[: len(line) - len(line.lstrip(" "))]
-        told.append(line.replace("\v", "\n") if said in (None, text) else f"{indent}{said}")
+        told += lines if said in (None, text) else [" " * _indent(lines[0]) + str(said)]
     return "\n".join(told)
+
+
+def _unwrapped(printed: str) -> list[list[str]]:
+    """Group the lines of printed output, so that each group is a wrapped paragraph or a line that stands alone."""
+    groups: list[list[str]] = []
+    for line in printed.split("\n"):
+        if groups and _continues(groups[-1], line):
+            groups[-1].append(line)
+        else:
+            groups.append([line])
+    return groups
+
+
+def _continues(above: list[str], line: str) -> bool:
+    first, last, words = above[0], above[-1], line.split()
+    if len(last) < 50 or not words or last.endswith(":") or _NEW_LINE.match(line.lstrip()):
+        return False
+    if words[:2] == first.split()[:2]:  # the next row of a table
+        return False
+    if len(last) + len(words[0]) > 87 and (len(last) < 89 or last[-1] not in ".?"):  # the next word didn't fit
+        return True
+    # Prose may be wrapped early by hand. The rows that a loop prints aren't prose, and must stay apart.
+    is_prose = re.match(r" *(?:[A-Z][a-z]*[ ,.:']|[`\"“])", first) and "  " not in first.strip()
+    return words[0][0].islower() and last[-1] not in ".?" and bool(is_prose or _indent(line) > _indent(first))
+
+
+def _indent(line: str) -> int:
+    return len(line) - len(line.lstrip(" "))
 
 
 @cache
@@ -190,6 +257,12 @@ def words_of(page: str) -> Words:
     """Return a page's translation table, which is empty in the English book; see `tools/translation/build.py`."""
     path = files("distlib") / "words.json"
     return Words(json.loads(path.read_text(encoding="utf-8")).get(page, {}) if path.is_file() else {})
+
+
+@cache
+def _board_words_of(page: str) -> Words:
+    """Return the translation table for a page's games, which adds the board's catalogue to the page's own."""
+    return Words(words_of(page).table | words_of("replays").table)
 
 
 def in_its_language(answer: Callable[Given, str]) -> Callable[Given, str]:

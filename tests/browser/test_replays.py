@@ -1,4 +1,4 @@
-"""Test the runs that the chapters replay, their displays and their translation."""
+"""Test the runs that the chapters replay, and their displays."""
 
 from __future__ import annotations
 
@@ -14,11 +14,7 @@ from distlib.browser._board.board import Board
 from distlib.browser._board.displays.protocols import for_nodes
 from distlib.browser._board.replays import REPLAYS
 from distlib.browser._board.replays.script import Script, module
-from distlib.browser._board.scene import translated
-from distlib.browser.translation import Words
 from tests.repository import ROOT
-from tools.translate import path_of
-from tools.translation.catalogue import read
 
 EVERY_REPLAY = pytest.mark.parametrize("chapter", REPLAYS)
 OUTCOMES = {
@@ -139,11 +135,3 @@ def test_a_step_that_the_protocol_does_not_allow_is_an_error():
         script.deliver("a1", "p")
     with pytest.raises(ValueError, match="doesn't allow it"):
         script.restart("p")
-
-
-@EVERY_REPLAY
-def test_every_text_of_a_replay_has_a_chinese_translation(chapter):
-    words = Words({entry.text: entry.translation for entry in read(path_of("replays"))})
-    texts = set()
-    translated(REPLAYS[chapter].script().film(), texts.add)
-    assert {text for text in texts if words.say(text) is None} == set()

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 
 from distlib.browser import translation
+from distlib.browser._board import cell_to_board
 from distlib.browser.translation import Words, in_html, in_its_language
 from distlib.figures.svg import number, text_width
+from distlib.planning import _pictures
 
 
 def test_a_label_stays_beside_its_lane_when_it_gets_shorter() -> None:
@@ -33,3 +36,26 @@ def test_cell_output_is_in_the_language_of_its_page(monkeypatch: pytest.MonkeyPa
 
 def test_a_template_that_is_a_single_field_is_ignored():
     assert translation.Words({"{advice}": "{advice}"}).say("An unknown sentence.") is None
+
+
+def test_a_paragraph_that_a_drawing_wraps_is_translated_whole_and_wrapped_again():
+    english = "Two election quorums can be disjoint, so Raft could elect two leaders in the same term."
+    chinese = "两个选举 Quorum 可能不相交，因此 Raft 可能在同一任期选出两个主节点。"
+    told = in_html("".join(_pictures.message("", english).elements), {english: chinese}.get)
+    lines = re.findall('<text x="0" y="[0-9]+">([^<]+)', told)
+    assert len(lines) == 2
+    assert "".join(lines).replace(" ", "") == chinese.replace(" ", "")
+
+
+def test_a_list_is_not_split_inside_parentheses():
+    words = Words({"{one}, {another}": "{one}，{another}", "limits (a, b)": "限制（a、b）", "no crash": "不崩溃"})
+    assert words.say("limits (a, b), no crash") == "限制（a、b），不崩溃"
+
+
+def test_a_game_from_a_cell_uses_the_boards_catalogue_as_well_as_the_pages(monkeypatch):
+    tables = {"zh": Words({"Bank": "银行"}), "replays": Words({"Coordinator": "协调者"})}
+    monkeypatch.setattr(translation, "words_of", tables.__getitem__)
+    monkeypatch.setattr(cell_to_board, "_open", lambda cell, is_figure: (None, ""))
+    monkeypatch.setattr(cell_to_board, "_boards", {})
+    monkeypatch.setattr(cell_to_board, "_answer", lambda *_: [{"name": "Bank"}, {"name": "Coordinator"}])
+    assert json.loads(cell_to_board.ask("", "zh", 0, "level")) == [{"name": "银行"}, {"name": "协调者"}]

@@ -4,10 +4,10 @@ We first write translated pages, notebooks and settings to `build/zh`. These are
 build them, JupyterLab can open them, and readers can download them. The built pages are published in the `zh`
 subdirectory of the English site.
 
-A page is offered in Chinese only if nearly all of it (:data:`ENOUGH`) is translated. Otherwise its Chinese URL
-redirects to the English page, and the table of contents says so. If a sentence has changed since it was translated, the
-old translation is still shown as long as its links, numbers and names match. This keeps a page from switching language
-halfway through, and keeps a small edit from taking it offline.
+Every page that has a catalogue is offered in Chinese, however much its English has changed. If a sentence has changed
+since it was translated, the old translation is shown as long as its links, numbers and names match, and otherwise the
+English is. Both are labelled (see `marks`). The Chinese URL of a page without a catalogue redirects to the English
+page, and the table of contents says so.
 """
 
 from __future__ import annotations
@@ -19,7 +19,6 @@ import shutil
 import subprocess
 import sys
 from collections.abc import Iterable
-from functools import cache
 from html import escape, unescape
 from pathlib import Path
 from typing import Any
@@ -29,6 +28,7 @@ import yaml
 from distlib.browser.translation import HAN, Say, Words, in_html, spaced
 from tools import bundle_python
 from tools.translate import (
+    BOARD,
     CATALOGUES,
     IN_ENGLISH,
     ROOT,
@@ -44,13 +44,12 @@ from tools.translate import (
     table_of,
     text_of,
 )  # fmt: skip
-from tools.translation.catalogue import read
+from tools.translation import marks
+from tools.translation.catalogue import Entry
 from tools.translation.segments import in_markdown, in_notebook, in_script, in_style, prints
 
 SOURCES = ROOT / "build" / "zh"
 PAGES = ROOT / "build" / "zh_pages"
-ENOUGH = 0.97
-"""The fraction of a page, by length, that must be translated before the page is offered in Chinese."""
 CODE = re.compile(r"(\{[\w:-]+\}`[^`]*`)|(`+)[^`].*?\2(?!`)")
 UNIT = re.compile(r"(?<=\d) (?=(?:ns|µs|ms|s|min|h|kB|KB|MB|GB|TB|km|m)\b)")
 HIDDEN = "\ue000"
@@ -64,12 +63,9 @@ FORM = re.compile(r'(<form class="bet" data-bet=")([^"]*)(">.*?</form>)', re.DOT
 FOLD = re.compile(r'<details class="bet-setup">.*?</summary>')
 
 
-@cache
 def is_offered(name: str) -> bool:
     """Return whether a page is shown in Chinese."""
-    entries = current_entries(name)
-    shown = sum(len(entry.text) for entry in entries if entry.fits)
-    return bool(entries) and shown >= ENOUGH * sum(len(entry.text) for entry in entries)
+    return path_of(name).exists()
 
 
 def typeset(text: str) -> str:
@@ -109,8 +105,7 @@ def write_sources() -> None:
         write(name, text)
     for name in ("distlib/figures/figure.css", "book/old_anchors.json"):
         write(name, text_of(name))
-    replays = {entry.text: entry.translation for entry in read(path_of("replays")) if entry.fits}
-    write("said/replays.json", json.dumps(replays, ensure_ascii=False))
+    write("said/replays.json", json.dumps(table_of(BOARD), ensure_ascii=False))
     write("book/_static/edition.css", (CATALOGUES / "edition.css").read_text(encoding="utf-8"))
     config, toc = (in_settings(yaml.safe_load(text_of(name)), site.get) for name in SETTINGS)
     mark_english_pages(toc, site)
@@ -146,33 +141,36 @@ def title_of(name: str) -> str:
 
 
 def write_page(name: str, shared: dict[str, str]) -> None:
-    """Write a page, in Chinese if enough of it is translated, and write its metadata to a separate file."""
-    own = table_of(name) if is_offered(name) else {}
+    """Write a page, in Chinese if it has a catalogue, and write its metadata to a separate file."""
+    entries = current_entries(name) if is_offered(name) else []
     try:
-        page, said = translated(name, own, shared)
+        page, said = translated(name, entries, shared)
     except ValueError as error:  # A faulty translation mustn't stop the book from being built.
-        print(f"{name} will stay in English. {error}")
-        page, said = translated(name, {}, shared)
+        print(f"The code in {name} will stay in English. {error}")
+        entries = [Entry(entry.text, "", "code") if entry.kind == "code" else entry for entry in entries]
+        page, said = translated(name, entries, shared)
     write(name, page)
     write(said_in(name).relative_to(SOURCES).as_posix(), json.dumps(said, ensure_ascii=False))
 
 
-def translated(name: str, own: dict[str, str], shared: dict[str, str]) -> tuple[str, dict[str, Any]]:
-    """Translate a page with its own table and the shared one. Also return its heading anchors and runtime strings."""
+def translated(name: str, entries: list[Entry], shared: dict[str, str]) -> tuple[str, dict[str, Any]]:
+    """Translate a page with its entries and the shared table. Also return its heading anchors and runtime strings."""
     headings: list[str] = []
-    text = {english: typeset(chinese) for english, chinese in own.items()}
-    program = (shared | own) if own else {}
-    if name.endswith(".md"):
-        shown = without_names(program, shared)
-        page = in_markdown(text_of(name), text.get, headings, program.get, Words(shown).say)
-    else:
-        notebook = json.loads(text_of(name))
-        if own:
-            program = shared | dict(prints(notebook, program.get)) | own
-        shown = without_names(program, shared)
-        in_notebook(notebook, text.get, program.get, Words(shown).say, headings)
+    if not entries:
+        return text_of(name), {"headings": headings, "words": {}, "is_offered": False}
+    own = {entry.text: entry.translation for entry in entries if entry.fits}
+    text, program = marks.prose(entries, typeset), shared | own
+    notebook = json.loads(text_of(name)) if name.endswith(".ipynb") else None
+    if notebook:
+        program = shared | dict(prints(notebook, program.get)) | own
+    shown = without_names(program, shared)
+    cells = marks.Cells(entries, program, shown)
+    if notebook:
+        in_notebook(notebook, text.get, cells.say_in_code, cells.say_program, headings, cells.mark)
         page = json.dumps(notebook, ensure_ascii=False, indent=1) + "\n"
-    return page, {"headings": headings, "words": shown, "is_offered": bool(own)}
+    else:
+        page = in_markdown(text_of(name), text.get, headings, program.get, cells.say_with_label)
+    return page, {"headings": headings, "words": shown, "is_offered": True}
 
 
 def without_names(program: dict[str, str], shared: dict[str, str]) -> dict[str, str]:
@@ -231,7 +229,8 @@ def publish(html: Path) -> None:
         path = target / f"{page}.html"
         if said["is_offered"]:
             english = (html / f"{page}.html").read_text(encoding="utf-8")
-            path.write_text(with_bets(path.read_text(encoding="utf-8"), english, site.say), encoding="utf-8")
+            chinese = with_bets(path.read_text(encoding="utf-8"), english, site.say)
+            path.write_text(marks.in_page(chinese), encoding="utf-8")
         else:
             up = "../" * (page.count("/") + 1)
             path.write_text(ELSEWHERE.format(page=page, target=f"{up}{page}.html"), encoding="utf-8")
@@ -245,7 +244,7 @@ def publish(html: Path) -> None:
             copy.parent.mkdir(parents=True, exist_ok=True)
             os.link(path, copy)
     words = {page.removeprefix("chapters/"): said["words"] for page, said in known.items()}
-    bundle_python.main(target / "_static" / "live", SOURCES, words)
+    bundle_python.main(target / "_static" / "live", SOURCES, words | {BOARD: table_of(BOARD)})
 
 
 def with_bets(page: str, english: str, say: Say) -> str:
@@ -256,7 +255,10 @@ def with_bets(page: str, english: str, say: Say) -> str:
         _, data, rest = next(known)
         about = json.loads(unescape(data))
         before = re.sub("<[^>]*>", "", page[: found.start()])
-        about["question"] = re.findall(r"[^。！？\n]*？", before)[-1].strip()
+        # An untranslated question ends with "?" and is followed by a label. The bet then keeps the English question.
+        asked = re.findall(r"[^。！？\n]*？|\?(?=[^\n]*〔)", before)
+        if asked and asked[-1] != "?":
+            about["question"] = asked[-1].strip()
         about["unit"] = say(about["unit"]) or about["unit"]
         return found[1] + escape(json.dumps(about, ensure_ascii=False)) + in_html(rest, say)
 

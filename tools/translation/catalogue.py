@@ -189,7 +189,7 @@ def _format_entry(entry: Entry) -> str:
 def faults(text: str, translation: str, kind: str = "") -> Iterator[str]:
     """Yield a message for each element that a translation has lost, and for each formatting error."""
     if not translation or translation == text:
-        if translation and len(re.findall(r"\b[a-z]{2,}\b", plain(text))) > 7:
+        if is_copied(text, translation):
             yield "this is still English"
         return
     if "\n" in translation or translation != translation.strip():
@@ -210,6 +210,11 @@ def faults(text: str, translation: str, kind: str = "") -> Iterator[str]:
     for found in HALF_WIDTH.finditer(shown):
         around = found.string[max(found.start() - 8, 0) : found.end() + 4]
         yield f"“{found[0].strip()}” after Chinese text should be full-width: {around}"
+
+
+def is_copied(text: str, translation: str) -> bool:
+    """Return whether a translation merely repeats a text that is too long to be a name or a title."""
+    return translation == text and len(re.findall(r"\b[a-z]{2,}\b", plain(text))) > 7
 
 
 def _in_markdown(text: str, translation: str) -> Iterator[str]:

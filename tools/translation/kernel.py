@@ -13,7 +13,8 @@ import warnings
 from pathlib import Path
 from typing import Any
 
-from distlib._hooks import DIAL_FIGURE
+from distlib._hooks import BOARD_FILE, BOARD_SCENE, DIAL_FIGURE
+from distlib.browser._board.scene import translated
 from distlib.browser.translation import Say, Words, in_lines
 from distlib.figures.interactive import Interactive
 from tools.translation.segments import in_output
@@ -35,14 +36,24 @@ def speak(shell: Any, tables: str) -> None:
     table = next((path for path in known if path.parts[-2:] == notebook.parts[-2:]), None) or next(iter(known), None)
     if table is None:
         return
-    say = Words(json.loads(table.read_text(encoding="utf-8"))["words"]).say
+    words = json.loads(table.read_text(encoding="utf-8"))["words"]
+    say = Words(words).say
 
+    _translate_boards(Path(tables), words)
     _translate_displays(shell, say)
     _translate_printed_text(say)
     # A dial redraws itself by updating a widget, which bypasses the display hooks.
     DIAL_FIGURE.install(lambda *arguments: in_output(Interactive._figure(*arguments), say))
     # The browser renders a plot's labels in its own font, so Matplotlib doesn't need the glyphs.
     warnings.filterwarnings("ignore", "Glyph .* missing from font")
+
+
+def _translate_boards(tables: Path, words: dict[str, str]) -> None:
+    """Give the board's widget the edition's copies of its scripts, and translate the scenes that it is sent."""
+    say = Words(words | json.loads((tables / "replays.json").read_text(encoding="utf-8"))).say
+    scripts = tables.parent / "distlib/browser/static/board"
+    BOARD_FILE.install(lambda name: (scripts / name).read_text(encoding="utf-8"))
+    BOARD_SCENE.install(lambda found: translated(found, say))
 
 
 def _translate_displays(shell: Any, say: Say) -> None:

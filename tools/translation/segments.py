@@ -17,18 +17,20 @@ import io
 import re
 import tokenize
 from bisect import insort
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from html import escape, unescape
 from pathlib import Path
 from typing import Any
 
 from docutils.nodes import make_id
 
-from distlib.browser.translation import FIELD, HAN, Pattern, Say, Words, general, in_html, in_lines
+from distlib.browser.translation import _BETWEEN_SENTENCES, FIELD, HAN, Pattern, Say, Words, general, in_html, in_lines
 
 EVIDENCE = "application/vnd.distlib.evidence+json"
 FENCE = re.compile(r"(\s*)(`{3,}|~{3,}|:{3,}|\$\$)(?:(\{[\w:-]+\})\s*)?(.*)")
-AS_IT_IS = re.compile(r"\s*>?$|</?details>$|\s*:[\w-]+:|<a id=|\{[.#].*\}$|\|[-|: ]+\|$|---$|\+\+\+")
+AS_IT_IS = re.compile(r"\s*>?$|</?details>$|\s*:[\w-]+:|<a id=|\{[.#].*\}$|\|[-|: ]+\|$|---$|\+\+\+|\([\w-]+\)=$")
+UNTITLED = {"{container}", "{raw}", "{figure}", "{image}", "{include}", "{literalinclude}", "{code-block}"}
+"""The directives whose argument is a class, a format or a path rather than a title."""
 HEADING = re.compile(r"(#+ )(.*)")
 ITEM = re.compile(r"(\s*(?:> +[-*]|[-*]|\d+\.|>) +)(.*)")
 FOLD = re.compile(r"(<summary>)(.*)(</summary>)")
@@ -73,7 +75,9 @@ def in_markdown(
                 written.append(mark)
             elif directive:
                 fences.append((mark, directive))
-                written.append(f"{indent}{mark}{directive} {title and (say(title) or title)}".rstrip())
+                if title and directive not in UNTITLED:
+                    title = say(title) or title
+                written.append(f"{indent}{mark}{directive} {title}".rstrip())
             else:  # code or mathematics
                 written.append(line)
                 while not (mark == "$$" and "$$" in title):
@@ -184,27 +188,40 @@ def _shape(source: str) -> str:
 
 
 def in_notebook(
-    notebook: dict[str, Any], say: Say, say_in_code: Say, say_program: Say, headings: list[str] | None = None
+    notebook: dict[str, Any],
+    say: Say,
+    say_in_code: Say,
+    say_program: Say,
+    headings: list[str] | None = None,
+    after_cell: Callable[[dict[str, Any]], None] = lambda _: None,
 ) -> None:
-    """Translate a notebook's Markdown, the prose in its code, and its outputs."""
+    """Translate a notebook's Markdown, the prose in its code, and its outputs. Pass each finished cell on."""
     shown = "\n".join(_shown(notebook))
     for cell in notebook["cells"]:
         source = "".join(cell["source"])
         if cell["cell_type"] == "markdown":
             cell["source"] = in_markdown(source, say, headings, say_in_code)
-            continue
-        cell["source"] = in_code(source, say_in_code, shown)
-        for output in cell["outputs"]:
-            data = output.get("data", {})
-            if "text" in output:
-                output["text"] = in_lines("".join(output["text"]), say_program)
-            if "text/html" in data:
-                data["text/html"] = in_output("".join(data["text/html"]), say_program)
-            elif "text/plain" in data:
-                data["text/plain"] = in_lines("".join(data["text/plain"]), say_program)
-            if record := data.get(EVIDENCE):
-                record["claim"] = say_program(record["claim"]) or record["claim"]
-                record["values"] = {way: say_program(value) or value for way, value in record["values"].items()}
+        else:
+            cell["source"] = in_code(source, say_in_code, shown)
+            for output in cell["outputs"]:
+                _in_cell_output(output, say_program)
+        after_cell(cell)
+
+
+def _in_cell_output(output: dict[str, Any], say: Say) -> None:
+    data = output.get("data", {})
+    line = "".join(data.get("text/plain", ""))
+    if "text" in output:
+        output["text"] = in_lines("".join(output["text"]), say)
+    if "text/html" in data:
+        data["text/html"] = in_output("".join(data["text/html"]), say)
+    elif "text/plain" in data:
+        data["text/plain"] = in_lines(line, say)
+    if record := data.get(EVIDENCE):
+        claim = say(record["claim"])
+        if claim and data.get("text/plain") != line:  # A claim's anchor is found by comparing it with this line.
+            record["claim"] = claim
+        record["values"] = {way: say(value) or value for way, value in record["values"].items()}
 
 
 def in_output(html: str, say: Say) -> str:
@@ -261,15 +278,40 @@ class Finder(Words):
         """Return the entries needed to translate a text: either the text itself or the fields of its pattern."""
         if self.say(text, inner) is not None:
             return []
+        if text.endswith(","):
+            return self.missing(text[:-1], inner)
         ways = [[general(text)[0]]]
         for pattern in self.patterns:
             parts = [
                 part for name, part in pattern.parts(text) if self._part(name, part, inner or pattern.tells) is None
             ]
             is_list = len(parts) < len(pattern.names) and not any(map(HALF.match, parts))
-            if parts and (pattern.tells or is_list):
-                ways.append([missing for part in parts for missing in self.missing(part, inner or pattern.tells)])
+            if parts and (pattern.tells or is_list) and _splits_cleanly(text, pattern):
+                ways.append([one for part in parts for one in self._missing_in(text, part, inner or pattern.tells)])
         return min(ways, key=lambda missing: len("".join(missing)))
+
+    def _missing_in(self, text: str, part: str, inner: bool) -> list[str]:
+        """Return the entries needed for one part of a text. A quoted name, such as that of a rule, is kept whole."""
+        return [general(part)[0]] if f"“{part}”" in text else self.missing(part, inner)
+
+
+def _splits_cleanly(text: str, pattern: Pattern) -> bool:
+    """Return whether a pattern divides a text into parts that can be translated separately.
+
+    A pattern without words, such as ``{one}, {another}``, suits labels and lists, but would cut up a sentence.
+    No pattern may cut through brackets or quotation marks, or leave a sentence with half of the next one.
+    """
+    if re.fullmatch(r"[A-Z].* .*[.?]", text) and not re.search("[A-Za-z]", "".join(pattern.between).replace("and", "")):
+        return False
+    if re.fullmatch("[a-z]+ ", pattern.between[0]) and re.match(r"[a-z]+ (the|before|after|\w+, then) ", text):
+        return False  # A pattern such as `save {value}` describes a step of a run, whereas this text is a phrase.
+    return all(_is_whole(part) for _, part in pattern.parts(text))
+
+
+def _is_whole(part: str) -> bool:
+    is_balanced = all(part.count(opening) == part.count(closing) for opening, closing in ("()", "[]", "{}", "“”"))
+    is_balanced &= part.count("`") % 2 == 0 and part.find("“") <= part.find("”")
+    return is_balanced and (part[-1] in ".?:" or not _BETWEEN_SENTENCES.search(part))
 
 
 def hints(module: Path) -> Iterator[str]:

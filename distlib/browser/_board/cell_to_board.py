@@ -16,7 +16,7 @@ from distlib.browser._board.display import Display
 from distlib.browser._board.displays.protocols import for_nodes
 from distlib.browser._board.displays.puzzles import for_puzzle
 from distlib.browser._board.scene import Json, translated
-from distlib.browser.translation import words_of
+from distlib.browser.translation import _board_words_of
 from distlib.runtimes.trace import Trace
 from distlib.runtimes.validation import quoted
 
@@ -48,7 +48,7 @@ def ask(code: str, page: str, number: int, question: str, run: str = "", is_figu
     except Exception as error:
         said, line, _ = quoted(error)
         found = {"error": "\n".join(filter(None, (line, said)))}
-    words = words_of(page)
+    words = _board_words_of(page)
     return json.dumps(translated(found, words.say) if words.table else found)
 
 

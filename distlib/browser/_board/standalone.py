@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from importlib.resources import files
 
+from distlib._hooks import BOARD_FILE
 from distlib.browser._board.board import Board
 from distlib.browser._board.scene import Json, pack
 
@@ -46,5 +47,6 @@ def page(shown: Board | Json, width: int = 1180) -> str:
     return PAGE.format(width=width, styles=styles(), script=script(), start=start, data=pack(data))
 
 
+@BOARD_FILE.attach
 def _read(name: str) -> str:
     return (files("distlib.browser") / "static" / "board" / name).read_text(encoding="utf-8")

@@ -8,6 +8,7 @@ from typing import Any
 from anywidget import AnyWidget
 from traitlets import Unicode
 
+from distlib._hooks import BOARD_SCENE
 from distlib.browser._board import standalone
 from distlib.browser._board.board import Board
 from distlib.browser._board.display import Display
@@ -22,6 +23,11 @@ IN_THE_HOST = """
 """
 
 
+@BOARD_SCENE.attach
+def _as_shown(found: Json) -> Json:
+    return found
+
+
 class BoardWidget(AnyWidget):
     """Shows a film, which needs nothing more from the kernel. `summary` is the text shown where widgets aren't."""
 
@@ -31,7 +37,7 @@ class BoardWidget(AnyWidget):
 
     def __init__(self, shown: Json, summary: str) -> None:
         self._summary = summary
-        super().__init__(packed=pack(shown))
+        super().__init__(packed=pack(_as_shown(shown)))
 
     def __repr__(self) -> str:
         return self._summary
@@ -48,7 +54,7 @@ class GameWidget(BoardWidget):
     def _reply(self, widget: object, request: Json, buffers: Any) -> None:
         reply: Json
         try:
-            reply = {"found": self._compute(request["question"], request["run"])}
+            reply = {"found": _as_shown(self._compute(request["question"], request["run"]))}
         except Exception as error:  # the board shows a faulty handler's error, which the notebook would hide
             said, line, _ = quoted(error)
             reply = {"error": "\n".join(filter(None, (line, said)))}

@@ -1,6 +1,7 @@
 """A Chinese kernel translates everything that it shows, whichever way the output reaches the reader."""
 
 import json
+import shutil
 
 import nbformat
 import pytest
@@ -27,6 +28,11 @@ from distlib.figures.svg import Drawing
 draw = lambda size: Frame(Drawing(90, 90, ()), 'in doubt')
 *_, picture = Interactive(draw, [Dial('size', (1, 2), 1)], alt='A dial.', caption='A dial.').widget().children
 '>存疑</output>' in picture.value""",
+    "board": """\
+from distlib import board
+from distlib.puzzles import puzzle
+game = board(**puzzle('one yes'))
+'协调者' in game.packed, '你就是网络' in game._esm""",
 }
 
 
@@ -34,10 +40,15 @@ draw = lambda size: Frame(Drawing(90, 90, ()), 'in doubt')
 def outputs(tmp_path_factory):
     """Run all the cells in one kernel, and return each cell's outputs by name."""
     folder = tmp_path_factory.mktemp("kernel")
-    (folder / "page.json").write_text(json.dumps({"words": {"in doubt": "存疑"}}), "utf-8")
+    tables, scripts = folder / "said", folder / "distlib/browser/static/board"
+    tables.mkdir()
+    (tables / "page.json").write_text(json.dumps({"words": {"in doubt": "存疑"}}), "utf-8")
+    (tables / "replays.json").write_text(json.dumps({"Coordinator": "协调者"}), "utf-8")
+    shutil.copytree(ROOT / "distlib/browser/static/board", scripts)
+    (scripts / "words.js").write_text('dsBoard.WORDS = { role: "你就是网络" };', "utf-8")
     startup = folder / "profile_default" / "startup"
     startup.mkdir(parents=True)
-    (startup / "chinese.py").write_text(START.format(root=str(ROOT), tables=str(folder)), "utf-8")
+    (startup / "chinese.py").write_text(START.format(root=str(ROOT), tables=str(tables)), "utf-8")
     cells = {name: nbformat.v4.new_code_cell(source) for name, source in CELLS.items()}
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("IPYTHONDIR", str(folder))
@@ -65,3 +76,7 @@ def test_displaying_a_bundle_does_not_change_it(outputs):
 
 def test_the_live_view_of_a_dial_is_translated(outputs):
     assert outputs["dial"][0].data["text/plain"] == "True"
+
+
+def test_the_scenes_and_the_scripts_of_a_board_are_translated(outputs):
+    assert outputs["board"][0].data["text/plain"] == "(True, True)"

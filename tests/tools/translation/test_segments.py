@@ -6,8 +6,9 @@ import json
 
 import pytest
 
+from distlib.browser.translation import in_lines
 from tools.translate import text_of
-from tools.translation.segments import hints, in_code, in_markdown, in_notebook, in_script
+from tools.translation.segments import Finder, hints, in_code, in_markdown, in_notebook, in_script
 
 WITH_ALL = ["book/index.md", "book/your_own.md", "book/puzzles.md", "chapters/transactions/two_phase_commit.ipynb"]
 """Pages that together use every kind of markup in the book."""
@@ -63,3 +64,27 @@ def test_the_words_of_a_script_are_found_and_its_code_is_left_alone() -> None:
 def test_a_hint_with_a_plural_ending_is_translated_in_its_plural_form(ending, tmp_path):
     (tmp_path / "exercises.py").write_text(f'hint = f"It fails after {{steps:.0f}} step{{{ending}}}."', "utf-8")
     assert [*hints(tmp_path / "exercises.py")] == ["It fails after 1 steps."]
+
+
+PATTERNS = ["{one}, {another}", "{row}: {cells}", "{title} = {1} {unit}", "save {told}", "without “{rule}”: {outcome}"]
+
+
+@pytest.mark.parametrize(
+    ("printed", "entries"),
+    [
+        ("Read it with `.get(name, 0)`.", ["Read it with `.get(name, {1})`."]),
+        ("{'coordinator': 5, 'a': -5}", ["{'coordinator': {1}, 'a': {2}}"]),
+        ("It is down for an hour. With W = 2 it is slow.", ["It is down for an hour. With W = {1} it is slow."]),
+        ("without “save entries, then reply”: fails", ["save entries, then reply"]),
+        (
+            "without “adopt the value with the highest ballot”: violates agreement\n"
+            "without “count only current promises”: violates agreement",
+            ["adopt the value with the highest ballot", "count only current promises"],
+        ),
+    ],
+)
+def test_translators_get_whole_phrases_whichever_patterns_match_part_of_a_text(printed, entries):
+    finder = Finder({text: text for text in [*PATTERNS, "violates agreement"]})
+    lines = []
+    in_lines(printed, lines.append)
+    assert [entry for line in lines for entry in finder.missing(line)] == entries

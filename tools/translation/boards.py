@@ -1,0 +1,64 @@
+"""Find the text that the game board shows in the replays, the puzzles and the games that readers start from cells."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from random import Random
+
+from distlib.browser._board import cover, displays
+from distlib.browser._board.board import Board, _steps_in
+from distlib.browser._board.displays.puzzles import for_puzzle
+from distlib.browser._board.replays import REPLAYS
+from distlib.browser._board.scene import Json, translated
+from distlib.browser.translation import FIELD, Pattern
+from distlib.puzzles import puzzle
+from tools.translation.segments import Finder, hints
+
+GAMES, MOVES = 12, 14
+"""How much of each puzzle is played. Visiting every scene would take half a minute."""
+
+
+def missing(known: Iterable[str], puzzles: Iterable[str]) -> list[str]:
+    """Return the entries that the board needs in addition to the `known` ones."""
+    finder = Finder({text: text for text in known})
+    needed: list[str] = []
+
+    def note(text: str) -> None:
+        for part in finder.missing(text):
+            finder.add(part)
+            needed.append(part)
+
+    translated([replay.script().film() for replay in REPLAYS.values()], note)
+    boards = [cover.hasty(), cover.careful(), *(Board(display=for_puzzle(name), **puzzle(name)) for name in puzzles)]
+    translated([scene for board in boards for scene in _played(board)], note)
+    for text in _in_displays():  # An edited cell can reach states that no replay or puzzle does.
+        pattern = Pattern(text, text)
+        if any(text in other or pattern.parts(other) for other in finder.table):  # such as one sentence of a story
+            continue
+        if pattern.names:
+            finder.add(text)
+            needed.append(text)
+        else:
+            note(text)
+    return [*dict.fromkeys(needed)]
+
+
+def _played(board: Board) -> Iterator[Json]:
+    """Yield a board's description, and the scenes of a few random games."""
+    yield board.level()
+    random = Random(0)
+    for _ in range(GAMES):
+        run = ""
+        for _ in range(MOVES):
+            yield (scene := board.scene(run))
+            if not (steps := [*_steps_in(scene)]):
+                break
+            run += random.choice(steps)
+
+
+def _in_displays() -> Iterator[str]:
+    """Yield the sentences and the templates in the displays' source. Other strings there are mostly keys."""
+    for module in sorted(Path(displays.__file__).parent.rglob("*.py")):
+        yield from (text for text in hints(module) if re.match("[A-Z]", text) or FIELD.search(text))
