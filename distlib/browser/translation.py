@@ -34,7 +34,10 @@ KINDS["claims"] = """((?:["“][^"”]+["”](?:, | and | or )?)+)"""
 """Regular expressions for specially named fields. The fields `class`, `error` and `value` are never translated."""
 CODE = re.compile(
     r"\w\(\w+=|\((?:'|\{?\d+\}?,)|',?\)|^(?:\w*[a-z_][A-Z_]\w*|True|False|None)$|^(?:✓ *)?(?:def|return|class) "
+    r"|^\w+: (?:int|bool|str|float) = "
 )
+_SENTENCE = re.compile(r"[A-Z][a-z]*:? [a-z].*[.?]")
+"""Matches prose, which needs translating even if it quotes a tuple or a call."""
 HAN, WIDE = "[\u3400-\u9fff]", "[\u3000-\u303f\u3400-\u9fff\uff00-\uffef]"
 MARK = "[\u3001\u3002\uff00-\uffef]"
 _CLOSING = "[，。、；：？！）”]"
@@ -90,7 +93,7 @@ class Words:
             return FIELD.sub(lambda field: things[int(field[1]) - 1] if things else field[0], other)
         if not re.search("[A-Za-z]{2}", text) or (inner and re.fullmatch("[^A-Z ][^ ]*", text)):
             return text
-        is_code = bool(CODE.search(text))
+        is_code = bool(CODE.search(text)) and not _SENTENCE.fullmatch(text)
         for pattern in self.patterns:
             if pattern.tells or not is_code:
                 said = {name: self._part(name, part, inner or pattern.tells) for name, part in pattern.parts(text)}

@@ -19,8 +19,12 @@ FIRST = {
     "热点key": "caching/distribution",
     "延迟双删怎么做": "caching/coherence",
     "票": "consistency/voting",
+    "脑裂是什么": "fault_tolerance/failover",
+    "线性一致": "core_concepts",
+    "多数派": "consistency/voting",
+    "回源": "caching/fault_tolerance",
 }
-"""One query is a single character, two contain English, and one includes words that appear on no page."""
+"""One query is a single character, two contain English, and two are phrased as questions."""
 
 
 def test_a_chinese_query_ranks_the_right_page_first(reader: Reader) -> None:

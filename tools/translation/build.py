@@ -60,6 +60,7 @@ ELSEWHERE = """<!doctype html><html lang="zh"><meta charset="utf-8"><title>{page
 <meta http-equiv="refresh" content="0;url={target}"><article><h1><a href="{target}">English</a></h1></article></html>
 """
 FORM = re.compile(r'(<form class="bet" data-bet=")([^"]*)(">.*?</form>)', re.DOTALL)
+LEDGER_HEAD = re.compile(r'<table class="[^"]*evidence-ledger.*?</thead>', re.DOTALL)
 FOLD = re.compile(r'<details class="bet-setup">.*?</summary>')
 
 
@@ -230,6 +231,7 @@ def publish(html: Path) -> None:
         if said["is_offered"]:
             english = (html / f"{page}.html").read_text(encoding="utf-8")
             chinese = with_bets(path.read_text(encoding="utf-8"), english, site.say)
+            chinese = LEDGER_HEAD.sub(lambda head: in_html(head[0], site.say), chinese)
             path.write_text(marks.in_page(chinese), encoding="utf-8")
         else:
             up = "../" * (page.count("/") + 1)

@@ -221,6 +221,8 @@ def _in_cell_output(output: dict[str, Any], say: Say) -> None:
         claim = say(record["claim"])
         if claim and data.get("text/plain") != line:  # A claim's anchor is found by comparing it with this line.
             record["claim"] = claim
+        if verdict := record.get("verdict"):
+            record["verdict"] = say(verdict) or verdict
         record["values"] = {way: say(value) or value for way, value in record["values"].items()}
 
 
@@ -305,6 +307,8 @@ def _splits_cleanly(text: str, pattern: Pattern) -> bool:
         return False
     if re.fullmatch("[a-z]+ ", pattern.between[0]) and re.match(r"[a-z]+ (the|before|after|\w+, then) ", text):
         return False  # A pattern such as `save {value}` describes a step of a run, whereas this text is a phrase.
+    if "" in pattern.between[1:-1]:  # Nothing shows where one field ends and the next begins.
+        return False
     return all(_is_whole(part) for _, part in pattern.parts(text))
 
 

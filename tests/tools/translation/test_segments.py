@@ -75,6 +75,8 @@ PATTERNS = ["{one}, {another}", "{row}: {cells}", "{title} = {1} {unit}", "save 
         ("Read it with `.get(name, 0)`.", ["Read it with `.get(name, {1})`."]),
         ("{'coordinator': 5, 'a': -5}", ["{'coordinator': {1}, 'a': {2}}"]),
         ("It is down for an hour. With W = 2 it is slow.", ["It is down for an hour. With W = {1} it is slow."]),
+        ("The mean of (3, 2.0) is wrong.", ["The mean of ({1}, {2}) is wrong."]),
+        ("with fires  12 years", ["with fires  {1} years"]),
         ("without “save entries, then reply”: fails", ["save entries, then reply"]),
         (
             "without “adopt the value with the highest ballot”: violates agreement\n"
@@ -84,7 +86,7 @@ PATTERNS = ["{one}, {another}", "{row}: {cells}", "{title} = {1} {unit}", "save 
     ],
 )
 def test_translators_get_whole_phrases_whichever_patterns_match_part_of_a_text(printed, entries):
-    finder = Finder({text: text for text in [*PATTERNS, "violates agreement"]})
+    finder = Finder({text: text for text in [*PATTERNS, "violates agreement", "{case:12}{years} years"]})
     lines = []
     in_lines(printed, lines.append)
     assert [entry for line in lines for entry in finder.missing(line)] == entries
