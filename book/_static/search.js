@@ -37,10 +37,12 @@ document.addEventListener("DOMContentLoaded", () => {
     near.sort((one, other) => one.off - other.off || pages(other.term) - pages(one.term));
     return near[0]?.term ?? word;
   };
+  /* In a Chinese query, the words that make it a question would outweigh the term that it asks about. */
+  const QUESTION = /是什么|什么是|为什么|怎么[做办样]?|如何|[的有](?:什么)?(?:区别|原理)|？/g;
   const parse = Search._parseQuery;
   let searched = []; // the stemmed query words
   Search._parseQuery = (query) => {
-    const [words, stems, excluded, highlighted, objects] = parse(query);
+    const [words, stems, excluded, highlighted, objects] = parse(query.replace(QUESTION, " ").trim() || query);
     searched = [...stems].map(meant);
     const corrected = searched.filter((stem) => !stems.has(stem));
     return [words, new Set(searched), excluded, new Set([...highlighted, ...corrected]), objects];

@@ -93,9 +93,9 @@ class Words:
             return FIELD.sub(lambda field: things[int(field[1]) - 1] if things else field[0], other)
         if not re.search("[A-Za-z]{2}", text) or (inner and re.fullmatch("[^A-Z ][^ ]*", text)):
             return text
-        is_code = bool(CODE.search(text)) and not _SENTENCE.fullmatch(text)
+        has_code = bool(CODE.search(text))
         for pattern in self.patterns:
-            if pattern.tells or not is_code:
+            if pattern.tells or not has_code:
                 said = {name: self._part(name, part, inner or pattern.tells) for name, part in pattern.parts(text)}
                 if said and None not in said.values():
                     return spaced(FIELD.sub(lambda field, said=said: said[field[1]], pattern.other))  # type: ignore[misc]
@@ -105,7 +105,7 @@ class Words:
             first, rest = text[: gap.start()], text[gap.end() :]
             if first in self.table and (said_rest := self.say(rest)) is not None:
                 return spaced(f"{self.table[first]} {said_rest}")
-        return text if is_code else None
+        return text if has_code and not _SENTENCE.fullmatch(text) else None
 
     def _part(self, name: str, part: str, inner: bool) -> str | None:
         return part if name.startswith(("class", "error", "value")) else self.say(part, inner)
@@ -137,6 +137,8 @@ class Pattern:
     def parts(self, text: str) -> list[tuple[str, str]]:
         """Return each field's name and matched text, or an empty list if the text doesn't match."""
         if self.between == ["", ""]:  # a lone field would match any text, and translating that would never end
+            return []
+        if ", " in text and not "".join(self.between).strip():  # `{1} {state} {2}` mustn't span the items of a list
             return []
         found = all(part in text for part in self.between) and self.form.fullmatch(text)
         if found and "(" in text:
