@@ -88,6 +88,8 @@ SPACETIME = Hook()
 """For `spacetime`."""
 DIAL_FIGURE = Hook()
 """For the HTML of a figure with dials."""
+DIAL_LABEL = Hook()
+"""For the text of a slider or a field in a notebook."""
 BOARD_FILE = Hook()
 """For the text of one of the board's scripts or style sheets."""
 BOARD_SCENE = Hook()

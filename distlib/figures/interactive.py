@@ -36,7 +36,7 @@ from functools import cache
 from importlib import import_module
 from typing import Any
 
-from distlib._hooks import DIAL_FIGURE
+from distlib._hooks import DIAL_FIGURE, DIAL_LABEL
 from distlib.figures.figure import Figure, Frame, Shown, inline, resource, scroll_box, stylesheet, taken
 from distlib.figures.svg import escape
 
@@ -264,9 +264,9 @@ class Interactive(Shown):
         ipywidgets: Any = import_module("ipywidgets")
         sliders = {
             dial.name: ipywidgets.SelectionSlider(
-                options=[(dial.words(value), value) for value in dial.values],
+                options=[(_label(dial.words(value)), value) for value in dial.values],
                 value=dial.default,
-                description=dial.title,
+                description=_label(dial.title),
                 style={"description_width": "initial"},
                 layout={"width": "min(32rem, 100%)"},
             )
@@ -287,7 +287,7 @@ class Interactive(Shown):
         def with_field(dial: Dial) -> Any:
             """Return a slider beside a text field. A number typed into the field becomes a new slider position."""
             slider = sliders[dial.name]
-            field = ipywidgets.Text(placeholder="any number", continuous_update=False, layout={"width": "7rem"})
+            field = ipywidgets.Text(placeholder=_label("any number"), continuous_update=False, layout={"width": "7rem"})
 
             def add(change: Any) -> None:
                 if not change.new.strip():
@@ -295,7 +295,7 @@ class Interactive(Shown):
                 number, note = dial._read(change.new)
                 if number is not None:
                     values = sorted({number, *(value for _, value in slider.options)})
-                    slider.options = [(dial.words(value), value) for value in values]
+                    slider.options = [(_label(dial.words(value)), value) for value in values]
                     slider.value = number
                 redraw(note=note)
                 field.value = ""
@@ -429,6 +429,12 @@ def _one(draw: Callable[..., Figure | None], settings: dict[str, Any]) -> Figure
         values = ", ".join(map(repr, settings.values()))
         raise TypeError(f"`draw` must return a figure or draw a plot, got {found!r} for {values}")
     return found
+
+
+@DIAL_LABEL.attach
+def _label(text: str) -> str:
+    """Return the text of a widget's control, which the Chinese kernel translates."""
+    return text
 
 
 def _plain(number: float) -> float:

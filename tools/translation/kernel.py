@@ -13,7 +13,7 @@ import warnings
 from pathlib import Path
 from typing import Any
 
-from distlib._hooks import BOARD_FILE, BOARD_SCENE, DIAL_FIGURE
+from distlib._hooks import BOARD_FILE, BOARD_SCENE, DIAL_FIGURE, DIAL_LABEL
 from distlib.browser._board.scene import translated
 from distlib.browser.translation import Say, Words, in_lines
 from distlib.figures.interactive import Interactive
@@ -44,6 +44,7 @@ def speak(shell: Any, tables: str) -> None:
     _translate_printed_text(say)
     # A dial redraws itself by updating a widget, which bypasses the display hooks.
     DIAL_FIGURE.install(lambda *arguments: in_output(Interactive._figure(*arguments), say))
+    DIAL_LABEL.install(lambda text: say(text) or text)
     # The browser renders a plot's labels in its own font, so Matplotlib doesn't need the glyphs.
     warnings.filterwarnings("ignore", "Glyph .* missing from font")
 

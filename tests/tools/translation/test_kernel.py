@@ -26,8 +26,9 @@ thread.join()""",
 from distlib.figures.interactive import Dial, Frame, Interactive
 from distlib.figures.svg import Drawing
 draw = lambda size: Frame(Drawing(90, 90, ()), 'in doubt')
-*_, picture = Interactive(draw, [Dial('size', (1, 2), 1)], alt='A dial.', caption='A dial.').widget().children
-'>存疑</output>' in picture.value""",
+dials = [Dial('size', (1, 2), 1, 'in doubt')]
+row, picture = Interactive(draw, dials, alt='A dial.', caption='A dial.').widget().children
+'>存疑</output>' in picture.value and row.children[0].description == '存疑'""",
     "board": """\
 from distlib import board
 from distlib.puzzles import puzzle
