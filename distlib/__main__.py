@@ -31,12 +31,12 @@ _COMMANDS: Final = (
     ),
     _Command(
         "distlib.project",
-        "FILE [--run] [--results FILE]",
+        "FILE [--step N] [--run] [--results FILE]",
         "Grade your replicated key-value store. A missing FILE is created from a skeleton.",
     ),
     _Command(
         "distlib.project.job",
-        "FILE [--results FILE]",
+        "FILE [--step N] [--results FILE]",
         "Grade your fault-tolerant batch job. A missing FILE is created from a skeleton.",
     ),
     _Command(

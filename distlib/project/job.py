@@ -290,6 +290,12 @@ def explain_coordinator(trace: Trace) -> str:
     )
 
 
+_COVERAGE = (
+    "The model checker tried every interleaving of two workers on one task and of one worker on two tasks, with one "
+    "crash each, and of your coordinator with two workers, lost messages and one permanent failure. It didn't try "
+    "larger jobs, repeated crashes, a crash of the coordinator or a failing disk."
+)
+
 PROJECT = Project("distlib.project.job", Path(__file__).with_name("job_skeleton.py"), {
     "Atomic output from workers that crash": (
         Check("every task completes, and no partial output is ever visible", 10, works),
@@ -297,7 +303,7 @@ PROJECT = Project("distlib.project.job", Path(__file__).with_name("job_skeleton.
     "A coordinator that reassigns tasks": (
         Check("the job finishes despite a failed worker and lost messages", 10, coordinates),
     ),
-})  # fmt: skip
+}, _COVERAGE)  # fmt: skip
 PROJECT = _with_old_titles(PROJECT, _JOB_TITLES)
 
 if __name__ == "__main__":
