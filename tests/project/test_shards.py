@@ -2,6 +2,7 @@
 
 import pytest
 
+from distlib.project.grader import student_process
 from distlib.project.grader.scoring import Check
 from distlib.project.shards import comes_late, crosses, moves, swaps
 from distlib.runtimes import shrinking
@@ -10,8 +11,9 @@ from tests.project.grading import first_failure
 
 
 @pytest.fixture(autouse=True)
-def _shrink_less(monkeypatch):
+def _grade_quickly(monkeypatch):
     monkeypatch.setattr(shrinking, "MOST_TO_PAIR", 0)  # a slightly longer counterexample gets the same hint
+    monkeypatch.setattr(student_process, "WATCHED", 1)  # these stores are pure, so one check of each handler will do
 
 
 def first_wrong(given, *checks):

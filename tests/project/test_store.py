@@ -5,6 +5,7 @@ from importlib import import_module
 import pytest
 
 from distlib.project import shards, store
+from distlib.project.grader import student_process
 from distlib.project.grader.student_process import Student
 from distlib.project.store import PROJECT
 from distlib.runtimes import shrinking
@@ -25,8 +26,9 @@ STEP_OF = {
 
 
 @pytest.fixture(autouse=True)
-def _shrink_less(monkeypatch):
+def _grade_quickly(monkeypatch):
     monkeypatch.setattr(shrinking, "MOST_TO_PAIR", 0)  # a slightly longer counterexample gets the same hint
+    monkeypatch.setattr(student_process, "WATCHED", 1)  # these stores are pure, so one check of each handler will do
 
 
 def step_of(part):
@@ -99,6 +101,7 @@ def test_a_store_that_skips_a_step_gets_nothing_for_it(step, monkeypatch):
     assert not any(points_of(changed_store("further.py", *WITHOUT_STEP[step], monkeypatch), checks_of(step)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("server", "step"), [(solution.Store, 3), (solution.Elected, 4)])
 def test_the_solution_to_one_step_gets_nothing_for_the_next(server, step):
     assert not any(points_of(server, checks_of(step)))

@@ -9,8 +9,13 @@ from distlib.project.hints._observation import observe_owner, observe_promises, 
 from distlib.runtimes.trace import Kind, Trace
 
 
-def diagnose(trace: Trace) -> str:
-    """Return the message for a shrunk run that violates a safety property. It is never empty."""
+def diagnose(trace: Trace, observed: str = "") -> str:
+    """Return the message for a shrunk run that violates a safety property. It is never empty.
+
+    `observed` describes a violation that the caller has found in the servers' messages, before any client noticed it.
+    """
+    if observed:  # the guesses below are about a wrong reply
+        return f"{observed} {raft._broken_rule(trace)}".strip()
     observed = observe_promises(trace) or observe_replies(trace) or observe_owner(trace)
     advice = (
         raft._broken_rule(trace)
