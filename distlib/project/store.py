@@ -477,12 +477,6 @@ def reads_save_nothing(student: Student) -> Iterator[Moment]:
 def reads_truly(student: Student) -> Iterator[Moment]:
     """Check that no read returns a stale value, even when messages are lost or duplicated."""
     yield from reads_save_nothing(student)  # a store that reads through the log would pass what follows
-    stale_leader = [
-        any_term(groups=[("s1", "s2")], requests=[[WRITE], [WRITE, READ]], may_crash=True),
-        any_term(groups=[("s2", "s3"), ("s2", "s1")], requests=[[WRITE]]),
-        any_term(groups=_S1_OR_S3_WITH_S2, requests=[[READ]], may_be_stale=True),
-    ]
-    yield from histories(Moment(cluster(student, ["a", "b", "r", "s"]), faults=1), stale_leader)
 
     # A follower's acknowledgement for a client's first read arrives again during its second read.
     reads_twice = CUSTOMERS | {"r": (("read", "x"), ("read", "x"))}
@@ -499,6 +493,13 @@ def reads_truly(student: Student) -> Iterator[Moment]:
     yield from _unless_the_log_fails(partial(_reads_among_five, student))
     yield from _unless_the_log_fails(partial(_reads_after_failover, student, ()))
     yield from _unless_the_log_fails(partial(_reads_after_failover, student, (*TIMES, 0)))
+
+    stale_leader = [
+        any_term(groups=[("s1", "s2")], requests=[[WRITE], [WRITE, READ]], may_crash=True),
+        any_term(groups=[("s2", "s3"), ("s2", "s1")], requests=[[WRITE]]),
+        any_term(groups=_S1_OR_S3_WITH_S2, requests=[[READ]], may_be_stale=True),
+    ]
+    yield from histories(Moment(cluster(student, ["a", "b", "r", "s"]), faults=1), stale_leader)
 
 
 def _reads_from_new_leader(student: Student) -> Iterator[Moment]:

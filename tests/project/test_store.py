@@ -122,7 +122,8 @@ def test_reads_without_a_confirmation_get_nothing_for_step_6(monkeypatch):
 def test_mistakes_in_read_index_cost_no_points_in_steps_4_and_5(monkeypatch):
     right = SMALL_READ_QUORUM[0], " or self.now.term != self.term:", "if number == asked else names"
     wrong = SMALL_READ_QUORUM[1], ":", "if True else names"
-    checks = [*checks_of(4), *checks_of(5)]
+    parts = store.serves, store.five, store.cuts  # the checks that would catch these mistakes if their clients read
+    checks = [check for part in parts for check in checks_of(part)]
     assert first_failure(changed_store("further.py", right, wrong, monkeypatch), checks) is None
 
 

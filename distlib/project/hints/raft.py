@@ -172,7 +172,7 @@ def _leader_silent(trace: Trace, leader: str, client: str) -> str:
         return ""
     behind = f"{leader} is the leader, but no follower acknowledges its latest entries."
     if _may_compact(trace):
-        return (
+        return _restores.explain_endless(trace) or (
             f"{behind} A follower may need entries that {leader} has compacted. Does the leader send it the snapshot, "
             "and then continue with the entries that follow?"
         )

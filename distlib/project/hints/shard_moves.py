@@ -23,7 +23,7 @@ def explain(trace: Trace) -> str:
     if any(event.value.operation[0] == "swap" for event in requests(trace)):
         return explain_swap(trace)
     answers = [*told(trace)]
-    for rule in (twice, in_two_places, lost, misplaced):
+    for rule in (twice, _moved_twice, in_two_places, lost, misplaced):
         for place, one in enumerate(answers):
             if says := rule(trace, one, [each for each in answers[:place] if each.key == one.key]):
                 return says
@@ -139,22 +139,28 @@ def lost(trace: Trace, one: Told, before: list[Told]) -> str:
     )
 
 
+def _moved_twice(trace: Trace, one: Told, before: list[Told]) -> str:
+    """Return a hint if both groups seem to act on the same request to move a key, or ""."""
+    came = [event for event in trace.of(Kind.DELIVER) if getattr(event.value, "operation", None) == ("move", one.key)]
+    sent = [event for event in trace.of(Kind.SEND) if is_between(event)]
+    acted = [event for event in came if any(each.node == event.node and each.number > event.number for each in sent)]
+    for first, again in pairwise(acted):
+        if (first.peer, first.value) == (again.peer, again.value) and group_of(first.node) != group_of(again.node):
+            return (
+                f"Both groups receive {first.peer}'s request, so it looks as if {first.peer} asked once but the key "
+                f"moved twice. Include the reply to {first.peer} in the handoff of {one.key}, so that the new owner "
+                "can deduplicate the request."
+            )
+    return ""
+
+
 def misplaced(trace: Trace, one: Told, before: list[Told]) -> str:
     """Return a hint if a key isn't served by the group that it was moved to, or ""."""
-    moves = [each for each in before if each.operation[0] == "move"]
-    if not moves or one.operation[0] == "move":
+    if one.operation[0] == "move" or not any(each.operation[0] == "move" for each in before):
         return ""
-    mover, key = moves[-1].client, one.key
-    came = [event for event in trace.of(Kind.DELIVER) if event.value.__class__ is Request and event.peer == mover]
-    again = [event for event in came if event.value == came[0].value and group_of(event.node) != group_of(came[0].node)]
-    if again and any(is_between(event) and event.node == again[0].node for event in trace.of(Kind.SEND)):
-        return (
-            f"Both groups receive {mover}'s request, so it looks as if {mover} asked once but the key moved twice. "
-            f"Include the reply to {mover} in the handoff of {key}, so that the new owner can deduplicate the request."
-        )
-    if any(is_between(event) for event in trace.of(Kind.SEND)) and (says := still_there(trace, one.event, key)):
-        return says
-    return ""
+    if not any(is_between(event) for event in trace.of(Kind.SEND)):
+        return ""
+    return _moved_twice(trace, one, before) or still_there(trace, one.event, one.key)
 
 
 def explain_waiting(trace: Trace, client: str) -> str:
