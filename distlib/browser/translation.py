@@ -289,3 +289,6 @@ def in_its_language(answer: Callable[Given, str]) -> Callable[Given, str]:
 
 
 page = [""]
+
+# A name from release 0.5.0, which other people's tools may still use.
+FULL = re.compile(r"^(.{50,})\n(?= *(?!\w+Error:|\d+ of \d+ |Step \d)(\S+))", re.MULTILINE)

@@ -21,6 +21,7 @@ from distlib.project.grader._leader_terms import (
     RequestFrom,
     any_term,
 )
+from distlib.project.grader._search.search import search
 from distlib.project.grader.cluster_state import Moment, reign, settle, talk, wait
 from distlib.project.grader.scenarios import (
     CUSTOMERS,
@@ -571,6 +572,15 @@ def _reads_after_failover(student: Student, more: tuple[Any, ...], customers: An
         yield moment
 
 
+_COVERAGE = (
+    "The grader ran scripted changes of leader, with a fault at each point where one could strike, and a few thousand "
+    "random runs with partitions, crashes, and messages that are late, lost or duplicated. It used groups of one, "
+    "three and five servers, at most three keys and at most thirteen clients.\n\n"
+    "It didn't try runs with more than a few hundred steps of faults, two groups of five servers, two clients that "
+    "move keys, a swap of a key that is still in transit, or a disk that fails. A bug that needs many rare events in "
+    "a row can also escape a random search."
+)
+
 PROJECT = Project("distlib.project.messages", Path(__file__).with_name("skeleton.py"), {
     "Deduplication of client requests": (
         Check("every request is executed exactly once, despite losses and duplicates", 10, answers),
@@ -580,7 +590,7 @@ PROJECT = Project("distlib.project.messages", Path(__file__).with_name("skeleton
     ),
     "Raft leader election": (
         Check("a stable leader is elected", 5, stays),
-        Check("no term has two leaders", 10, elects_one),
+        Check("no term has two leaders", 10, elects_one, partial(search, 3)),
         Check("a crashed leader is replaced", 5, replaces),
     ),
     "Raft log replication": (
@@ -589,28 +599,28 @@ PROJECT = Project("distlib.project.messages", Path(__file__).with_name("skeleton
         Check("the store is linearizable when two leaders alternate", 5, rivals),
         Check("the store is linearizable when clients contact a stale leader", 5, anybody),
         Check("the store is linearizable despite message faults and crashes", 5, messages),
-        Check("the store is linearizable with five servers", 5, five),
+        Check("the store is correct with five servers and under random faults", 5, five, partial(search, 4)),
     ),
     "Log compaction with snapshots": (
         Check("the size of the saved state is bounded", 5, stays_small),
         Check("a lagging follower catches up from a snapshot", 5, cuts),
-        Check("snapshots preserve linearizability despite message faults", 5, cuts_late),
+        Check("snapshots preserve linearizability despite message faults", 5, cuts_late, partial(search, 5)),
     ),
     "Linearizable reads with ReadIndex": (
         Check("reads are served without writing to disk", 5, reads_save_nothing),
-        Check("no read returns a stale value", 5, reads_truly),
+        Check("no read returns a stale value", 5, reads_truly, partial(search, 6)),
     ),
     "Shard migration between groups": (
         Check("a key has one owner, and no write is lost or repeated", 10, moves),
         Check("a message from an earlier migration does no harm", 5, comes_late),
-        Check("a migration survives a change of leader", 5, keeps_serving),
+        Check("a migration survives a change of leader", 5, keeps_serving, partial(search, 7)),
     ),
     "Transactions across shards": (
         Check("a swap is atomic despite message faults and crashes", 10, swaps),
         Check("concurrent requests are isolated and don't deadlock", 5, crosses),
-        Check("a swap survives the crash of a leader", 5, outlives),
+        Check("a swap survives the crash of a leader", 5, outlives, partial(search, 8)),
     ),
-})  # fmt: skip
+}, _COVERAGE)  # fmt: skip
 
 # Names from release 0.5.0, which other people's checks may still use.
 PROJECT = _with_old_titles(PROJECT, _STORE_TITLES)

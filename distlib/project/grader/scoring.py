@@ -24,8 +24,8 @@ from distlib.project.grader._trace_text import trace_text
 from distlib.project.grader.student_process import MEMORY_BYTES, NOT_JUDGED, StoppedError, Student, TooMuchError
 from distlib.runtimes.trace import Kind, Trace
 
-LIMIT_SECONDS = 120.0
-"""The wall-clock limit for one check. A correct solution needs about a tenth of it for the longest check."""
+LIMIT_SECONDS = 60.0
+"""The wall-clock limit for one check, which is doubled if it has a search. A correct solution needs about a tenth."""
 _OUT_OF_TIME = f"{NOT_JUDGED} It was still running when its time ran out"
 TIME_IS_OVER = (
     f"{_OUT_OF_TIME}, having examined {{:,}} states. A handler should return almost immediately, so check whether one "
@@ -103,9 +103,12 @@ class Check:
     tries: Callable[[Student], Iterator[Any]]
     search: Callable[[Student], Iterator[Any]] | None = None
 
+    def _limit_seconds(self) -> float:
+        return LIMIT_SECONDS * (2 if self.search else 1)
+
     def judge(self, student: Student, seconds: float = math.inf) -> Result:
         """Run the check for at most `seconds`. Errors in the student's code are reported as a failed check."""
-        seconds = min(seconds, LIMIT_SECONDS)
+        seconds = min(seconds, self._limit_seconds())
         situations, runs, end = 0, 0, time.monotonic() + seconds
         says, trace = "", None
         try:
@@ -158,15 +161,15 @@ class _Grading:
         self.student = start()
         report([*self.results])
 
-    def share(self, sharers: int) -> float:
-        """Return the seconds that each of `sharers` checks may take."""
-        return min((self.end - time.monotonic()) / sharers, LIMIT_SECONDS)
+    def share(self, index: int, sharers: int) -> float:
+        """Return the seconds that a check may take, if it is one of `sharers` that remain."""
+        return min((self.end - time.monotonic()) / sharers, self.checks[index][1]._limit_seconds())
 
     def run(self, index: int, sharers: int) -> None:
         """Run one of the `sharers` checks that remain, unless the budget is spent, and print and report its result."""
         (number, check), (_, result) = self.checks[index], self.results[index]
         if time.monotonic() < self.end:
-            seconds = self.share(sharers)
+            seconds = self.share(index, sharers)
             result = check.judge(self.student, seconds)
             if result.says.startswith(_OUT_OF_TIME):
                 self.too_short[index] = seconds
@@ -181,7 +184,7 @@ class _Grading:
         """Run each check that ran out of time once more, if it can now have longer."""
         late = [*self.too_short.items()]
         for place, (index, seconds) in enumerate(late):
-            if self.share(len(late) - place) > seconds:
+            if self.share(index, len(late) - place) > seconds:
                 print(f"Step {self.checks[index][0]} again, with more time")
                 self.run(index, sharers=len(late) - place)
 

@@ -10,7 +10,7 @@ from distlib.project._names import group_of
 from distlib.project.grader._quick_calls import QuickEffect
 from distlib.project.grader._search.cluster import Cluster, Step
 from distlib.project.grader._search.guesses import Guess, updated
-from distlib.project.messages import RequestVote, Vote
+from distlib.project.messages import Appended, AppendEntries, RequestVote, Vote
 from distlib.runtimes.trace import Kind
 
 
@@ -28,7 +28,7 @@ class Family(Enum):
     TWO_LEADERS = auto()
     """A client has been answered while a deposed leader is still running."""
     SUSPICION = auto()
-    """A server has done something that a textbook implementation of Raft would not do."""
+    """A server has done something that textbook Raft would not do, or has been in a position to."""
 
 
 Feature: TypeAlias = tuple[Family, Hashable]
@@ -64,6 +64,10 @@ def observe(
     if "Answer" in done and any(other.leads and other.term < after.term for other in others.values()):
         yield Family.TWO_LEADERS, event
     yield from _divergence(before, after)
+    if isinstance(content, AppendEntries) and any(isinstance(message, Appended) for message in sent):
+        matched = content.previous_index + len(content.entries)
+        if matched < min(content.commit_index, before.last_entry[1]) and before.last_entry[0] < content.term:
+            yield Family.SUSPICION, "is told of commits beyond the entries that it has compared"
     for suspicion in _suspicions(cluster, step.node, before, after, others):
         yield Family.SUSPICION, suspicion
     if _votes_for_worse_log(before, content, sent):
