@@ -10,7 +10,7 @@ import pytest
 from distlib.project import messages
 from distlib.project.grader import cluster_state, student_process
 from distlib.project.skeleton import Server
-from distlib.project.store import PROJECT
+from distlib.project.store import _GROWTH_OF_A_LOG, PROJECT
 
 CHAPTERS = Path(__file__).parents[2] / "chapters"
 
@@ -70,3 +70,13 @@ def test_every_section_to_read_is_a_heading_of_the_linked_chapter():
     for before, chapter in re.findall(r"(.*?)\]\((\S+?\.ipynb)\)", "\n".join(readings)):
         for title in re.findall(r'"(.+?)"', before):
             assert f"# {title}\n" in prose(chapter)
+
+
+def test_the_checks_that_end_with_the_search_say_so():
+    listed = re.findall(r"^- \*.+?\* \(\d+ points\).*", HANDOUT, re.MULTILINE)
+    searching = [check.search is not None for checks in PROJECT.steps.values() for check in checks]
+    assert ["ends with the random search" in line for line in listed] == searching
+
+
+def test_the_allowed_growth_of_the_saved_state_is_the_graders():
+    assert f"grow by fewer than {_GROWTH_OF_A_LOG} characters" in HANDOUT
