@@ -108,6 +108,8 @@ class Words:
         return text if has_code and not _SENTENCE.fullmatch(text) else None
 
     def _part(self, name: str, part: str, inner: bool) -> str | None:
+        if name in {"claims", "others"} and re.fullmatch(KINDS["claims"], part):
+            return self.say(part)  # A quoted claim isn't a name, even if it is a single word.
         return part if name.startswith(("class", "error", "value")) else self.say(part, inner)
 
 

@@ -59,3 +59,14 @@ def test_a_game_from_a_cell_uses_the_boards_catalogue_as_well_as_the_pages(monke
     monkeypatch.setattr(cell_to_board, "_boards", {})
     monkeypatch.setattr(cell_to_board, "_answer", lambda *_: [{"name": "Bank"}, {"name": "Coordinator"}])
     assert json.loads(cell_to_board.ask("", "zh", 0, "level")) == [{"name": "银行"}, {"name": "协调者"}]
+
+
+def test_a_claim_of_one_word_is_translated_unless_it_is_unknown():
+    table = {
+        "Break {claims}.": "破坏{claims}。",
+        "Break {claims}, or block {others}.": "破坏{claims}，或阻止{others}。",
+    }
+    words = Words(table | {"“{one}”": "“{one}”", "agreement": "协定性", "termination": "终止性"})
+    assert words.say("Break “agreement”.") == "破坏“协定性”。"
+    assert words.say("Break “agreement”, or block “termination”.") == "破坏“协定性”，或阻止“终止性”。"
+    assert words.say("Break “mine”.") == "破坏“mine”。"
