@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 from types import ModuleType
 
@@ -18,6 +19,11 @@ def checks_of(part):
     if isinstance(part, int):
         return list(PROJECT.steps.values())[part - 1]
     return [Check(part.__name__, 1, part)]
+
+
+def scenarios_of(part):
+    """Like `checks_of`, but leave out the random search, which is slow and has tests of its own."""
+    return [replace(check, search=None) for check in checks_of(part)]
 
 
 def first_failure(given, checks):

@@ -10,7 +10,7 @@ from distlib.project.grader.student_process import Student
 from distlib.project.store import PROJECT
 from distlib.runtimes import shrinking
 from tests.project import solution
-from tests.project.grading import STORES, changed_store, checks_of, first_failure
+from tests.project.grading import STORES, changed_store, first_failure, scenarios_of
 from tests.project.mistakes import CHANGED, IGNORES, MISTAKES, SMALL_READ_QUORUM, excerpts
 
 COMPLETE_STORE = "further"
@@ -58,9 +58,15 @@ def slow_except_one_per_step(parts):
 )
 def test_correct_stores_pass_in_any_style(style):
     last = len(PROJECT.steps) if style == COMPLETE_STORE else 4
-    results = PROJECT.judge(import_module(f"tests.project.stores.{style}"), last)
+    checks = [check for step in range(1, last + 1) for check in scenarios_of(step)]
+    assert first_failure(import_module(f"tests.project.stores.{style}"), checks) is None
+
+
+@pytest.mark.slow
+def test_a_correct_store_gets_full_marks_with_the_random_search():
+    results = PROJECT.judge(import_module(f"tests.project.stores.{COMPLETE_STORE}"))
     assert [result.says for _, result in results if not result.points] == []
-    assert results[-1][0] == last
+    assert [step for step, result in results if "random runs" in result.says] == [3, 4, 5, 6, 7, 8]
 
 
 @pytest.mark.parametrize(
@@ -70,7 +76,7 @@ def test_correct_stores_pass_in_any_style(style):
 )
 def test_each_mistake_is_caught_in_its_step_and_diagnosed(server):
     part, hint = MISTAKES[server]
-    failed = first_failure(server, checks_of(part))
+    failed = first_failure(server, scenarios_of(part))
     assert all(excerpt in failed.says for excerpt in excerpts(hint)), failed.says
     assert failed.picture()
 
@@ -78,7 +84,7 @@ def test_each_mistake_is_caught_in_its_step_and_diagnosed(server):
 @pytest.mark.parametrize("name", slow_except_one_per_step({name: part for name, (*_, part, _) in CHANGED.items()}))
 def test_a_store_with_one_wrong_line_loses_points(name, monkeypatch):
     style, right, wrong, part, hint = CHANGED[name]
-    says = first_failure(changed_store(style, right, wrong, monkeypatch), checks_of(part)).says
+    says = first_failure(changed_store(style, right, wrong, monkeypatch), scenarios_of(part)).says
     assert all(excerpt in says for excerpt in excerpts(hint)), says
 
 
@@ -98,24 +104,24 @@ WITHOUT_STEP = {
 
 @pytest.mark.parametrize("step", [5, *(pytest.param(step, marks=pytest.mark.slow) for step in (6, 7, 8))])
 def test_a_store_that_skips_a_step_gets_nothing_for_it(step, monkeypatch):
-    assert not any(points_of(changed_store("further.py", *WITHOUT_STEP[step], monkeypatch), checks_of(step)))
+    assert not any(points_of(changed_store("further.py", *WITHOUT_STEP[step], monkeypatch), scenarios_of(step)))
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("server", "step"), [(solution.Store, 3), (solution.Elected, 4)])
 def test_the_solution_to_one_step_gets_nothing_for_the_next(server, step):
-    assert not any(points_of(server, checks_of(step)))
+    assert not any(points_of(server, scenarios_of(step)))
 
 
 def test_a_large_constant_in_the_saved_state_does_not_hide_a_growing_log(monkeypatch):
     right, wrong = WITHOUT_STEP[5]
     padded = (right, "Save(disk)", "saved or ("), (wrong, "Save((*disk, 500 * 'x'))", "saved and saved[:4] or (")
-    assert points_of(changed_store("further.py", *padded, monkeypatch), checks_of(store.stays_small)) == [0]
+    assert points_of(changed_store("further.py", *padded, monkeypatch), scenarios_of(store.stays_small)) == [0]
 
 
 def test_reads_without_a_confirmation_get_nothing_for_step_6(monkeypatch):
     given = changed_store("further.py", "if self.is_majority(read[3])}", "}", monkeypatch)
-    assert not any(points_of(given, checks_of(6)))
+    assert not any(points_of(given, scenarios_of(6)))
 
 
 @pytest.mark.slow
@@ -123,7 +129,7 @@ def test_mistakes_in_read_index_cost_no_points_in_steps_4_and_5(monkeypatch):
     right = SMALL_READ_QUORUM[0], " or self.now.term != self.term:", "if number == asked else names"
     wrong = SMALL_READ_QUORUM[1], ":", "if True else names"
     parts = store.serves, store.five, store.cuts  # the checks that would catch these mistakes if their clients read
-    checks = [check for part in parts for check in checks_of(part)]
+    checks = [check for part in parts for check in scenarios_of(part)]
     assert first_failure(changed_store("further.py", right, wrong, monkeypatch), checks) is None
 
 
