@@ -215,8 +215,8 @@ def returns(begin: Moment, first: _Stage, then: _Stage, judge: Judge) -> Iterato
     # Restart the leader, and stop delivering messages as soon as it has been elected again.
     for kind in (Kind.CRASH, Kind.START):
         begin.take(kind, name)
-    for timer in [*begin.timers[name]]:
-        begin.take(Kind.TIMER, name, timer)
+    begin._extra_timers.before_election(begin, name, [peer], rounds=1)
+    begin._fire_timers(name)
     elections_won = len(begin.leaders())
     while len(begin.leaders()) == elections_won and (message := begin.next({name, peer})):
         begin.deliver(message)

@@ -513,9 +513,7 @@ def _reads_from_new_leader(student: Student) -> Iterator[Moment]:
         for name in (voter, leader, leader):  # the voter times out first, so that it no longer trusts s1
             if name == leader and max(moment.leaders())[0] > 1:
                 break
-            for timer in [*moment.timers[name]]:
-                if timer in moment.timers[name]:
-                    moment.take(Kind.TIMER, name, timer)
+            moment._fire_timers(name)
             if name == voter:
                 moment.fresh.clear()
             _deliver_without_entries(moment, {leader, voter})

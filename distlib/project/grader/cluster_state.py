@@ -7,7 +7,8 @@ several ways. There are too many interleavings of individual messages to try the
 log appear when leadership changes, so the search is organized around leader terms. :func:`reign` lets one server time
 out, exchange messages with some of its peers until none are left, handle requests that may or may not reach those
 peers, and optionally crash. In addition, up to `faults` faults are injected in each run: a message is lost, a duplicate
-is delivered much later, or the receiver crashes after any one of its effects.
+is delivered much later, or the receiver crashes after any one of its effects. Stores that need more timers to
+fire get them from `_extra_timers`.
 
 The number of scenarios with a given number of terms depends neither on the student's implementation nor on the machine.
 """
@@ -20,6 +21,7 @@ from operator import itemgetter
 from typing import Any
 
 from distlib.node import CancelTimer, Complete, Invoke, Node, Save, Send, SetTimer, World
+from distlib.project.grader import _extra_timers
 from distlib.project.grader.student_process import StoppedError, TooMuchError, one
 from distlib.project.messages import Request
 from distlib.project.messages import promise as promise
@@ -82,6 +84,7 @@ class Moment:
         """See :func:`promise`."""
         self.past: Any = None
         self.now = 0.0
+        self._extra_timers = _extra_timers.ExtraTimers(self)
         for name in initial:
             self.take(Kind.START, name)
         self.past = None
@@ -193,6 +196,12 @@ class Moment:
         self.nodes[name], self.timers[name] = node, timers
         return node is not None
 
+    def _fire_timers(self, name: str) -> None:
+        """Fire each of a node's pending timers once."""
+        for timer in [*self.timers[name]]:
+            if timer in self.timers[name]:
+                self.take(Kind.TIMER, name, timer)
+
     def deliver(self, message: Any, cut: int | None = None) -> bool:
         source, target, content = message
         return self.take(Kind.DELIVER, target, content, source, cut)
@@ -214,11 +223,14 @@ PACE = {"1": 0.1, "2": 0.5, "3": 0.9}
 
 def talk(moment: Moment, group: Collection[str]) -> Iterator[Moment]:
     """Deliver all messages within `group`, and yield the final state without faults and with each possible fault."""
-    while message := moment.next(group):
-        if moment.faults:
-            for other in disturb(moment, message):
-                yield from talk(other, group)
-        moment.deliver(message)
+    for heartbeats_left in range(_extra_timers.MOST_HEARTBEATS, -1, -1):
+        while message := moment.next(group):
+            if moment.faults:
+                for other in disturb(moment, message):
+                    yield from talk(other, group)
+            moment.deliver(message)
+        if not heartbeats_left or not moment._extra_timers.send_news(moment, group):
+            break
     if moment.faults:
         for late in [*moment.sent]:
             _, target, _ = late
@@ -266,6 +278,8 @@ def reign(
     for name in (chief, *peers):
         if moment.nodes[name] is None:
             moment.take(Kind.START, name)
+    if not is_late:
+        moment._extra_timers.before_election(moment, chief, peers, rounds=2)
     for end in wait(moment, chief, group, 0 if is_late else 2):
         for after in ask(end, chief, asks):
             after.fresh.clear()
@@ -279,9 +293,7 @@ def wait(moment: Moment, name: str, group: Collection[str], times: int) -> Itera
     if not times or moment.nodes[name] is None:
         yield moment
         return
-    for timer in [*moment.timers[name]]:
-        if timer in moment.timers[name]:
-            moment.take(Kind.TIMER, name, timer)
+    moment._fire_timers(name)
     for after in talk(moment, group):
         yield from wait(after, name, group, times - 1)
 

@@ -120,8 +120,8 @@ def histories(begin: Moment, reigns: Sequence[_Stage], judge: Judge = both) -> I
             require_served(after, judge)  # this explains most failures better
         goal = "no leader is elected" if judge is one_leads else "no client gets a reply"
         raise Failed(
-            f"In these scenarios a server's timers fire twice while it can reach a majority, yet {goal}. The grader "
-            "recognizes a leader by its AppendEntries, and expects it to replicate a request as soon as it arrives.",
+            f"In these scenarios each of a server's timers fires twice while it can reach a majority, yet {goal}. The "
+            "grader recognizes a leader by its AppendEntries, and expects it to answer a request without a retry.",
             without_idle_lanes(after.play().trace),
         )
 
