@@ -6,6 +6,7 @@ from itertools import groupby
 from textwrap import fill
 from typing import NamedTuple
 
+from distlib.project.messages import Request
 from distlib.runtimes.trace import Event, Kind, Trace, told
 
 _WIDTH = 116
@@ -64,7 +65,17 @@ def _steps(trace: Trace) -> list[_Step]:
                 stimulus += " (duplicate)" if event.cause in delivered else ""
                 delivered.add(event.cause)
             steps.append(_Step(round(event.time_seconds), event.node, stimulus, []))
-    return [step for step in steps if step.number or step.effects or step.stimulus != "start"]
+    return [_as_request(step) for step in steps if step.number or step.effects or step.stimulus != "start"]
+
+
+def _as_request(step: _Step) -> _Step:
+    """Describe a client's step as a request or a retry. Its timers are named after servers, which would mislead."""
+    for event in step.effects:
+        is_request = event.kind is Kind.SEND and isinstance(event.value, Request)
+        if is_request and step.stimulus == f"timer {event.peer} fires":
+            is_new = any(effect.kind is Kind.INVOKE for effect in step.effects)
+            return step._replace(stimulus="send a new request" if is_new else "retry the request")
+    return step
 
 
 def _words(event: Event) -> str:

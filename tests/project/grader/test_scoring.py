@@ -9,6 +9,7 @@ import pytest
 from distlib import project
 from distlib.project.grader import scoring
 from distlib.project.grader.scoring import Check, Project, Result
+from distlib.project.messages import Request
 from distlib.runtimes.trace import Event, Kind, Trace
 from tests.project import solution
 from tests.project.grading import checks_of, first_failure
@@ -38,7 +39,7 @@ def test_a_check_that_times_out_is_reported_as_not_graded(monkeypatch):
 def test_a_notebook_shows_the_first_counterexample(capsys):
     assert project.step_2.check(solution.Store) is None
     figure = project.step_3.check(next(server for server in MISTAKES if MISTAKES[server][0] == 3))
-    assert "vote" in figure.caption
+    assert figure.caption.startswith("s2 votes for both s3 and s1 in term 1")
     assert "✗ no term has two leaders: 0 of 10" in capsys.readouterr().out
 
 
@@ -106,6 +107,16 @@ def test_a_printed_step_shows_its_saves_and_sends_in_order():
     assert "→ send hi to b, c; save 7" in text
     assert text.endswith("x…")
     assert text.count("x") == 200
+
+
+def test_a_clients_step_is_printed_as_a_request_or_a_retry_and_not_as_a_servers_timer():
+    send = Kind.SEND, Request(1, ("read", "x")), "s1"
+    steps = [(Kind.TIMER, "s1"), (Kind.INVOKE, ("read", "x")), send], [(Kind.TIMER, "s1"), send]
+    numbers = count()
+    events = [Event(next(numbers), at, kind, "a", *rest) for at, step in enumerate(steps, 1) for kind, *rest in step]
+    text = Result("check", 0, 1, "Wrong.", Trace(tuple(events), ("a", "s1"))).in_words()
+    assert "1  a   send a new request\n" in text
+    assert "2  a   retry the request\n" in text
 
 
 def test_a_long_counterexample_keeps_its_start_and_folds_only_repetition():
