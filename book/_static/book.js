@@ -16,6 +16,7 @@ Promise.allSettled(["normal", "italic"].map((style) => document.fonts.load(`${st
 );
 /* The cover has no sidebars. The class is set before the first paint, so that the layout doesn't shift. */
 document.documentElement.classList.toggle("is-cover", book.page === "book/index");
+document.documentElement.classList.toggle("is-puzzles", book.page === "book/puzzles");
 
 /* A formula that overflows its container scrolls, so it must be focusable from the keyboard. */
 const makeFormulasReachable = async () => {

@@ -24,6 +24,7 @@ pytestmark = pytest.mark.browser
 
 WON = "Broken in 9 steps. The claim “all or nothing” no longer holds."
 MOST_PRESSES = 150  # A step takes several presses if it has a to-do list or a choice of outcomes.
+MOVES_BEFORE_VERDICT = 4
 SCENES_FROM_THE_TEST = """addEventListener("DOMContentLoaded", () => {
   book.python.ask = async (_, [code, , , asked, run]) => JSON.stringify(await answer(code, asked, run));
 });"""
@@ -52,6 +53,17 @@ def win_by_keyboard(board: Locator) -> str:
             return str(board.locator(".db-facts").text_content())
         board.page.keyboard.press("Enter")
     pytest.fail(f"The hints did not lead to a win in {MOST_PRESSES} presses. The board says:\n{board.inner_text()}")
+
+
+def make_an_attempt(board: Locator) -> None:
+    """Make a move and take it back, as often as a puzzle requires before it accepts a verdict."""
+    for _ in range(MOVES_BEFORE_VERDICT):
+        board.locator("button.db-letter, .db-timer").first.press("Enter")
+        board.locator("[aria-busy=false] [data-do=undo]:not([aria-disabled])").wait_for()
+        if board.locator(".db-todo").is_visible():
+            board.locator("[data-do=all]").press("Enter")
+        board.locator("[data-do=reset]").press("Enter")
+        board.locator("[aria-busy=false] [data-do=undo][aria-disabled]").wait_for()
 
 
 def copied_link(board: Locator) -> str:
@@ -124,34 +136,40 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
         if traces := [*found.violations.values(), *found.stuck.values()]:
             assert f"Broken in {traces[0][-1].time_seconds:g} steps" in win_by_keyboard(board), name
         else:
+            make_an_attempt(board)
             board.get_by_role("button", name="Nobody can break it").press("Enter")
             board.locator(".db-held").wait_for()
 
 
-def test_a_puzzle_that_nobody_can_break_is_solved_by_saying_so(page: Page) -> None:
+def test_a_puzzle_that_nobody_can_break_is_solved_by_trying_and_then_saying_so(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-shop-and-its-warehouse]")
     board.scroll_into_view_if_needed()
     declare = board.get_by_role("button", name="Nobody can break it")
-    declare.wait_for()
+    declare.click()
+    board.locator(".db-note").get_by_text("Try to break it first").wait_for()
     assert not board.locator(".db-verdict").count()
+    make_an_attempt(board)
+    stake = board.locator(".db-amounts").text_content()
     declare.click()
     board.locator(".db-held").wait_for()
+    assert board.locator(".db-amounts").text_content() != stake  # the order has been carried out
     assert board.locator("xpath=ancestor::section[1]").locator(".why").is_visible()
     assert page.locator(".why").count() > page.locator(".why:visible").count() == 1
     page.reload()
     assert "You have solved 1 of " in str(page.locator(".solved-count").text_content())
 
 
-def test_wrongly_saying_that_nobody_can_break_it_keeps_the_moves(page: Page) -> None:
+def test_wrongly_saying_that_nobody_can_break_it_keeps_the_moves_and_costs_a_star(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-file-moves]")
     board.scroll_into_view_if_needed()
+    make_an_attempt(board)
     board.locator("button.db-letter").first.click()
     board.locator("[data-do=undo]:not([aria-disabled])").wait_for()
     stage = board.locator(".db-stage").text_content()
     board.get_by_role("button", name="Nobody can break it").click()
-    board.locator(".db-note").get_by_text("it can be broken").wait_for()
+    board.locator(".db-note").get_by_text("That guess costs one star").wait_for()
     assert board.locator(".db-stage").text_content() == stage
     assert "You have solved 0 of " in str(page.locator(".solved-count").text_content())
 

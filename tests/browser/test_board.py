@@ -70,6 +70,28 @@ def test_a_win_is_continued_until_the_harm_is_visible():
     assert scene["won"]["aftermath"][-1]["scene"]["stake"]["note"] == scene["won"]["harm"] == "$40 vanished"
 
 
+def test_a_correct_protocol_recovers_from_a_crash_until_no_node_is_waiting():
+    board = cover.careful()
+    assert advice_after(board, "")["verdict"] == "safe"
+    run = ""
+    for start in ("deliver coordinator>p1", "crash coordinator"):
+        run += next(move for move in board.scene(run)["moves"] if move["key"].startswith(start))["outcomes"][0]["step"]
+    assert "wait" in [node["status"]["tone"] for node in board.scene(run)["nodes"]]
+    while step := board.advice(run)["recovery"]:
+        assert step in steps_offered(board.scene(run))
+        run += step
+    assert all(node["isUp"] and node["status"]["tone"] != "wait" for node in board.scene(run)["nodes"])
+
+
+def test_a_card_has_no_disk_if_its_display_shows_nothing_that_it_saves():
+    class Terse(Banks):
+        def disk(self, name, saved):
+            return "" if name == "p1" else super().disk(name, saved)
+
+    nodes = Board(display=Terse(), **puzzle("one yes")).scene("")["nodes"]
+    assert [node["id"] for node in nodes if node["disk"] is not None] == ["coordinator", "p2"]
+
+
 @dataclass(frozen=True)
 class Watch(Node):
     seen: float | None = None

@@ -22,7 +22,7 @@ book.levels = {};
   const onTheCover = (place, name) => {
     const [hasty, careful] = namesOf(place);
     const open = (other) => async () => {
-      (await show(place, other))?.view.bringIntoView({ withStory: true });
+      (await show(place, other))?.view.bringIntoView();
       place.querySelector("button.db-letter")?.focus({ preventScroll: true });
     };
     if (name === hasty) return { opensNormally: true, showsDeadEnds: true, onward: { label: "Now try the fix", go: open(careful) } };
@@ -50,7 +50,7 @@ book.levels = {};
       button.classList.toggle("is-solved", Boolean(book.store.get(SOLVED + name)));
       button.ariaCurrent = name === current;
       button.onclick = async () => {
-        (await show(place, name))?.view.bringIntoView({ withStory: true });
+        (await show(place, name))?.view.bringIntoView();
         place.querySelector(".board-levels [aria-current=true]").focus({ preventScroll: true });
       };
       list.append(button);

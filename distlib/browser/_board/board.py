@@ -22,9 +22,11 @@ from collections import defaultdict, deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from inspect import getdoc
+from itertools import pairwise
 from typing import Any, TypeAlias, TypeVar
 
 from distlib.browser._board.display import Display, Happening
+from distlib.browser._board.recovery import Recovery
 from distlib.browser._board.scene import Json, Painter
 from distlib.browser.game import MOST_STATES_AT_ONCE, Ahead, Game, Step, WithoutFaults, _say_boot
 from distlib.figures.wording import words
@@ -56,6 +58,7 @@ class Board(Game):
         self._followed: str | None = None
         self._known_steps: dict[int, list[Step]] = {}
         self.painter = Painter(self.display, self.space.names)
+        self._recovery = Recovery(self)
         self._learn()
 
     def _learn(self) -> None:
@@ -123,7 +126,7 @@ class Board(Game):
         """Search for a win from the end of a run for one time slice, and return what is known so far.
 
         The verdict is "breakable" (with the distance and the next step), "safe", "looking", or "unknown" if the search
-        has reached its limit.
+        has reached its limit. If nobody can break the protocol, `recovery` is the next step towards a good end.
         """
         self._with_history(lambda: self._go_to(run))
         if self._path[-1] not in self._ways and self._path[-1] not in self._safe:
@@ -133,7 +136,8 @@ class Board(Game):
             steps = [step.letters for step in self._choices() if way[1:2] == [step.state]]
             return {"verdict": "breakable", "distance": len(way) - 1, "step": next(iter(steps), "")}
         if state in self._safe:
-            return {"verdict": "safe", "states": len(self._safe)}
+            recovery = self._recovering_step(state) if self._initial in self._safe else ""
+            return {"verdict": "safe", "states": len(self._safe), "recovery": recovery}
         return {"verdict": "unknown" if self._ahead.is_over else "looking", "states": len(self._ahead.states)}
 
     def every_scene(self, most: int) -> list[Json] | None:
@@ -141,6 +145,7 @@ class Board(Game):
 
         Each scene gains `next`, which lists the number of the scene that each of its steps leads to, in the order in
         which the steps appear in its moves. It also gains `distance`, the number of steps to a win, if there is one.
+        If nobody can break the protocol, it gains `recovery` as in :meth:`advice`.
         """
         return self._with_history(lambda: self._every_scene(most))
 
@@ -169,6 +174,9 @@ class Board(Game):
                 scene["next"].append(numbers[following])
             scenes.append(scene)
         _add_distances(scenes)
+        if scenes[0]["distance"] is None:
+            for scene, (state, _, _) in zip(scenes, positions, strict=True):
+                scene["recovery"] = self._recovering_step(state)
         return scenes
 
     def _fits(self, most: int) -> bool:
@@ -303,6 +311,12 @@ class Board(Game):
             {"kind": "other", "text": _branch(each)} if _is_branch(each) else self.painter.effect(step.name, each)
             for each in (script[place] for place in _listed(script))
         ]
+        saves = [effect for effect in effects if effect["kind"] == "save"]
+        for earlier, later in pairwise(saves):
+            later["isRepeat"] = earlier["disk"] == later["disk"]
+        for effect in effects:
+            if effect["kind"] == "timer" and space.rules.timers == 0:
+                effect["isIdle"] = True
         return {"effects": effects, "note": note, "isIgnored": is_ignored}
 
     def _ignored(self, state: int) -> Iterator[Json]:
@@ -351,6 +365,11 @@ class Board(Game):
                 waiting += [(target, *sent) for sent in step.move.reaction.sent]
                 state = step.state
         return self._frames(self._initial, taken)
+
+    def _recovering_step(self, state: int) -> str:
+        """Return the next step towards a good end, or an empty string if there is nothing left to do."""
+        following = self._recovery.next_state(state)
+        return next((step.letters for step in self._steps(state) if step.state == following), "")
 
     def _way_to_harm(self, start: int) -> list[Step]:
         """Return the shortest continuation, without further crashes, after which the display shows harm."""

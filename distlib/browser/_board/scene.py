@@ -29,11 +29,12 @@ class Painter:
         self._first: dict[str, Any] = {}
         self._changing: dict[str, set[str]] = {name: set() for name in names}
         self._has_disk: set[str] = set()
+        self._unread_saves: dict[str, list[Any]] = {name: [] for name in names}
 
     def learn(self, name: str, node: Any, saved: Any) -> None:
-        """Note which of a node's fields differ from the first state seen, and whether it uses its disk."""
-        if saved is not None:
-            self._has_disk.add(name)
+        """Note which of a node's fields differ from the first state seen, and what it has saved."""
+        if saved is not None and name not in self._has_disk:
+            self._unread_saves[name].append(saved)
         if node is not None:
             first = self._first.setdefault(name, node)
             changed = [field for field in _fields(node) if getattr(node, field) != getattr(first, field, None)]
@@ -99,10 +100,17 @@ class Painter:
             "figure": display.figure(name, world),
             "entries": None if entries is None else [entry._asdict() for entry in entries],
             "memory": None if memory is None else _pairs(() if node is None else memory),
-            "disk": disk if name in self._has_disk or beside_log is not None else None,
+            "disk": disk if self._shows_disk(name) or beside_log is not None else None,
             "isLogOnDisk": beside_log is not None,
             "timers": [self.timer(name, timer, world) for timer in timers],
         }
+
+    def _shows_disk(self, name: str) -> bool:
+        """Return whether a node has been seen to save anything that the display shows."""
+        if any(self.display.disk(name, saved) for saved in self._unread_saves[name]):
+            self._has_disk.add(name)
+        self._unread_saves[name].clear()
+        return name in self._has_disk
 
     def _stake(self, world: World) -> Json | None:
         stake = self.display.stake(world)

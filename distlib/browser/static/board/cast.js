@@ -40,35 +40,46 @@
       const fields = { node: this.name(event.node), ...(event.envelope && this.about(event.envelope)) };
       if (event.missed) return this.failedStart(event.missed);
       if (event.done !== undefined) return say("cut", fields);
-      if (event.timer?.isNamed) return [say("acted", { ...fields, timer: event.timer.text }), " ", event.note];
+      if (event.timer?.isNamed) return [say("acted", { ...fields, timer: event.timer.text }), " ", event.note || this.result(event)];
       let key = SENTENCES.get(event.kind);
       if (event.kind === "deliver") key = event.isIgnored ? "ignored" : "delivered";
       if (event.kind === "lose") key = scene.nodes.find(({ id }) => id === event.node).isUp ? "lost" : "lostToCrash";
       return [key ? say(key, fields) : event.label, " ", event.note];
     }
 
+    /* Say what an action has led to, for want of an explanation by the display. */
+    result({ effects }) {
+      const sent = effects.filter(({ kind }) => kind === "send");
+      if (sent.length === 1) return say("sentOne", this.about(sent[0].envelope, { inFull: true }));
+      return say(sent.length ? "sentSeveral" : "sentNothing", { count: sent.length });
+    }
+
     /* Describe a crash during start-up, given the node and the first effect that it didn't carry out. */
     failedStart({ node, effect }) {
+      if (effect.kind === "save" && !effect.disk) return say("failedFirstSave", { node: this.name(node) });
       return [say("failedStart", { node: this.name(node) }), " ", this.line(effect)];
     }
 
     /* Return the words for one line of a to-do list. */
     line(effect) {
       if (effect.kind === "send") return say("send", this.about(effect.envelope));
-      if (effect.kind === "timer") return say("setTimer");
+      if (effect.kind === "timer") return say(effect.isIdle ? "setIdleTimer" : "setTimer");
       if (effect.kind === "cancel") return say("cancelTimer");
       if (effect.kind === "other") return [effect.text];
       if (effect.isRepeat && effect.disk) return say("saveAgain", { value: effect.disk });
       return effect.disk ? say(effect.kind === "save" ? "save" : "buffer", { value: effect.disk }) : say("saveNothing");
     }
 
-    /* Return a to-do list of which the first `done` lines have been carried out. */
+    /* Return a to-do list of which the first `done` lines have been carried out. A finished list omits the lines that
+     * made no visible difference. */
     list(effects, done) {
       const item = (effect, place) => {
         const symbol = icon(place < done ? "check" : (SYMBOLS.get(effect.kind) ?? "dot"));
         return el(place < done ? ".line.done" : ".line.left", { role: "listitem" }, symbol, el("span", {}, this.line(effect)));
       };
-      return el(".lines", { role: "list" }, effects.map(item));
+      const matters = ({ kind, disk, isRepeat, isIdle }) => !isIdle && (kind !== "save" || (disk && !isRepeat));
+      const shown = done < effects.length ? effects : effects.filter(matters);
+      return shown.length > 0 && el(".lines", { role: "list" }, shown.map(item));
     }
   };
 })();

@@ -1,10 +1,11 @@
 /* The envelopes in flight. Each rests in a slot of a grid between the two rows of cards, so that none covers another,
- * and a wire runs through it from its sender to its receiver. */
+ * and a wire runs through it from its sender to its receiver. It stays there for as long as there is room. */
 "use strict";
 (() => {
-  const { el, svg, fill, least, isStill } = dsBoard;
+  const { el, svg, text, fill, least, isStill } = dsBoard;
   const FLIGHT_MILLISECONDS = 420;
   const GAP = 12;
+  const ORDINALS = ["first", "second", "third"];
 
   dsBoard.Mail = class {
     /* `cardOf` returns the element of a node's card. */
@@ -12,6 +13,7 @@
       Object.assign(this, { stage, network, cast, cardOf });
       this.wires = svg("svg.wires", { "aria-hidden": true });
       this.envelopes = new Map();
+      this.spots = new Map(); // where each message last rested, measured from the centre of the network
       stage.prepend(this.wires);
     }
 
@@ -24,8 +26,8 @@
 
     /* Show the messages in flight. `face` returns the content of an envelope, and no envelope goes under `obstacle`. */
     draw(flying, face, { obstacle, isLively }) {
-      for (const [id, { element }] of this.envelopes) {
-        if (flying.some((message) => message.id === id)) continue;
+      for (const [id, { element, isLeaving }] of this.envelopes) {
+        if (!isLeaving && flying.some((message) => message.id === id)) continue;
         element.remove();
         this.envelopes.delete(id);
       }
@@ -42,7 +44,11 @@
         const count = flying.filter(({ id }) => id === message.id).length;
         const isAmbiguous = flying.some(({ from, to, text }) => from !== message.from && to === message.to && text === message.text);
         this.envelopes.get(message.id).element.classList.toggle("db-ambiguous", isAmbiguous);
-        fill(this.envelopes.get(message.id).element, face(message), count > 1 && el("span.count", {}, `×${count}`));
+        const onLink = flying.filter(({ from, to }) => from === message.from && to === message.to);
+        const place = onLink.findIndex(({ id }) => id === message.id);
+        const order = onLink.length > count && text(ORDINALS[place] ?? "later", { count: place + 1 });
+        const badge = [order, count > 1 && `×${count}`].filter(Boolean).join(" ");
+        fill(this.envelopes.get(message.id).element, face(message), badge && el("span.count", {}, badge));
       }
       this.arrange(obstacle);
       if (isLively) arrivals.forEach((envelope, place) => this.fly(envelope, { isLeaving: false, delay: 110 * place }));
@@ -55,23 +61,32 @@
       if (wire) for (const element of [wire, this.cardOf(message.to)]) element.classList.add("db-traced");
     }
 
-    /* Return the slots that are free of the obstacle. */
-    slots(obstacle) {
+    /* Return a slot for each envelope, or undefined if there are too few. If `keeps`, none may leave its last spot. */
+    plan(obstacle, keeps) {
       const area = this.box(this.network);
-      const elements = [...this.envelopes.values()].map(({ element }) => element);
-      const width = Math.max(...elements.map((element) => element.offsetWidth)) + GAP;
-      const height = Math.max(...elements.map((element) => element.offsetHeight)) + GAP;
+      const all = [...this.envelopes.values()];
+      const width = Math.max(...all.map(({ element }) => element.offsetWidth)) + GAP;
+      const height = Math.max(...all.map(({ element }) => element.offsetHeight)) + GAP;
+      const taken = obstacle && !obstacle.hidden ? [this.box(obstacle)] : [];
+      const isFree = ({ x, y }, size) =>
+        taken.every((box) => Math.abs(x - box.x) >= (size.width + box.width) / 2 + 4 || Math.abs(y - box.y) >= (size.height + box.height) / 2 + 4);
       const [columns, rows] = [area.width / width, (area.height - GAP) / height].map((count) => Math.max(1, Math.floor(count)));
-      const covered = obstacle && !obstacle.hidden && this.box(obstacle);
-      const slots = [];
-      for (let row = 0; row < rows; row++) {
-        for (let column = 0; column < columns; column++) {
-          const x = area.x + (area.width * (column + 0.5 - columns / 2)) / columns;
-          const y = area.y + height * (row + 0.5 - rows / 2);
-          const isCovered =
-            covered && Math.abs(x - covered.x) < (width + covered.width) / 2 && Math.abs(y - covered.y) < (height + covered.height - GAP) / 2;
-          if (!isCovered) slots.push({ x, y });
-        }
+      const grid = Array.from({ length: columns * rows }, (_, cell) => ({
+        x: area.x + (area.width * ((cell % columns) + 0.5 - columns / 2)) / columns,
+        y: area.y + height * (Math.floor(cell / columns) + 0.5 - rows / 2),
+      }));
+      const slots = new Map();
+      for (const envelope of all) {
+        const size = { width: envelope.element.offsetWidth, height: envelope.element.offsetHeight };
+        const spot = this.spots.get(envelope.message.id);
+        const leeway = Math.max(0, (area.height - size.height) / 2 - 4);
+        const before = spot && { x: area.x + spot.x, y: area.y + Math.max(-leeway, Math.min(leeway, spot.y)) };
+        const wish = before ?? this.wish(envelope.message, area);
+        const stays = keeps && before && isFree(before, size);
+        const slot = stays ? before : least(grid.filter((cell) => isFree(cell, size)), ({ x, y }) => (x - wish.x) ** 2 + (y - wish.y) ** 2);
+        if (!slot) return undefined;
+        slots.set(envelope, slot);
+        taken.push({ ...slot, ...size });
       }
       return slots;
     }
@@ -83,35 +98,28 @@
       return { x: 0.3 * from.x + 0.7 * to.x, y: area.y + (side * area.height) / 8 + 10 * Math.sign(to.y - area.y) };
     }
 
-    /* Give each envelope a slot. If there are too few, shrink the envelopes, and then make the network taller. */
+    /* Give each envelope a slot. If there are too few, shrink the envelopes, then move them, and then make the network
+     * taller. It stays that way until it is empty, unless the to-do list needs the room. */
     arrange(obstacle) {
       const { network, envelopes } = this;
-      network.classList.remove("db-crowded");
-      network.style.minHeight = "";
-      if (!envelopes.size || !network.offsetWidth) return this.wires.replaceChildren();
-      if (this.slots(obstacle).length < envelopes.size) network.classList.add("db-crowded");
-      for (let tries = 0; tries < 100 && this.slots(obstacle).length < envelopes.size; tries++) {
-        network.style.minHeight = `${network.offsetHeight + 24}px`;
-      }
-      const [free, area] = [this.slots(obstacle), this.box(network)];
       const isResized = this.width !== network.offsetWidth;
       this.width = network.offsetWidth;
-      const all = [...envelopes.values()];
-      for (const envelope of all) {
-        const before = !isResized && envelope.slot; // an envelope that has a place stays near it
-        const wish = before || this.wish(envelope.message, area);
-        envelope.cost = ({ x, y }) => (before ? 4 : 1) * ((x - wish.x) ** 2 + (y - wish.y) ** 2);
-        envelope.slot = least(free, envelope.cost) ?? wish;
-        free.splice(free.indexOf(envelope.slot), 1);
+      if (isResized) this.spots.clear();
+      if (isResized || !envelopes.size) network.classList.remove("db-crowded");
+      if (isResized || !envelopes.size || this.isSharingStage !== (obstacle.parentNode === this.stage && !obstacle.hidden)) network.style.minHeight = "";
+      this.isSharingStage = obstacle.parentNode === this.stage && !obstacle.hidden;
+      if (!envelopes.size || !network.offsetWidth) return this.wires.replaceChildren();
+      let slots = this.plan(obstacle, true);
+      if (!slots) network.classList.add("db-crowded");
+      for (let tries = 0; !slots && tries < 100; tries++) {
+        if (tries) network.style.minHeight = `${network.offsetHeight + 24}px`;
+        slots = this.plan(obstacle, true) ?? this.plan(obstacle, false);
       }
-      // Two envelopes swap slots if that suits them better, which uncrosses their wires.
-      for (const one of all) {
-        for (const other of all) {
-          const gain = one.cost(one.slot) + other.cost(other.slot) - one.cost(other.slot) - other.cost(one.slot);
-          if (gain > 1) [one.slot, other.slot] = [other.slot, one.slot];
-        }
-      }
-      for (const { element, slot } of all) {
+      const area = this.box(network);
+      for (const envelope of envelopes.values()) {
+        const { element, message } = envelope;
+        const slot = (envelope.slot = slots?.get(envelope) ?? area);
+        this.spots.set(message.id, { x: slot.x - area.x, y: slot.y - area.y });
         element.style.left = `${slot.x - area.x + (area.width - element.offsetWidth) / 2}px`;
         element.style.top = `${slot.y - area.y + (area.height - element.offsetHeight) / 2}px`;
       }
@@ -159,9 +167,11 @@
       const dropped = { opacity: [1, 0], rotate: ["0deg", "25deg"], translate: ["0 0", "0 40px"] };
       const isDropped = kind === "lose" && isTargetUp;
       const animation = isDropped ? envelope.element.animate(dropped, FLIGHT_MILLISECONDS) : this.fly(envelope, { isLeaving: true });
+      envelope.isLeaving = true;
       await animation?.finished.catch(() => {});
       envelope.element.remove();
-      this.envelopes.delete(message.id);
+      // The board may have been redrawn in the meantime, with a new envelope for the same message.
+      if (this.envelopes.get(message.id) === envelope) this.envelopes.delete(message.id);
     }
 
     /* Finish every flight immediately, because the player has already made the next move. */

@@ -3,7 +3,7 @@
 (() => {
   const { el, icon, button, say, text } = dsBoard;
   const LESSONS = 2; // how many to-do lists come with an explanation
-  const MOVES_BEFORE_HELP = 12; // then the Hint button draws attention to itself, or sooner if nothing is in flight
+  const MOVES_BEFORE_HELP = 25; // then the Hint button draws attention to itself, or sooner in a dead end
 
   /* Return a button that queues one of the game's actions. */
   const offer = (game, action, perform, looks, ...content) => button(action, () => game.act(perform), looks, ...content);
@@ -81,19 +81,21 @@
     const isWanted = ({ outcomes }) => !options.isPuzzle || !outcomes[0].missed || game.advice?.action === "more";
     const hasOthers = run.now.scene.moves?.some((move) => move.kind === "other" && isWanted(move));
     const hasClaims = level.claims.length > 0;
-    const isStuck = !game.wasNudged && run.length >= (run.now.flying.length ? MOVES_BEFORE_HELP : MOVES_BEFORE_HELP / 3);
+    const isStuck = !game.wasNudged && (game.movesMade >= MOVES_BEFORE_HELP || game.advice?.verdict === "safe");
+    const price = level.hint && !game.wasNudged ? "freeHint" : "costlyHint";
+    const hintWord = options.isPuzzle && !game.wasGuided ? price : "hint";
     return [
       back,
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
       run.keepsMessages && (!hasOthers || run.now.old.length > 0) && tool("resend", () => game.resend(), "send", "resend", isOver || !run.now.old.length),
-      hasClaims && tool("hint", () => game.hint(), "hint", "hint", isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
+      hasClaims && tool("hint", () => game.hint(), "hint", hintWord, isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
       hasClaims && !options.showsDeadEnds && tool("declare", () => game.declare(), "shield", "nobodyCan", isOver),
     ];
   };
 
-  /* Return one star for a win, a second if it needed no hints, and a third if it was also as short as possible. */
-  const stars = ({ won, wasGuided, run, shortest }) => {
-    const count = wasGuided ? 1 : !won || run.length === shortest ? 3 : 2;
+  /* Return three stars, less two for the gold ring, one for a wrong guess and one for a detour. A win keeps one. */
+  const stars = ({ won, wasGuided, hasGuessedWrongly, run, shortest }) => {
+    const count = Math.max(1, 3 - 2 * wasGuided - hasGuessedWrongly - Boolean(won && run.length !== shortest));
     const star = (place) => el(place < count ? "span.star.earned" : "span.star", {}, icon("star"));
     return el("span.stars", { role: "img", "aria-label": text("stars", { count }) }, [0, 1, 2].map(star));
   };
@@ -117,7 +119,7 @@
     return [
       el(".headline", {}, text(won ? "won" : "right"), isScored && stars(game)),
       level.why && el(".said", {}, level.why),
-      el(".facts", {}, [...facts, record].filter(Boolean).join(" ")),
+      el(".facts", {}, [...facts, record, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
       remark && el(".remark", {}, remark),
       el(".actions", {}, onward, options.reading && button("reading", options.reading.go, {}, options.reading.label)),
     ];
@@ -126,6 +128,8 @@
   const guidance = (game) => {
     const { advice, isGuided, run } = game;
     if (advice?.verdict === "safe" && (isGuided || !run.job)) {
+      const isKnownBreakable = game.options.showsDeadEnds || game.hasGuessedWrongly;
+      if (!isGuided && !isKnownBreakable) return el(".remark", {}, el("b", {}, text("deadEnd")), " ", text("deadEndWhy"), " ", text("deadEndChoice"));
       if (advice.isHopeless) return el(".remark", {}, text("noWay"));
       const rewind = offer(game, "rewind", () => game.rewind(), { look: "primary", symbol: "undo" }, text("rewind"));
       return el(".actions", {}, el(".remark", {}, el("b", {}, text("deadEnd")), " ", text("deadEndWhy")), rewind);

@@ -4,22 +4,28 @@
   const { say, text, sleep, isStill, View, Run, Adviser, playFrames } = dsBoard;
   const PATIENCE_MILLISECONDS = 900;
   const AFTERMATH_MILLISECONDS = 1700;
-  const SETTLING_MILLISECONDS = 900;
-  const MOST_SETTLING_STEPS = 16;
+  const SETTLING_MILLISECONDS = 1500;
+  const MOST_SETTLING_STEPS = 24;
+  const MOVES_BEFORE_VERDICT = 4;
+  const STEPS_BEFORE_DEAD_END = 6;
+  const IDLE_MILLISECONDS = 2000;
 
   class Game {
     constructor(place, level, options) {
       Object.assign(this, { place, level, options });
       this.view = new View(place, level, level.opening);
       this.run = new Run(level, options.source ?? dsBoard.precomputed(level.scenes));
-      this.adviser = new Adviser(this.run, (states) => this.tell(say("looking", { count: states.toLocaleString("en") })));
+      this.adviser = new Adviser(this.run, (states) => {
+        if (this.isGuided || this.waiting) this.tell(say("looking", { count: states.toLocaleString("en") }));
+      });
       this.queue = Promise.resolve();
       this.waiting = 0;
       this.message = null; // shown in place of the narration, until the next move
       this.advice = null;
       this.proof = null; // the search's result, once the player has rightly said that nobody can break it
       this.shortest = null; // the length of the shortest win, which is looked up after a puzzle's first win
-      this.isGuided = this.wasGuided = this.wasNudged = this.hasRestarted = this.hasReported = false;
+      this.isGuided = this.wasGuided = this.wasNudged = this.hasRestarted = this.hasReported = this.hasGuessedWrongly = false;
+      this.movesMade = 0; // including those that have been undone
     }
 
     /* The steps taken so far, as a link encodes them. */
@@ -59,6 +65,7 @@
         this.advice = null;
         this.draw(!this.waiting);
         if (this.waiting) return;
+        this.view.keepInView();
         if (!wasOver && (this.won || this.proof) && this.hasReported) this.applaud();
         this.consult();
       });
@@ -77,9 +84,20 @@
       return undefined;
     }
 
+    /* Whether to point out a dead end unasked. A puzzle waits until the player has had a fair try, and does so whether
+     * or not it can be broken, so that the answer isn't given away. */
+    get watchesForDeadEnds() {
+      const { run, options } = this;
+      const hasTried = run.length >= (run.now.flying.length ? STEPS_BEFORE_DEAD_END : MOVES_BEFORE_VERDICT);
+      return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || this.hasGuessedWrongly));
+    }
+
     /* Look ahead, if the player has asked for hints or the level points out dead ends. */
     async consult() {
-      if (!(this.isGuided || this.options.showsDeadEnds) || this.won || this.proof || this.view.player) return;
+      const { searches } = this.adviser;
+      if (!this.isGuided && !this.level.scenes) await sleep(IDLE_MILLISECONDS); // a search would delay the next move
+      if (searches !== this.adviser.searches || this.won || this.proof || this.view.player) return;
+      if (!this.isGuided && !this.watchesForDeadEnds) return;
       const before = this.message;
       try {
         const advice = await this.adviser.advise();
@@ -134,6 +152,7 @@
 
     async commit(event, scene, step) {
       this.run.push(event, scene, step);
+      this.movesMade++;
       this.hasRestarted ||= event.kind === "start";
       if (!scene.won) return;
       this.report();
@@ -194,6 +213,7 @@
     async hide(event) {
       await this.carry(event);
       this.run.push(event);
+      this.movesMade++;
     }
 
     async resend() {
@@ -235,6 +255,7 @@
     }
 
     startOver() {
+      if (this.won || this.proof) this.hasGuessedWrongly = false;
       this.run.truncate(0);
       this.proof = null;
       this.isGuided = this.wasGuided = false;
@@ -250,7 +271,7 @@
 
     /* Give the level's own hint first. After that, turn the countdown and the gold ring on or off. */
     hint() {
-      if (this.level.hint && !this.wasNudged) this.message = [this.level.hint, " ", say("pressAgain")];
+      if (this.level.hint && !this.wasNudged) this.message = [this.level.hint, " ", say(this.options.isPuzzle ? "pressAgainAndPay" : "pressAgain")];
       else this.isGuided = !this.isGuided;
       this.wasNudged = true;
       this.wasGuided ||= this.isGuided;
@@ -259,46 +280,50 @@
     /* Judge the claim that nobody can break the protocol. The player's moves stay on the board either way. */
     async declare() {
       if (this.options.demandsTest && !this.hasRestarted) return void (this.message = say("testFirst"));
+      const { isPuzzle } = this.options;
+      if (isPuzzle && this.movesMade < MOVES_BEFORE_VERDICT) return void (this.message = say("tryFirst", { count: MOVES_BEFORE_VERDICT }));
       const advice = await this.adviser.search("");
       this.message = null;
-      if (advice.verdict === "breakable") this.message = [dsBoard.el("b.alarm", {}, text("wrong")), " ", text("keepGoing")];
+      if (advice.verdict === "breakable") {
+        const cost = isPuzzle && !this.hasGuessedWrongly && [text("lostStar"), " "];
+        this.message = [dsBoard.el("b.alarm", {}, text("wrong")), " ", cost, text("keepGoing")];
+        this.hasGuessedWrongly = true;
+      }
       if (advice.verdict === "unknown") this.message = say("unknown", { count: advice.states.toLocaleString("en") });
       if (advice.verdict !== "safe") return undefined;
       this.proof = advice;
       this.run.job = null;
       this.report();
-      return this.options.demandsTest ? this.settle() : undefined;
+      return this.options.demandsTest || isPuzzle ? this.settle() : undefined;
     }
 
-    /* Continue without further faults until no node is waiting, so that the player sees the protocol recover. */
+    /* Continue without further faults to a good end, so that the player sees the protocol recover. */
     async settle() {
       const { run } = this;
-      const key = ({ nodes, flying }) => JSON.stringify([nodes, flying]);
-      const seen = new Set([key(run.now.scene)]);
-      const progress = async () => {
-        for (const kind of ["start", "deliver", "timer"]) {
-          for (const move of run.now.scene.moves.filter((one) => one.kind === kind && one.outcomes.length)) {
-            const [outcome] = move.outcomes;
-            const scene = await this.sceneAfter(outcome.step);
-            if (!seen.has(key(scene))) return { event: run.eventOf(move, outcome), scene, step: outcome.step };
-          }
-        }
-        return undefined;
+      const linger = async () => {
+        if (isStill() || this.waiting > 1) return;
+        this.draw(true);
+        await sleep(SETTLING_MILLISECONDS);
       };
-      const isWaiting = ({ isUp, status }) => !isUp || status.tone === "wait";
       this.isInAftermath = true;
-      while (seen.size <= MOST_SETTLING_STEPS && run.now.scene.nodes.some(isWaiting)) {
-        const next = await progress();
-        if (!next) break;
-        seen.add(key(next.scene));
-        if (!isStill() && this.waiting < 2) {
-          this.draw(true);
-          await sleep(SETTLING_MILLISECONDS);
-          await this.carry(next.event);
+      try {
+        for (let count = 0; count < MOST_SETTLING_STEPS; count++) {
+          const { recovery } = await run.source.advice(this.steps);
+          const found = recovery && run.find(recovery);
+          if (!found) break;
+          const event = run.eventOf(found.move, found.outcome);
+          if (run.now.old.includes(event.envelope?.id)) {
+            run.resend(event.envelope);
+            run.now.isAftermath = true;
+          }
+          const [scene] = await Promise.all([run.source.scene(this.steps + recovery), linger()]);
+          await this.carry(event);
+          run.push(event, scene, recovery, { isAftermath: true });
         }
-        run.push(next.event, next.scene, next.step, { isAftermath: true });
+        if (run.now.isAftermath) await linger();
+      } finally {
+        this.isInAftermath = false;
       }
-      this.isInAftermath = false;
     }
 
     async share() {
@@ -341,7 +366,7 @@
         this.draw();
         this.view.bringIntoView();
       };
-      const exit = { label: text("yourTurn"), go, isInvitation: true };
+      const exit = { label: text("yourTurn"), go, isInvitation: true, isOpening: this.options.opensNormally };
       this.view.holdFocus();
       return playFrames(this.view, run.frames, { hasDiagram: false, caption: level.normal, exit, goal: dsBoard.goalOf(level), pace: 0.8 });
     }
@@ -366,7 +391,7 @@
    * showsDeadEnds  whether to point out a dead end without being asked
    * demandsTest    whether the player must restart a crashed node before saying that nobody can break it, after
    *                which the board plays the run to its end
-   * isPuzzle       whether a win with hints is followed by a request to win without them
+   * isPuzzle       whether the game is scored, and a verdict needs an attempt first
    * notice         a sentence to show before the first move
    * link           takes a run, and returns a promise of an address that shares it
    * onward         a button {label, go} to offer after a win
@@ -376,6 +401,7 @@
   dsBoard.play = (place, level, options = {}) => {
     const game = new Game(place, level, options);
     game.draw();
+    game.view.followClicks();
     if (options.run) game.act(() => game.restore(options.run));
     else if (options.opensNormally && level.normalRun.length) game.showNormalRun().playWhenSeen();
     return game;

@@ -18,7 +18,7 @@
       scene: async (run) => sceneAfter(run),
       async advice(run) {
         const scene = sceneAfter(run);
-        if (scene.distance === null) return { verdict: "safe", states: scenes.length - 1 };
+        if (scene.distance === null) return { verdict: "safe", states: scenes.length - 1, recovery: scene.recovery };
         const [step] = [...exits(scene)].find(([, next]) => next.distance === scene.distance - 1) ?? [""];
         return { verdict: "breakable", distance: scene.distance, step };
       },
@@ -31,6 +31,7 @@
       /* If messages may arrive any number of times, they never leave the scene. A frame's `old` lists those that have
        * been delivered or lost, which the board hides until they are sent again. */
       this.keepsMessages = level.network === "set";
+      this.isOrdered = level.network === "fifo";
       this.frames = [{ scene: level.opening, flying: level.opening.flying, run: "", old: [], event: null }];
       /* The handler in progress: its event, its outcome, the scene after it, and how many effects are `done`. */
       this.job = null;
@@ -82,6 +83,10 @@
     push(event, scene = this.now.scene, step = "", more = {}) {
       const old = this.oldAfter(event);
       const flying = scene.flying.filter(({ id }) => !old.includes(id));
+      // The board shows which message was sent first, which a scene records only if the network preserves order.
+      const sent = [...this.now.flying, ...event.effects.map((effect) => effect.envelope), event.envelope].map((one) => one?.id);
+      const place = ({ id }) => (sent.includes(id) ? sent.indexOf(id) : sent.length);
+      if (!this.isOrdered) flying.sort((one, other) => place(one) - place(other));
       this.frames.push({ scene, flying, run: this.now.run + step, old, event, job: this.job, ...more });
       this.job = null;
     }

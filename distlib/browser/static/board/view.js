@@ -5,6 +5,7 @@
 
   const NARROW_PIXELS = 640; // as in board.css
   const CONFETTI = 36;
+  const [HEADER_PIXELS, FOOT_PIXELS] = [54, 6]; // the parts of the window that the board keeps clear of
 
   dsBoard.View = class {
     /* Build an empty board in `place`. `level` has the texts and the upper row, and `scene` names the nodes. */
@@ -33,16 +34,38 @@
       this.root = el(".layout", {}, this.brief, this.table, this.reader);
       this.mail = new Mail(this.stage, this.network, this.cast, (id) => this.cards.get(id).element);
       place.replaceChildren(el(".board", { role: "group", "aria-label": level.title || text("board") }, this.root));
-      this.root.addEventListener("click", ({ target }) => target.closest?.("[data-do]") && this.bringIntoView(), true);
       new ResizeObserver(() => requestAnimationFrame(() => this.arrange())).observe(this.stage);
       document.fonts?.ready.then(() => this.arrange());
     }
 
-    /* Scroll so that the stage and its controls are both on the screen, and optionally as much of the story as fits. */
-    bringIntoView({ withStory = false } = {}) {
-      const part = this.table.offsetHeight ? this.table : this.root; // in the wide layout, the table has no box of its own
-      const block = withStory && this.brief.getBoundingClientRect().top < 0 ? "end" : "nearest";
-      if (part.offsetHeight <= innerHeight) part.scrollIntoView({ block, behavior: isStill() ? "instant" : "smooth" });
+    /* From now on, a press of any button brings the board onto the screen. */
+    followClicks() {
+      const follow = ({ target }) => {
+        if (!target.closest?.("[data-do]:not([data-do=onward], [data-do=reading])")) return;
+        this.isPressed = true;
+        if (this.player || target.closest("[data-do=normal], [data-do=replay]")) requestAnimationFrame(() => this.keepInView());
+      };
+      this.root.addEventListener("click", follow, true);
+    }
+
+    /* Bring the board into view if the player has just pressed a button and hasn't scrolled away since. */
+    keepInView() {
+      const { top, bottom } = this.stage.getBoundingClientRect();
+      if (this.isPressed && top < innerHeight && bottom > 0) this.bringIntoView();
+      this.isPressed = false;
+    }
+
+    /* Scroll as little as possible to show the goal, the stage and the controls, and the story too if there is room. */
+    bringIntoView() {
+      const { bottom } = this.root.getBoundingClientRect();
+      const starts = [this.root, this.brief.querySelector(".db-goal"), this.table].filter((part) => part?.offsetHeight);
+      const fits = (part) => bottom - part.getBoundingClientRect().top <= innerHeight - HEADER_PIXELS - FOOT_PIXELS;
+      const start = starts.find(fits);
+      if (!start) return;
+      const isAbove = start.getBoundingClientRect().top < HEADER_PIXELS - 1;
+      const behavior = isStill() ? "instant" : "smooth";
+      if (isAbove) start.scrollIntoView({ block: "start", behavior });
+      else if (bottom > innerHeight) this.root.scrollIntoView({ block: "end", behavior });
     }
 
     control(action) {
@@ -89,7 +112,7 @@
       const focused = root.contains(document.activeElement) ? document.activeElement : null;
       if (focused) this.wanted = focused.dataset.do ?? "";
       Object.assign(root.dataset, { mode, mood, diagram: history ? (history.isInFront ? "front" : "beside") : "" });
-      fill(this.brief, level.title && el(".title", {}, level.title), goal && el(".goal", {}, goal), this.story());
+      fill(this.brief, level.title && el(".title", {}, level.title), this.story(), goal && el(".goal", {}, goal));
       drawStake(this.stake, scene, level.claims ?? [], isLively);
       for (const node of scene.nodes) this.cards.get(node.id).draw(node, buttons?.(node), { isWorking: node.id === working, isLively });
       fill(this.stamp, stamp);
@@ -168,7 +191,7 @@
         };
         const choices = options.map((option) => dsBoard.button(option.action, () => this.closeSheet(option), {}, option.content));
         const cancel = dsBoard.button("cancel", () => this.closeSheet(), { look: "cancel", symbol: "cross" }, text("cancel"));
-        sheet.replaceChildren(el(".choices", {}, el("b", {}, question), choices, cancel));
+        sheet.replaceChildren(el(".choices", {}, el("b", {}, question), el(".options", {}, choices), cancel));
         sheet.setAttribute("aria-label", question);
         sheet.hidden = false;
         (this.point(pointed) || choices[0]).focus({ preventScroll: true });

@@ -84,15 +84,18 @@
       return this;
     }
 
-    /* Start playing when the stage first comes into view, unless the reader prefers reduced motion. */
+    /* Start playing when the stage and its caption first come into view, unless the reader prefers reduced motion. */
     playWhenSeen() {
       if (isStill()) return;
+      const { stage, note, tools } = this.view;
+      const unseen = new Set(this.exit?.isOpening ? [stage] : [stage, note, tools]);
       this.watcher = new IntersectionObserver((entries) => {
-        if (!entries.some(({ isIntersecting }) => isIntersecting)) return;
+        for (const { target, intersectionRatio } of entries) unseen[intersectionRatio >= 0.5 ? "delete" : "add"](target);
+        if (unseen.size) return;
         this.watcher.disconnect();
         if (!this.turn) this.play();
       }, { threshold: 0.5 });
-      this.watcher.observe(this.view.stage);
+      for (const part of unseen) this.watcher.observe(part);
     }
 
     /* Stop for good, because something else is about to use the view. */
@@ -104,6 +107,18 @@
     leave() {
       this.close();
       this.exit.go(this.index);
+    }
+
+    /* Return a numbered button for each phase of the run, which jumps to its first step. */
+    phaseButtons() {
+      const starts = this.frames.flatMap(({ phase }, index) => (phase ? [index] : []));
+      const current = starts.findLast((start) => start <= this.index);
+      const jump = (start, place) => {
+        const label = text("phase", { number: place + 1, title: this.frames[start].phase.title });
+        const go = () => (this.isPlaying ? this.show(start).then(() => this.schedule(2 * SHORTEST_PAUSE_MILLISECONDS)) : this.show(start));
+        return button(`phase ${place}`, go, { look: "phase", label, isPressed: start === current }, String(place + 1));
+      };
+      return starts.length > 1 && el("span.phases", {}, starts.map(jump));
     }
 
     draw(isLively = false) {
@@ -125,7 +140,7 @@
       const hasList = event?.effects.length > 0 && this.hasDiagram;
       view.draw({
         mode: "watch",
-        mood: exit?.isInvitation ? "demo" : "",
+        mood: exit?.isOpening ? "demo" : "",
         scene,
         flying: isInvited || (isAtEnd && frame.stamp) ? [] : (frame.flying ?? scene.flying),
         working: event?.node,
@@ -133,7 +148,7 @@
         goal: this.goal,
         stamp: isInvited ? leave("accept", "invitation") : isAtEnd && frame.stamp && el(".verdict", {}, frame.stamp),
         note: [
-          el(".telling", {}, el(".position", {}, heading && [el("b", {}, heading), " "], position, time), said),
+          el(".telling", {}, el(".position", {}, this.phaseButtons(), heading && [el("b", {}, heading), " "], position, time), said),
           hasList && view.cast.list(event.effects, event.done ?? Infinity),
           exit && !isInvited && el(".actions", {}, leave("leave", "primary", exit.isInvitation ? text("skip") : exit.label)),
         ],

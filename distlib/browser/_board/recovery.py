@@ -1,0 +1,61 @@
+"""Find the steps by which a correct protocol finishes its work, once the player has stopped causing faults."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Sequence
+from functools import cache
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from distlib.browser._board.board import Board
+
+MOST_STATES = 5_000
+
+
+class Recovery:
+    """Searches a board's states for the nearest good end."""
+
+    def __init__(self, board: Board) -> None:
+        self._board = board
+        self._following: Callable[[int], Sequence[int]] = cache(lambda state: board.space.successors(state)[0])
+        # A goal says what a good end is. Without one, the protocol should also have run out of things to do.
+        ends = [self._looks_well, self._is_running]
+        self._ends = [cache(end) for end in (ends if board.goals else [self._has_finished, *ends])]
+
+    def next_state(self, start: int) -> int | None:
+        """Return the next state on a shortest way to the best end that is reachable, or None if this is that end."""
+        for is_end in self._ends:
+            firsts: dict[int, int | None] = {start: None}
+            waiting = deque(firsts)
+            while waiting and len(firsts) < MOST_STATES:
+                state = waiting.popleft()
+                if is_end(state):
+                    return firsts[state]
+                for following in self._following(state):
+                    if following not in firsts:
+                        firsts[following] = following if state == start else firsts[state]
+                        waiting.append(following)
+        return None
+
+    def _is_running(self, state: int) -> bool:
+        """Return whether every node is up and every goal is met."""
+        world = self._board.space.world(state)
+        is_up = all(node is not None for node in world.nodes.values())
+        return is_up and all(goal(world) for goal in self._board.goals.values())
+
+    def _looks_well(self, state: int) -> bool:
+        """Return whether, in addition, neither a card nor the stake shows that something is pending."""
+        if not self._is_running(state):
+            return False
+        display, world = self._board.display, self._board.space.world(state)
+        stake = display.stake(world)
+        is_waiting = any(display.status(name, world).tone == "wait" for name in world.nodes)
+        return not is_waiting and (stake is None or stake.tone in ("good", "calm"))
+
+    def _has_finished(self, state: int) -> bool:
+        """Return whether, in addition, no further step would change a node."""
+        if not self._looks_well(state):
+            return False
+        world = self._board.space.world
+        return all(world(following).nodes == world(state).nodes for following in self._following(state))
