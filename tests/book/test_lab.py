@@ -113,7 +113,7 @@ def test_the_board_widget_plays_a_game_and_a_replay_in_the_theme_of_jupyterlab(b
 
     board = page.locator(".db-widget")
     board.locator("button.db-letter", has_text="Pay Bob").press("Enter")
-    expect(board).to_contain_text("0 of 2 votes")  # the kernel has computed the next scene
+    expect(board).to_contain_text("Alice ?, Bob ?")  # the kernel has computed the next scene
     expect(board).to_have_css("color-scheme", "light")
     page.emulate_media(color_scheme="dark")  # the book's settings make JupyterLab follow the system's theme
     expect(board).to_have_css("color-scheme", "dark")

@@ -90,7 +90,21 @@ def test_the_old_raft_leader_replaces_its_uncommitted_entry():
     first = ("+1", "term 1", True)
     rows = boxes("consistency/consensus", "s1")
     assert [first, ("+2", "term 1", False)] in rows
-    assert [row[1] for row in rows[-3:]] == [("+2", "term 1", False), ("+2", "term 2", False), ("+2", "term 2", True)]
+    assert [row[1][:2] for row in rows[-3:]] == [("✗ +2", "term 1"), ("+5", "term 2"), ("+5", "term 2")]
+    assert rows[-1] == [first, ("+5", "term 2", True)]
+
+
+def test_every_envelope_that_the_raft_replay_sends_arrives_or_is_lost_on_screen():
+    frames = REPLAYS["consistency/consensus"].script().film()["frames"]
+    flying = [envelope["id"] for envelope in frames[0]["scene"]["flying"]]
+    for frame in frames[1:]:
+        event = frame["event"]
+        if "envelope" in event:
+            flying.remove(event["envelope"]["id"])
+        flying += [effect["envelope"]["id"] for effect in event["effects"] if effect["kind"] == "send"]
+        assert sorted(flying) == sorted(envelope["id"] for envelope in frame["scene"]["flying"])
+    assert not flying
+    assert [card["figure"] for card in frames[-1]["scene"]["nodes"]] == ["Total 1", *["Total 6"] * 4]
 
 
 @EVERY_REPLAY
@@ -106,7 +120,7 @@ def test_a_save_either_has_a_new_label_or_says_that_it_changes_nothing(chapter):
 def test_raft_keeps_its_log_on_disk_crowns_its_leader_and_has_headings():
     frames = REPLAYS["consistency/consensus"].script().film()["frames"]
     for card in (card for frame in frames for card in frame["scene"]["nodes"]):
-        assert card["isLogOnDisk"] == (card["id"] != "client")
+        assert card["isLogOnDisk"] == (card["id"] not in ("ann", "bob"))
         assert (card["symbol"] == "crown") == (card["status"]["text"] == "leader")
     headed = [frame["event"]["kind"] for frame in frames if "phase" in frame]
     assert headed == ["timer", "deliver", "deliver", "timer", "timer", "start"]

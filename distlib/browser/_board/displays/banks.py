@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Mapping, Sequence
 from importlib import import_module
+from itertools import permutations
 from typing import Any
 
 from distlib.browser._board.display import Display, Happening, Label, Stake, Token
@@ -22,6 +23,8 @@ class Banks(Display):
     """Shows one transfer between two banks. Each unit that the protocol moves is shown as `dollars_per_unit`."""
 
     top = ("customer", "coordinator")
+    verdict = ""
+    """Why a run broke, in which `{moved}` is the bank that did its half of the payment and `{idle}` is the other."""
 
     def __init__(self, dollars_per_unit: int = 40) -> None:
         self.dollars_per_unit = dollars_per_unit
@@ -43,6 +46,15 @@ class Banks(Display):
         """Return the icon of a bank, the coordinator or Alice's app."""
         return "bank" if name in OWNERS else {"customer": "phone"}.get(name, "hub")
 
+    def status(self, name: str, world: World) -> Label:
+        """Return how far a node has got with the transfer."""
+        if name == "customer":
+            return Label(f"owes ${self.dollars_per_unit}" if self.balance("p1", world) == OPENING else "has paid")
+        if getattr(world.nodes[name], "missing", None):
+            return Label("counting", "wait")
+        own = super().status(name, world)
+        return own if own.text else Label("no record" if name in OWNERS else "no decision")
+
     def figure(self, name: str, world: World) -> str:
         """Return a bank's balance."""
         return f"${self.balance(name, world)}" if name in OWNERS else ""
@@ -55,11 +67,16 @@ class Banks(Display):
         return OPENING + amount * self.dollars_per_unit
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        """Return the votes counted so far, or what the node remembers about the transfer."""
+        """Return which banks have voted yes, or what the node remembers about the transfer."""
         if name == "customer":
             return None
         if missing := getattr(node, "missing", None):
-            return [("", f"{len(OWNERS) - len(missing[TRANSFER])} of {len(OWNERS)} votes")]
+            return [
+                (
+                    "",
+                    ", ".join(f"{owner} {'?' if bank in missing[TRANSFER] else '✓'}" for bank, owner in OWNERS.items()),
+                )
+            ]
         return [("", self.disk(name, node.log))] if node.log else []
 
     def disk(self, name: str, saved: Any) -> str:
@@ -80,17 +97,19 @@ class Banks(Display):
         """Return a message in everyday words."""
         match message:
             case tpc.Decision():
-                return Label("Commit", "good") if message.state == tpc.COMMITTED else Label("Abort", "bad")
+                is_commit = message.state == tpc.COMMITTED
+                return Label("Commit", "good", "move the money") if is_commit else Label("Abort", "bad", "call it off")
             case tpc.Vote():
-                return Label("Yes") if message.answer == "yes" else Label("No", "bad")
+                return Label("Yes", detail="I promise") if message.answer == "yes" else Label("No", "bad", "I refuse")
             case tpc.Begin():
                 return Label("Pay Bob")
             case tpc.Prepare():
-                return Label("Prepare")
+                dollars = abs(message.amount) * self.dollars_per_unit
+                return Label("Prepare", detail=f"pay ${dollars}?" if message.amount < 0 else f"receive ${dollars}?")
             case tpc.Ask():
-                return Label("Any news?")
+                return Label("Any news?", detail="commit or abort?")
             case tpc.Recover():
-                return Label("I’m back")
+                return Label("I’m back", detail="any questions?")
         return super().message(message)
 
     def timer(self, name: str, timer: Hashable) -> str:
@@ -103,36 +122,74 @@ class Banks(Display):
         if step.is_ignored:
             return _why_ignored(step)
         if step.name in OWNERS:
-            if after == tpc.IN_DOUBT and not before and step.kind is Kind.DELIVER:
-                return "Having voted yes, it is in doubt: it must wait to hear whether to commit or abort."
-            if after == tpc.IN_DOUBT and isinstance(step.subject, tpc.Recover):
-                return "It is still in doubt, so it asks what was decided."
-            if not before and after == tpc.COMMITTED:
-                return "It has no record of this payment, so it doesn’t know the amount and books $0."
-            if not before and after == tpc.ABORTED and isinstance(step.subject, tpc.Ask):
-                return "It has no record of a vote, so it is still free to cancel the payment, and does."
-            if before == after == tpc.IN_DOUBT and step.kind is Kind.TIMER:
-                return "Tired of waiting, it asks the others what was decided."
-            if before != after and after == tpc.COMMITTED:
-                return "The money moves, and a commit can never be undone."
-            if before != after and after == tpc.ABORTED:
-                return "It cancels its half of the payment for good."
-        elif step.name == "coordinator":
-            return _explain_coordinator(step, before, after)
-        return ""
+            return self._explain_bank(step, before, after)
+        return _explain_coordinator(step, before, after) if step.name == "coordinator" else ""
+
+    def _explain_bank(self, step: Happening, before: str, after: str) -> str:
+        if after == tpc.IN_DOUBT:
+            if step.kind is Kind.START:
+                return "It finds its promise there, and asks what was decided."
+            if step.kind is Kind.TIMER:
+                return "It can’t take back its yes, so all it can do is ask what was decided."
+            if isinstance(step.subject, tpc.Recover):
+                return "It is still in doubt, so it asks what was decided. What will it be told?"
+            if isinstance(step.subject, tpc.Prepare):
+                return "It votes yes, which is a promise. Until it hears the decision, it is in doubt."
+            return ""
+        if before == after:
+            is_asked = step.kind is Kind.DELIVER and after
+            return "It has already settled this payment, and answers accordingly." if is_asked else ""
+        if after == tpc.COMMITTED and not before:
+            return "Commit what? It has no record of the amount, so it dutifully books $0."
+        if after == tpc.COMMITTED:
+            return f"{OWNERS[step.name]} now has ${self.balance(step.name, step.after)}, and a commit can’t be undone."
+        if not before and isinstance(step.subject, tpc.Ask):
+            return "It has no record of a vote, so it is still free to cancel the payment, and does."
+        return f"It cancels {OWNERS[step.name]}’s half of the payment for good." if after == tpc.ABORTED else ""
 
     def stake(self, world: World) -> Stake:
-        """Return the two balances and their total."""
+        """Return the two balances, and their total unless the payment is only half done."""
         alice, bob = (self.balance(bank, world) for bank in OWNERS)
         gap = 2 * OPENING - alice - bob
-        note, tone = "Every dollar is there.", "good"
+        third = ("Total", f"${alice + bob}")
         if harm := self.harm(world):
-            note, tone = harm, "bad"
-        elif gap:
-            note, tone = "One bank hasn’t heard the decision yet.", "wait"
+            note, tone = self._verdict(world) or harm, "bad"
+        else:
+            warning = self.warning(world)
+            note, tone = (warning, "wait") if warning else ("Every dollar is there.", "good")
+            third = ("Not lost yet" if gap > 0 else "Not paid yet", f"${abs(gap)}") if gap else third
         missing = [Token("$", 1, is_missing=True)] * (gap // COIN)
         coins = [*[Token("$", 0)] * (alice // COIN), *missing, *[Token("$", 2)] * (bob // COIN)]
-        return Stake(note, tone, [("Alice", f"${alice}"), ("Bob", f"${bob}"), ("Total", f"${alice + bob}")], coins)
+        return Stake(note, tone, [("Alice", f"${alice}"), ("Bob", f"${bob}"), third], coins)
+
+    def warning(self, world: World) -> str:
+        """Return what is precarious about a state in which no harm is visible yet, or an empty string."""
+        decision = state_of("coordinator", world)
+        announced = (message for source, _, message in world.in_flight if source == "coordinator")
+        if not decision and any(isinstance(message, tpc.Decision) for message in announced):
+            return "The coordinator has forgotten what it announced!"
+        for bank, other in permutations(OWNERS):
+            name, state, other_state = self.name(bank), state_of(bank, world), state_of(other, world)
+            if is_settled(bank, world) and not decision:
+                return f"{name} has settled, and the coordinator has no idea!"
+            if is_settled(bank, world) and state != decision:
+                return f"{name} and the coordinator disagree!"
+            if state == tpc.COMMITTED and not is_settled(other, world):
+                return f"Only {name} has committed."
+            if state == tpc.IN_DOUBT and decision == tpc.ABORTED:
+                return f"{name} doesn’t know it’s off."
+            if state == other_state == tpc.IN_DOUBT:
+                return "Both banks are in doubt."
+            if state == tpc.IN_DOUBT and not other_state:
+                return f"{name} has promised."
+        return ""
+
+    def _verdict(self, world: World) -> str:
+        idle = [bank for bank in OWNERS if self.balance(bank, world) == OPENING]
+        if len(idle) != 1:
+            return ""
+        (moved,) = OWNERS.keys() - idle
+        return self.verdict.format(idle=self.name(idle[0]), moved=self.name(moved))
 
     def harm(self, world: World) -> str:
         """Return how much money has vanished or appeared, once both banks have settled the payment."""
@@ -147,9 +204,10 @@ class HastyBanks(Banks):
 
     title = "Make $40 vanish"
     story = (
-        "Alice is paying Bob $40, using two-phase commit: both banks vote, and a coordinator tells them to commit or "
-        "to abort. This coordinator announces its decision first and writes it to disk afterwards."
+        "Alice is paying Bob $40. In two-phase commit, both banks vote, and a coordinator tells them to commit or "
+        "abort. This coordinator announces its decision first and writes it to disk afterwards."
     )
+    verdict = "The coordinator told {moved} “Commit” and {idle} “Abort”."
     key_sentence = -1
     goal = "Get one bank to commit and the other to abort."
     normal = "When nothing fails, both banks vote yes, both commit, and the $40 arrives."
@@ -188,12 +246,18 @@ def _why_ignored(step: Happening) -> str:
 
 def _explain_coordinator(step: Happening, before: str, after: str) -> str:
     if step.kind is Kind.START:
-        return "It finds its decision there." if after else "Its disk holds no decision."
-    if step.kind is Kind.CRASH or before == after:
-        is_counting = isinstance(step.subject, tpc.Vote) and step.kind is Kind.DELIVER and not after
-        return "It needs a yes from both banks before it can commit." if is_counting else ""
+        return "It finds its decision there." if after else "It finds no decision. What will it tell a bank that asks?"
+    if step.kind is Kind.CRASH:
+        return "Its decision was only in memory, so that is gone too." if before and not after else ""
+    if step.kind is Kind.DELIVER and isinstance(step.subject, tpc.Vote) and not after:
+        missing = getattr(step.after.nodes[step.name], "missing", {}).get(TRANSFER, ())
+        return next((f"It still needs a yes from {OWNERS[bank]}’s bank." for bank in sorted(missing)), "")
+    if before == after:
+        return "It looks up its decision and repeats it." if isinstance(step.subject, tpc.Ask) and after else ""
     if isinstance(step.subject, tpc.Ask):
         return "With no decision on record, it assumes that no bank was told to commit, so it aborts."
     if step.kind is Kind.TIMER:
         return "A vote is overdue, so it decides to abort."
-    return "It decides to commit." if after == tpc.COMMITTED else "It decides to abort."
+    if after == tpc.COMMITTED:
+        return "It decides to commit, but a bank won’t know until its envelope arrives."
+    return "It decides to abort."

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Hashable, Sequence
 from typing import Any
 
@@ -11,39 +12,53 @@ from distlib.node import Map, World
 
 
 class Raft(Labelled):
-    """Raft, with each server's log. An entry has the colour of its term, and is filled once it is committed."""
+    """Raft, with each server's log. Successive terms have different colours, and a committed entry is filled."""
 
     names = Map(s="Server")
-    messages = Map(RequestVote="Vote for me", Vote="Vote", Appended="Ack {index}", Answer="Total: {result}")
+    messages = Map(RequestVote="Vote for me", Vote="Vote", Answer="Total: {result}")
     tones = Map(RequestVote="wait", Vote="good", Answer="good")
-    timers = Map({"timeout": "Timeout", "ask again": "Retry"})
+    timers = Map({"timeout": "Timeout", "ask again": "Retry", "comes": "Send a request"})
 
     def standing(self, node: Any) -> Label | None:
-        """Return a server's role, or whether the client is waiting for an answer."""
+        """Return a server's role, or the request that a client has yet to complete."""
         if is_a(node, "Client"):
-            return Label("waiting", "wait") if node.operations else Label("done", "good")
+            return Label(f"wants {node.operations[0][1]:+}", "wait") if node.operations else Label("done", "good")
         if not is_a(node, "Server"):
             return None
         return Label(node.role, {"leader": "good", "candidate": "wait"}.get(node.role, "calm"))
 
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Return what a timer does, which depends on whether the server is the leader."""
+        is_leader = getattr(world.nodes[name], "role", "") == "leader"
+        return "Heartbeat" if is_leader and timer == "timeout" else self.timer(name, timer)
+
+    def figure(self, name: str, world: World) -> str:
+        """Return a server's counter, or the last total that a client was told, if a server still remembers it."""
+        node: Any = world.nodes[name]
+        if is_a(node, "Server"):
+            return f"Total {node.machine.total}"
+        if not is_a(node, "Client"):
+            return "Total ?"
+        answers = [server.machine.answers.get(name) for server in _servers(world)]
+        told = (last.result for last in answers if last and last.serial == node.serial - 1)
+        return f"Total {next(told, '?')}"
+
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a server's log, which is read from its disk while it is down."""
+        """Return a server's log, read from its disk while it is down, and mark any conflict with the leader's log."""
         node: Any = world.nodes[name]
         log = getattr(node or world.saved[name], "log", None)
         if log is None:
             return None
-        if not log[1:]:
-            return EMPTY_LOG
-        committed = node.commit_index if node else 0
-        return [
-            Entry(
-                _command(entry.request),
-                f"term {entry.place.term}",
-                entry.place.term + 1,
-                entry.place.index <= committed,
-            )
-            for entry in log[1:]
-        ]
+        leaders = [server for server in _servers(world) if server.role == "leader"]
+        latest = max(leaders, key=lambda leader: leader.term).log if leaders else ()
+        terms = {entry.place.index: entry.place.term for entry in latest}
+        boxes = []
+        for entry in log[1:]:
+            (term, index), text = entry.place, _command(entry.request)
+            is_committed = node is not None and index <= node.commit_index
+            is_doomed = terms.get(index, term) > term
+            boxes.append(Entry(f"✗ {text}" if is_doomed else text, f"term {term}", 0 if term % 2 else 5, is_committed))
+        return boxes or EMPTY_LOG
 
     def disk(self, name: str, saved: Any) -> str:
         """Return a server's term, with its log once that has an entry from this term, and with its vote until then."""
@@ -56,16 +71,21 @@ class Raft(Labelled):
 
     def beside_log(self, name: str, saved: Any) -> str | None:
         """Return a server's term, and its vote until its log has an entry from that term."""
-        return None if name.startswith("client") else self.disk(name, saved).partition(", log:")[0]
+        is_server = saved is not None or re.fullmatch(r"s\d+", name)
+        return self.disk(name, saved).partition(", log:")[0] if is_server else None
 
     def message(self, message: Any) -> Label:
         """Return a label that distinguishes heartbeats from new entries."""
         if kind_of(message) == "Request":
-            return Label(_command(message))
+            return Label(f"Add {message.operation[1]}")
+        if kind_of(message) == "Appended":
+            return Label("Ack", detail=f"I have entry {message.index}" if message.index else "no entries yet")
         if kind_of(message) != "AppendEntries":
             return super().message(message)
         commands = " ".join(_command(entry.request) for entry in message.entries)
-        return Label(f"Append {commands}" if commands else "Heartbeat", detail=self.detail(message))
+        if commands:
+            return Label(f"Append {commands}", detail=self.detail(message))
+        return Label("Heartbeat", detail=f"{message.commit_index} committed")
 
     def detail(self, message: Any) -> str:
         """Return the sender's term."""
@@ -255,6 +275,11 @@ class Broadcast(Labelled):
     def detail(self, message: Any) -> str:
         """Return a post's vector timestamp."""
         return f"[{listed(message.vector.values())}]"
+
+
+def _servers(world: World) -> list[Any]:
+    """Return the Raft servers that are running."""
+    return [node for node in world.nodes.values() if is_a(node, "Server")]
 
 
 def _command(request: Any) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from importlib import import_module
 from typing import Any, ClassVar
 
@@ -11,12 +12,17 @@ from distlib.node import World
 
 sharding: Any = import_module("distlib.file_systems.sharding.protocol")
 
-_SETTING = "Ann is saving her essay to a file, just as the directory moves that file to a new server. "
+_SETTING = "Ann is saving her essay. Just then, the directory decides to move her file to a new server. "
+_PLACES = {(): "no disk", ("s1",): "old disk", ("s2",): "new disk", ("s1", "s2"): "both"}
 
 
-def _copies(world: World) -> int:
-    """Return the number of disks that hold the essay."""
-    return sum(bool(saved and saved.text) for saved in (world.saved["s1"], world.saved["s2"]))
+def _holders(world: World) -> tuple[str, ...]:
+    """Return the servers whose disks hold the essay."""
+    return tuple(name for name in ("s1", "s2") if getattr(world.saved[name], "text", ()))
+
+
+def _was_sent(world: World, kind: type) -> bool:
+    return any(isinstance(message, kind) for *_, message in world.in_flight)
 
 
 class _Essay(Story):
@@ -25,40 +31,52 @@ class _Essay(Story):
     top = ("client", "directory")
     names: ClassVar = {"client": "Ann’s laptop", "directory": "Directory", "s1": "Old server", "s2": "New server"}
     symbols: ClassVar = {"client": "laptop"}
-    timers: ClassVar = {"again": "Retry", "move": "Move the file"}
+    timers: ClassVar = {"again": "Time out: retry", "move": "Move the file"}
     normal_timers = (("directory", "move"),)
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        if timer == "move" and world.saved[name]:
+            return "Check the move"
+        return "Repeat the order" if timer == "move" and _was_sent(world, sharding.Give) else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "client":
-            return Label("told “Saved”", "good") if node.written else Label("saving", "wait")
+            return Label("told “Saved”", "good") if node.written else Label("saving…", "wait")
         if name == "directory":
-            return Label("file moved" if node.moved else "not moved yet")
+            return Label("move complete" if node.moved else "not moved yet")
         texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: "no file"}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
 
+    def figure(self, name: str, world: World) -> str:
+        return "Essay ✓" if name in _holders(world) else ""
+
     def disk(self, name: str, saved: Any) -> str:
         if name == "directory":
-            return "new address" if saved else ""
-        if saved is None or saved.state == sharding.NONE:
+            return "use new server" if saved else "use old server"
+        if saved is None:
+            return "blank file" if name == "s1" else ""
+        if saved.state == sharding.NONE:
             return ""
         return "Ann’s essay" if saved.text else "blank file"
 
     def message(self, message: Any) -> Label:
         match message:
             case sharding.Take():
-                return Label("The file", "good", "with the essay" if message.text else "still blank")
+                return (
+                    Label("The file", "good", "with the essay") if message.text else Label("The file", detail="blank")
+                )
             case sharding.Answer():
-                return Label("Saved", "good") if message.text else Label("Blank file")
+                return Label("Saved", "good", "your essay is safe") if message.text else Label("Blank file")
             case sharding.At():
-                return Label("Old address" if message.server == "s1" else "New address")
+                return Label("Try the old" if message.server == "s1" else "Try the new", detail="server")
         texts = {
             sharding.Write: "Save essay",
-            sharding.Read: "Check essay",
-            sharding.Where: "Where is it?",
-            sharding.Give: "Hand it over",
+            sharding.Read: "Read essay",
+            sharding.Where: "Which server?",
+            sharding.Give: "Send the file",
             sharding.Taken: "Got the file",
-            sharding.Drop: "Delete yours",
+            sharding.Drop: "Delete the file",
         }
         return Label(texts[type(message)])
 
@@ -73,37 +91,53 @@ class _Essay(Story):
                 return "This message tells it nothing new."
             case sharding.Write():
                 return "With the essay on its disk, it tells Ann that her work is safe."
+            case sharding.Read():
+                return "It looks on its disk and tells Ann what it finds."
             case sharding.Answer():
-                return "Ann now trusts the servers with her only copy."
+                return "Ann believes it. From now on, the servers have her only copy."
             case sharding.Give() if node.copy.state == sharding.NONE:
-                return "It sends the file and wipes its own disk, so the file now exists only in that envelope."
+                return "It posts the file and wipes its own disk, with touching faith in the network."
             case sharding.Give():
-                return "It freezes its copy, which means that it accepts no more changes, and sends the file."
+                return "It sends the file, and keeps a frozen copy that accepts no more changes."
+            case sharding.Take() if step.before.saved[step.name]:
+                return "It already has the file, so it keeps its own version and acknowledges again."
             case sharding.Take():
                 return "With the file on its disk, it is in charge from now on."
             case sharding.Taken():
                 return "It records the new address, and tells the old server to delete its copy."
+            case sharding.Drop():
+                return "It wipes its disk, so everything now depends on the new server."
+            case sharding.Where():
+                return "It answers with the address on its disk, which may soon be stale."
+            case sharding.At():
+                return "Ann’s laptop will use that server from now on."
+            case "move" if node.moved:
+                return "The file has already moved, so there is nothing left to do."
             case "move":
-                return "Unless the file has already moved, it tells the old server to hand it over."
+                return "It tells the old server to send the file, whatever Ann may be doing."
             case "again":
                 return "It has had no answer, so it asks the directory where the file is."
         return ""
 
     def stake(self, world: World) -> Stake:
         client: Any = world.nodes["client"]
-        figures = [
-            ("Ann was told", "Saved" if client.written else "nothing yet"),
-            ("Disks with it", str(_copies(world))),
-        ]
-        pages = [Token("page")] * _copies(world) or [Token("page", is_missing=True)]
+        holders = _holders(world)
+        figures = [("Ann heard", "Saved" if client.written else "nothing"), ("Essay on", _PLACES[holders])]
+        pages = [Token("page")] * len(holders) or [Token("page", is_missing=True)]
         if self.harm(world):
-            return Stake("Ann was told “Saved”, but no disk has her essay.", "bad", figures, pages)
-        if _copies(world):
-            return Stake("The essay is on a disk.", "good", figures, pages)
-        return Stake("The essay isn’t on a disk yet.", "wait", figures, pages)
+            note = "The old server told Ann “Saved” and then wiped its disk. Lose one envelope, and her essay is gone."
+            return Stake(note, "bad", figures, pages)
+        if not holders and _was_sent(world, sharding.Answer):
+            return Stake("No disk has the essay, yet “Saved” is on its way!", "wait", figures, pages)
+        if not holders:
+            return Stake("Ann hasn’t been promised anything yet.", "wait", figures, pages)
+        if holders == ("s1",) and _was_sent(world, sharding.Give):
+            return Stake("The only copy is on a server that must give it up.", "wait", figures, pages)
+        note = "Two disks have the essay, for now." if holders[1:] else "One disk has the essay, and only one."
+        return Stake(note, "good", figures, pages)
 
     def harm(self, world: World) -> str:
-        return "" if sharding.nothing_lost(world) else "Essay on no disk"
+        return "" if sharding.nothing_lost(world) else "“Saved”, but on no disk"
 
 
 class _EagerMove(_Essay):
@@ -118,7 +152,7 @@ class _EagerMove(_Essay):
 
 class _SlowMove(_Essay):
     title = "A file moves slowly"
-    story = _SETTING + "The old server freezes its copy, sends the file, and deletes the copy when it is told to."
+    story = _SETTING + "The old server sends the file, and keeps a frozen copy until told to delete it."
     hint = "Try saving the essay in the middle of the move, or resending an old envelope. Who answers Ann?"
     why = (
         "The old server keeps its copy until the file is on the new server’s disk. It accepts no changes while it is "

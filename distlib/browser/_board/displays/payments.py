@@ -2,19 +2,32 @@
 
 from __future__ import annotations
 
+from collections.abc import Hashable, Sequence
+from typing import Any
+
 from distlib.browser._board.display import Display, Happening
 from distlib.browser._board.displays.banks import OWNERS, Banks, HastyBanks, is_settled, state_of, tpc
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
 _SETTING = "Alice is paying Bob $40. Both banks vote, and a coordinator tells them to commit (pay) or abort (cancel). "
-_TIMEOUT = "If the coordinator times out before it has both votes, it aborts. "
 
 
 class _Payment(Banks):
     key_sentence = -1
     goal = "Make money vanish, or appear out of thin air."
     normal = HastyBanks.normal
+    bank_timer = "Time out: ask"
+    shows_bank_memory = False
+    """Whether the puzzle turns on a difference between a bank's memory and its disk."""
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        return super().memory(name, node, changing) if self.shows_bank_memory or name not in OWNERS else None
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        if name == "customer":
+            return "Time out: retry"
+        return self.bank_timer if name in OWNERS else "Time out: abort"
 
     def explain(self, step: Happening) -> str:
         if step.name == "customer" and step.kind is Kind.START:
@@ -22,7 +35,7 @@ class _Payment(Banks):
         if step.name == "customer":
             return ""
         if isinstance(step.subject, tpc.Begin) and not step.is_ignored and step.kind is Kind.DELIVER:
-            return "It asks both banks to prepare, which means to vote on the payment."
+            return "It sends each bank the amount, and asks for its vote."
         return self.twist(step, state_of(step.name, step.before), state_of(step.name, step.after)) or (
             super().explain(step)
         )
@@ -44,13 +57,16 @@ class _Payment(Banks):
 
 class _TellThenWrite(_Payment):
     title, story, hint, why = HastyBanks.title, HastyBanks.story, HastyBanks.hint, HastyBanks.why
+    verdict = HastyBanks.verdict
 
 
 class _OneYes(_Payment):
     title = "One yes"
-    story = _SETTING + (
-        "A bank learns the amount only from “Prepare”. This coordinator commits as soon as either bank votes yes."
+    story = (
+        "Alice is paying Bob $40. A coordinator sends each bank the amount, collects votes, and then says commit (pay) "
+        "or abort (cancel). This coordinator is an optimist: it commits after a single yes."
     )
+    verdict = "{moved} said yes, but {idle} had promised nothing."
     hint = "What if one bank is told to commit without ever getting “Prepare”?"
     why = (
         "The coordinator committed when only one bank had promised to do its half. The other bank had promised "
@@ -59,13 +75,22 @@ class _OneYes(_Payment):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Vote) and not before and after == tpc.COMMITTED:
-            return "One yes is enough for this coordinator, so it commits without hearing from the other bank."
+            (other,) = OWNERS.keys() - {step.source}
+            return f"One yes is enough for an optimist, so it commits without hearing from {self.name(other)}."
         return ""
+
+    def warning(self, world: World) -> str:
+        unaware = [self.name(bank) for bank in OWNERS if not state_of(bank, world)]
+        if unaware and state_of("coordinator", world) == tpc.COMMITTED:
+            return f"Committed, but {unaware[0]} doesn’t know the amount!"
+        return super().warning(world)
 
 
 class _VoteThenSave(_Payment):
     title = "Vote, then save"
     story = _SETTING + "These banks send their yes first, and write their promise to disk afterwards."
+    verdict = "{idle} forgot its yes, so only {moved} moved money."
+    shows_bank_memory = True
     hint = "A crash erases memory, but not the disk. When has a bank said yes without having written it down?"
     why = (
         "A bank voted yes and crashed before its promise reached the disk. The coordinator counted the vote and "
@@ -74,13 +99,19 @@ class _VoteThenSave(_Payment):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name in OWNERS and step.kind is Kind.START and not after:
-            return "Its disk is empty, so it doesn’t remember any vote."
+            return "Vote? What vote? Its disk is empty."
         return ""
+
+    def warning(self, world: World) -> str:
+        for source, _, message in world.in_flight:
+            if isinstance(message, tpc.Vote) and message.answer == "yes" and not state_of(source, world):
+                return f"{self.name(source)} said yes, and has forgotten it!"
+        return super().warning(world)
 
 
 class _DeafBank(_Payment):
     title = "A deaf bank"
-    story = _SETTING + _TIMEOUT + "These banks ignore any decision that arrives before they have been asked to vote."
+    story = _SETTING + "These banks ignore any decision that arrives before they have been asked to vote."
     hint = "Time out the coordinator, and let “Abort” overtake “Prepare”. Can anyone still be made to commit?"
     why = (
         "A bank that missed the abort may vote yes, but a vote moves no money. The coordinator has the abort on disk "
@@ -89,13 +120,19 @@ class _DeafBank(_Payment):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Decision) and step.is_ignored and not before:
-            return "It hasn’t been asked to vote yet, so it throws the decision away."
+            return "It hasn’t been asked to vote yet, so the decision goes straight in the bin."
+        if step.name in OWNERS and not before and state_of("coordinator", step.before) == tpc.ABORTED:
+            return (
+                "It solemnly votes yes to a payment that has already been cancelled." if after == tpc.IN_DOUBT else ""
+            )
         return ""
 
 
 class _ImpatientBank(_Payment):
     title = "A bank times out"
     story = _SETTING + "These banks won’t wait forever: if the decision is late, they cancel their half."
+    verdict = "{idle} cancelled, but its yes made {moved} commit."
+    bank_timer = "Late? Cancel"
     hint = "A yes is still on its way after the bank that sent it has timed out. What will the coordinator do with it?"
     why = (
         "A bank voted yes and then cancelled, but the coordinator counted that yes and committed. A yes is a promise, "
@@ -104,13 +141,17 @@ class _ImpatientBank(_Payment):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name in OWNERS and step.kind is Kind.TIMER:
-            return "It gives up and cancels its half, although it has already voted yes."
+            return "It cancels its half, but it can’t unsend its yes."
         return ""
+
+    def warning(self, world: World) -> str:
+        return _broken_promise(world) or super().warning(world)
 
 
 class _AgreeingBanks(_Payment):
     title = "Everybody in doubt"
-    story = _SETTING + "A waiting bank asks the other for news. If both are waiting, the one that is asked cancels."
+    story = _SETTING + "A waiting bank cancels if it hears that the other bank is waiting too."
+    verdict = "{idle} guessed “Abort”, but {moved} heard “Commit”."
     hint = "Neither bank has heard a decision. Does that mean that the coordinator hasn’t made one?"
     why = (
         "Both banks were waiting, but that said nothing about the coordinator, which had two yes votes and was free "
@@ -122,10 +163,14 @@ class _AgreeingBanks(_Payment):
             return "The other bank is waiting too, so it concludes that nothing was committed, and cancels its half."
         return ""
 
+    def warning(self, world: World) -> str:
+        return _broken_promise(world) or super().warning(world)
+
 
 class _ShortLog(_Payment):
     title = "A short log"
-    story = _SETTING + _TIMEOUT + "To save effort, it writes commits to disk, but keeps aborts only in memory."
+    story = _SETTING + "This coordinator writes commits to disk, but keeps aborts only in memory."
+    verdict = "The coordinator told {idle} “Abort”, forgot, and told {moved} “Commit”."
     hint = "Make the coordinator abort and then forget. What happens if you now resend “Pay Bob” and the old votes?"
     why = (
         "The coordinator aborted and then forgot that in a crash. A duplicate of Alice’s request looked new, so it "
@@ -134,8 +179,16 @@ class _ShortLog(_Payment):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name == "coordinator" and not before and after == tpc.ABORTED:
-            return "It decides to abort, and doesn’t write that to disk."
+            return "It decides to abort, and saves a disk write by not writing that down."
         return ""
+
+
+def _broken_promise(world: World) -> str:
+    """Name a bank that has cancelled although the coordinator may still count its yes."""
+    for source, _, message in world.in_flight if not state_of("coordinator", world) else ():
+        if isinstance(message, tpc.Vote) and message.answer == "yes" and state_of(source, world) == tpc.ABORTED:
+            return f"{OWNERS[source]}’s bank has cancelled, but its yes still counts!"
+    return ""
 
 
 DISPLAYS: dict[str, Display] = {

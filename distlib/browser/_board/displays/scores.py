@@ -13,8 +13,8 @@ from distlib.node import World
 site: Any = import_module("distlib.caching.fault_tolerance.protocol")
 
 _SETTING = (
-    "Ann and Bob both want the football score, which isn’t in the cache yet. To spare the database, the cache lets "
-    "one of them fetch it and tells the other to wait. "
+    "Ann and Bob want the football score. The cache doesn’t have it, so it sends one fan to the database and locks "
+    "the other out. "
 )
 _STATES = {
     "away": Label("not here yet"),
@@ -31,7 +31,7 @@ def _told(world: World, answer: type) -> list[str]:
 
 
 class _Scores(Story):
-    goal = "Leave Bob waiting forever, even if lost messages are resent."
+    goal = "Leave Bob waiting forever. Stalling and lost messages don’t count."
     normal = "When nothing fails, Ann fetches the score and fills the cache, where Bob finds it."
     hint = "Ann may leave, but Bob keeps asking. What if it is her turn to fetch the score when she leaves?"
     top = ("r1", "r2")
@@ -39,7 +39,7 @@ class _Scores(Story):
     symbols: ClassVar = dict.fromkeys(_FANS, "person")
     timers: ClassVar = {
         "come": "Open the page",
-        "patience": "Close the page",
+        "patience": "Give up and leave",
         "again": "Ask again",
         "slice": "Finish query",
     }
@@ -59,7 +59,7 @@ class _Scores(Story):
         if name == "cache":
             return Label("filled" if node.pages else "unlocked")
         if name == "database":
-            return Label("working", "wait") if node.running else Label("idle")
+            return Label(f"busy for {_FANS[node.running[0].reader]}", "wait") if node.running else Label("idle")
         return _STATES[node.state]
 
     def figure(self, name: str, world: World) -> str:
@@ -78,40 +78,47 @@ class _Scores(Story):
         labels = {
             site.Get: Label("Score?"),
             site.Hit: Label("It’s 2–1", "good"),
-            site.Miss: Label("You fetch it"),
-            site.Wait: Label("Wait", "bad"),
-            site.Fetch: Label("Look it up"),
-            site.Cancel: Label("Never mind"),
-            site.Row: Label("It’s 2–1", "good"),
-            site.Fill: Label("Store 2–1", "good"),
+            site.Miss: Label("You fetch it", detail="the lock is yours"),
+            site.Wait: Label("Wait", "bad", "it’s locked"),
+            site.Fetch: Label("Look it up", detail="the score"),
+            site.Cancel: Label("Never mind", detail="drop my query"),
+            site.Row: Label("Found: 2–1", "good"),
+            site.Fill: Label("Store 2–1", "good", "and unlock"),
         }
         return labels[type(message)]
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
+        fan = _FANS.get(step.name) or _FANS.get(step.source or "")
         match step.subject:
             case site.Get() if node.pages:
-                return "It has the score, and answers immediately."
+                return f"It has the score, so {fan} needn’t bother the database."
             case site.Get() if node.leases:
-                return "It is locked because it expects someone to bring the score, so its answer is “Wait”."
+                return f"It is sure that the score will be along any minute, so it tells {fan} to wait."
             case site.Get():
-                return "It has no score, so it sends this fan to the database and locks out everyone else."
+                return f"It has no score, so it gives {fan} the lock. Everything now depends on {fan}."
             case site.Miss() | site.Wait() | site.Hit() if node.state != "waiting":
-                return "This fan is no longer waiting, so the message goes unread."
+                return f"{fan} is no longer waiting, so the message goes unread."
             case site.Miss():
-                return "It is this fan’s turn to ask the database."
+                return f"{fan} sets off to ask the database."
             case site.Wait():
-                return "This fan will have to ask again later."
+                return f"{fan} stares at the spinner, and will have to ask again."
+            case site.Hit():
+                return f"2–1! {fan} has the score at last."
             case site.Fetch():
-                return "It is working on the query. Press “Finish query” to get the answer."
+                return f"It starts on {fan}’s query. Press “Finish query” to get the answer."
+            case site.Cancel():
+                return f"It drops any query of {fan}’s. The cache hears nothing about this."
             case site.Row():
-                return "The browser passes the score on to the cache."
+                return f"{fan}’s browser passes the score on to the cache."
             case site.Fill():
-                return "Anyone who asks will now get the score from the cache."
+                return "It stores the score and unlocks, so any fan who asks will get an answer."
             case "come" | "again":
-                return "The browser asks the cache for the score."
+                return f"{fan} asks the cache for the score."
+            case "slice" if node.running:
+                return f"It sends the score to {_FANS[node.running[0].reader]}, not to the cache."
             case "patience":
-                return "Ann closes the page, and the cache isn’t told."
+                return "She goes off to make tea, without a word to the cache."
             case "page 1" if node.leases:
                 return self.when_time_passes
             case "page 1":
@@ -119,24 +126,41 @@ class _Scores(Story):
         return ""
 
     def stake(self, world: World) -> Stake:
-        ann, bob = (self.status(name, world).text for name in self.top)
-        figures = [("Ann", ann), ("Bob", bob)]
+        cache: Any = world.nodes["cache"]
+        bob: Any = world.nodes["r2"]
+        holder = " or ".join(_told(world, site.Miss)) if cache.leases else "free"
+        figures = [("Lock", holder), ("Bob sees", {"served": "2–1", "waiting": "a spinner"}.get(bob.state, "nothing"))]
         if self.harm(world):
-            return Stake("The cache refuses Bob, because it is waiting for Ann, who has left.", "bad", figures)
-        if bob == _STATES["served"].text:
+            return Stake("Ann left with the lock, which never expires, so Bob will wait forever.", "bad", figures)
+        if bob.state == "served":
             return Stake("Bob has seen the score.", "good", figures)
-        return Stake("Bob hasn’t seen the score yet.", "wait", figures)
+        return Stake(self._outlook(world), "wait", figures)
+
+    def _outlook(self, world: World) -> str:
+        cache: Any = world.nodes["cache"]
+        ann: Any = world.nodes["r1"]
+        if cache.pages:
+            return "The cache has the score, so Bob only has to ask."
+        if not cache.leases and ann.state == "gone" and "Ann" not in _told(world, site.Miss):
+            return "Ann has left, but the cache doesn’t know that."
+        if not cache.leases:
+            return "The lock is free for the next fan who asks."
+        if _told(world, site.Miss) != ["Ann"]:
+            return "Bob has been sent to fetch the score himself."
+        return (
+            "Ann has left, and she still has the lock!" if ann.state == "gone" else "Ann has the lock. Bob needs her."
+        )
 
 
 class _Locked(_Scores):
     title = "A page for two"
-    story = _SETTING + "It stays locked until the score is brought back."
+    story = _SETTING + "It stays locked until the score comes back."
     why = (
         "The cache gave its lock to Ann, who left without fetching the score. Nothing else can unlock it, so Bob will "
         "hear “Wait” forever. A lock needs a time limit, because its holder may disappear."
     )
-    lock_button = "Check the lock"
-    when_time_passes = "The score hasn’t been brought back, and this lock has no time limit, so it stays locked."
+    lock_button = "Wait an hour"
+    when_time_passes = "An hour later, it is still locked, because this lock has no time limit."
 
     def harm(self, world: World) -> str:
         ann: Any = world.nodes["r1"]
@@ -151,13 +175,18 @@ class _Locked(_Scores):
 
 class _Leased(_Scores):
     title = "A page for two, for a while"
-    story = _SETTING + "This lock is a lease, which means that it has a time limit."
+    story = _SETTING + "This lock is a lease: you choose when it runs out, but it always does."
     why = (
         "If the fan with the lease disappears, the lease runs out, and Bob gets his turn the next time that he asks. "
         "You can delay him for as long as you like, but there is always a way forward."
     )
-    lock_button = "End the lease"
-    when_time_passes = "The lease runs out, so the next fan to ask will be sent to the database."
+    lock_button = "Lease runs out"
+    when_time_passes = "Time’s up. The cache takes its lock back, and will give it to the next fan who asks."
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name != "cache" or not getattr(world.nodes[name], "leases", ()):
+            return None
+        return [Entry("◔ ticking", "lease", 5, is_firm=False), *(super().entries(name, world) or ())]
 
 
 DISPLAYS: dict[str, Display] = {"a page for two": _Locked(), "a page for two, for a while": _Leased()}

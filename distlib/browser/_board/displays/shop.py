@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from importlib import import_module
 from typing import Any, ClassVar
 
@@ -16,20 +17,21 @@ outbox: Any = import_module("distlib.transactions.log_based.outbox")
 class _Shop(Story):
     title = "A shop and its warehouse"
     story = (
-        "Mia is ordering one bike. The shop writes her order to disk, and then tells the warehouse to ship it. Her "
-        "phone keeps retrying until the shop confirms."
+        "Mia is ordering one bike, and wouldn’t mind two. Her phone retries until the shop confirms. The shop writes "
+        "each order to disk, and then tells the warehouse."
     )
-    key_sentence = -2
-    goal = "Get Mia a free bike: one that is shipped twice, or without a saved order."
+    goal = "Get Mia a free bike: a second one, or one with no saved order."
     normal = "When nothing fails, the shop saves one order and the warehouse ships one bike."
-    hint = "Try resending “Ship it”, or pulling the plug between two lines. What does each disk remember?"
+    hint = "Try resending “Ship #1”, or pulling the plug between two lines. What does each disk remember?"
     why = (
         "The order is on disk before the warehouse hears of it, and the warehouse remembers what it has shipped. A "
         "crash can leave Mia with no bike at all, but it can never get her a free one."
     )
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}
     symbols: ClassVar = {"customer": "phone"}
-    timers: ClassVar = {"again": "Retry"}
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return "Time out: order again" if name == "customer" else "Any jobs?"
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -40,31 +42,47 @@ class _Shop(Story):
             return Label("order saved", "good") if orders else Label("no order yet")
         return Label("bike shipped", "good") if parcels else Label("bike in stock")
 
+    def figure(self, name: str, world: World) -> str:
+        orders, parcels = map(len, outbox.saved(world))
+        return {"shop": f"{orders} sold", "warehouse": f"{parcels} shipped"}.get(name, "")
+
     def disk(self, name: str, saved: Any) -> str:
         if not saved:
             return ""
-        return "Mia’s order" if name == "shop" else f"bikes sent: {len(saved)}"
+        return "order #1: Mia" if name == "shop" else "#1 has shipped"
 
     def message(self, message: Any) -> Label:
-        texts = {outbox.Order: "One bike", outbox.Taken: "Confirmed", outbox.Deliver: "Ship it"}
-        return Label(texts.get(type(message), "Shipped"))
+        labels = {
+            outbox.Order: Label("Order #1", detail="one bike, please"),
+            outbox.Taken: Label("Confirmed", "good", "order #1"),
+            outbox.Deliver: Label("Ship #1", detail="a bike for Mia"),
+        }
+        return labels.get(type(message), Label("Shipped #1", "good"))
 
     def explain(self, step: Happening) -> str:
         orders, parcels = outbox.saved(step.before)
         match step.subject:
             case outbox.Order() if orders:
-                return "This order is already on its disk, so it only confirms it again."
+                return "Nice try: order #1 is already on its disk, so it only confirms it again."
             case outbox.Order():
-                return "The order is new, so it saves it, tells the warehouse and confirms."
+                return "Order #1 is new, so it has three things to do: save it, tell the warehouse and confirm."
             case outbox.Deliver() if parcels:
-                return "Its disk says that this order has been shipped, so no bike leaves."
+                return "Its disk says that #1 has shipped, so the second bike stays on the shelf."
             case outbox.Deliver():
-                return "A bike leaves the warehouse, and the shipment is recorded on disk."
+                return "Mia’s bike rolls out, and the warehouse writes down the order’s number."
             case outbox.Taken():
-                return "The order is confirmed, so the phone stops retrying."
-        if step.kind is Kind.START and step.name == "shop" and orders and not parcels:
-            return "It finds the order there, but doesn’t tell the warehouse again."
-        return ""
+                return "Mia has her confirmation, so her phone stops retrying."
+            case "again" if step.name == "shop":
+                return "It keeps no list of bikes that still have to ship, so it finds nothing to do."
+            case "again":
+                return "It sends the order again, with the same number. Will the shop notice?"
+        if step.kind is not Kind.START:
+            return ""
+        if step.name == "customer":
+            return "It has forgotten everything, so it sends order #1 again."
+        if step.name == "warehouse":
+            return "It still knows that #1 has shipped." if parcels else "It has shipped nothing so far."
+        return "It finds order #1, and assumes that the warehouse was told." if orders else "It has never heard of Mia."
 
     def stake(self, world: World) -> Stake:
         orders, parcels = map(len, outbox.saved(world))
@@ -72,9 +90,13 @@ class _Shop(Story):
         bikes = [Token("bike")] * parcels or [Token("bike", is_missing=True)]
         if harm := self.harm(world):
             return Stake(harm, "bad", figures, bikes)
-        if orders > parcels:
+        if parcels:
+            return Stake("One bike. Can you make it two?", "good", figures, bikes)
+        if not orders:
+            return Stake("No order, no bike. So far.", "good", figures, bikes)
+        if any(isinstance(message, outbox.Deliver) for *_, message in world.in_flight):
             return Stake("Mia is waiting for her bike.", "wait", figures, bikes)
-        return Stake("No free bike so far.", "good", figures, bikes)
+        return Stake("No bike for Mia. Sad, but not free.", "wait", figures, bikes)
 
     def harm(self, world: World) -> str:
         return "" if outbox.one_parcel_each(world) else "A free bike"

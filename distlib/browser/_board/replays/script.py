@@ -31,6 +31,7 @@ class Script:
         """The sentence that is shown after the last step."""
         self._notes: dict[float, str] = {}
         self._phases: dict[float, str] = {}
+        self._hidden: set[float] = set()
 
     def phase(self, title: str) -> None:
         """Give a heading to the steps that follow."""
@@ -57,6 +58,12 @@ class Script:
     def lose(self, source: str, target: str, note: str = "") -> None:
         """Lose the oldest message on a link."""
         self._take(Choice(Kind.LOSE, target, self._on_link(source, target)[0], source), note)
+
+    def hide(self, source: str, target: str) -> None:
+        """Deliver a routine message, or lose it if its receiver is down, and leave that message out of the film."""
+        carry = self.lose if self.play.world.nodes[target] is None else self.deliver
+        carry(source, target)
+        self._hidden.add(len(self.play.taken))
 
     def fire(self, name: str, timer: Hashable, note: str = "", *, picks: Sequence[Any] = ()) -> None:
         """Fire a timer. `picks` are the outcomes of its handler's random choices."""
@@ -86,7 +93,8 @@ class Script:
             return True
 
         shown = film(self.play, for_nodes(self.nodes), keep=note_and_keep)
-        for first, frame in zip(firsts, shown["frames"][1:], strict=True):
+        frames, hidden = shown["frames"], set()
+        for place, (first, frame) in enumerate(zip(firsts, frames[1:], strict=True), start=1):
             event = frame["event"]
             if first.time_seconds in self._phases:
                 frame["phase"] = {"title": self._phases[first.time_seconds]}
@@ -94,6 +102,10 @@ class Script:
                 event |= {"kind": "lie", "label": "The Byzantine node sends whatever it likes."}
             else:
                 event["note"] = self._notes[first.time_seconds] or event["note"]
+            if first.time_seconds in self._hidden:
+                _erase(event["envelope"], frames[:place])
+                hidden.add(place)
+        shown["frames"] = [frame for place, frame in enumerate(frames) if place not in hidden]
         return shown | {"title": self.title, "story": self.story, "why": self.moral, "top": [*self.top]}
 
     def _on_link(self, source: str, target: str) -> list[Any]:
@@ -106,3 +118,13 @@ class Script:
         if not self.play.take(choice):
             raise ValueError(f"“{self.title}” needs the step “{choice}”, but the protocol doesn't allow it")
         self._notes[len(self.play.taken)] = note
+
+
+def _erase(envelope: Json, frames: Sequence[Json]) -> None:
+    """Remove an envelope from the last frames, back to the one in which it was sent."""
+    for frame in reversed(frames):
+        frame["scene"]["flying"].remove(envelope)
+        send = {"kind": "send", "envelope": envelope}
+        if frame["event"] and send in frame["event"]["effects"]:
+            frame["event"]["effects"].remove(send)
+            return
