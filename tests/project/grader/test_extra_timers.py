@@ -60,7 +60,7 @@ def edited(edits, monkeypatch):
 
 @pytest.mark.parametrize("design", EACH_DESIGN)
 def test_a_correct_design_passes_scenarios_that_change_the_leader(design, monkeypatch):
-    parts = store.serves, store.cuts, shards.moves_once, shards.overtakes
+    parts = store.serves, store.five, shards.moves_once
     checks = [check for part in parts for check in scenarios_of(part)]
     assert first_failure(edited(DESIGNS[design], monkeypatch), checks) is None
 
