@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Sequence
 from functools import cache
 from typing import TYPE_CHECKING
+
+from distlib.runtimes.trace import Kind
 
 if TYPE_CHECKING:
     from distlib.browser._board.board import Board
@@ -18,7 +19,7 @@ class Recovery:
 
     def __init__(self, board: Board) -> None:
         self._board = board
-        self._following: Callable[[int], Sequence[int]] = cache(lambda state: board.space.successors(state)[0])
+        self._following = cache(self._without_faults)
         # A goal says what a good end is. Without one, the protocol should also have run out of things to do.
         ends = [self._looks_well, self._is_running]
         self._ends = [cache(end) for end in (ends if board.goals else [self._has_finished, *ends])]
@@ -37,6 +38,14 @@ class Recovery:
                         firsts[following] = following if state == start else firsts[state]
                         waiting.append(following)
         return None
+
+    def _without_faults(self, state: int) -> list[int]:
+        """Return the states that follow a restart or, once every node is up, a step without a fault."""
+        space = self._board.space
+        down = [node for node in range(len(space.names)) if space.local(node, state).node is None]
+        restarts = [move for node in down for move in space.moves(node, state) if move.event is Kind.START]
+        completed = [space.apply(state, move) for move in restarts if move.reaction and not move.reaction.crashed]
+        return completed or space.successors(state)[0]
 
     def _is_running(self, state: int) -> bool:
         """Return whether every node is up and every goal is met."""

@@ -113,6 +113,7 @@
       if (focused) this.wanted = focused.dataset.do ?? "";
       Object.assign(root.dataset, { mode, mood, diagram: history ? (history.isInFront ? "front" : "beside") : "" });
       fill(this.brief, level.title && el(".title", {}, level.title), this.story(), goal && el(".goal", {}, goal));
+      if (mood === "fresh" || mood === "demo") this.table.style.minHeight = "";
       drawStake(this.stake, scene, level.claims ?? [], isLively);
       for (const node of scene.nodes) this.cards.get(node.id).draw(node, buttons?.(node), { isWorking: node.id === working, isLively });
       fill(this.stamp, stamp);
@@ -126,8 +127,16 @@
       const resting = (message) => el(".letter", { role: "img", "aria-label": text("inFlight", this.cast.about(message)) }, this.face(message));
       this.mail.draw(flying, envelope ?? resting, { obstacle: this.todo, isLively });
       if (history) drawDiagram(this.diagram, this.cast, history.frames, history.index);
+      if (mode === "play" && mood !== "fresh") this.holdHeight();
       if (this.wanted !== undefined && (!focused || !focused.isConnected || !focused.offsetParent)) this.refocus();
       this.wanted = undefined;
+    }
+
+    /* Once the table has grown, keep it from shrinking, so that the buttons below it stay where they are. */
+    holdHeight() {
+      const goal = this.brief.querySelector(".db-goal")?.offsetHeight ?? 0;
+      const room = innerHeight - HEADER_PIXELS - 3 * FOOT_PIXELS - goal;
+      this.table.style.minHeight = `${Math.min(room, this.table.offsetHeight)}px`;
     }
 
     /* Note that the board has the focus, before an animation removes the button that holds it. */
