@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Happening, Label, Stake, Token
+from distlib.browser._board.displays.checklist import checklist
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -18,17 +19,16 @@ _TOTAL = 300
 class _Branches(Story):
     title = "Money in flight"
     story = (
-        "Three bank branches hold $300, and count it without closing. Each notes its balance and sends the others a "
-        "marker. It also counts money that arrives from a branch before that branch’s marker. Envelopes between two "
-        "branches stay in order."
+        "Three bank branches count their $300 without closing. Each notes its balance, sends the others a marker, and "
+        "adds any money that arrives ahead of its sender’s marker. Envelopes on the same route stay in order."
     )
     key_sentence = -2
-    goal = "Make the finished count come to anything but $300."
+    goal = "Make the branches miscount their $300."
     normal = "When no money is moving, each branch notes $100, and the count comes to $300."
     hint = "Start the count while a payment is in flight. Can that money be missed, or counted twice?"
     why = (
-        "Money can’t overtake a marker or fall behind one. If it was sent before the marker, the receiver counts it, "
-        "and otherwise it is still in the balance that the sender noted. This is the Chandy–Lamport snapshot."
+        "Money can’t overtake a marker or fall behind one, so every dollar is counted once: in a noted balance, or "
+        "as it arrives. This is the Chandy–Lamport snapshot."
     )
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
     symbols: ClassVar = dict.fromkeys(names, "bank")
@@ -38,45 +38,64 @@ class _Branches(Story):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if node.recorded is None:
-            return Label("not counting")
-        return Label("counting", "wait") if node.awaiting_marker else Label("finished", "good")
+            return Label("not counting yet")
+        if len(node.awaiting_marker) == len(node.others):
+            return Label("no markers yet", "wait")
+        ticks = {self.name(other): other not in node.awaiting_marker for other in node.others}
+        return Label(checklist(ticks), "wait" if node.awaiting_marker else "good")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
         return f"${node.balance}"
 
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]]:
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        node: Any = world.nodes[name]
+        shade = [*self.names].index(name)
         if node.recorded is None:
-            return []
-        arrivals = [("arrived since", f"${node.in_flight}")] if node.in_flight else []
-        return [("noted", f"${node.recorded}"), *arrivals]
+            return [Entry("$?", "noted", shade, is_firm=False)]
+        caught = [Entry(f"+${node.in_flight}", "caught in flight", shade)] if node.in_flight else []
+        return [Entry(f"${node.recorded}", "noted", shade), *caught]
 
     def message(self, message: Any) -> Label:
-        return Label(f"${message.amount}", "good") if isinstance(message, snapshot.Money) else Label("Marker")
+        if isinstance(message, snapshot.Money):
+            return Label(f"${message.amount}", "good", "payment")
+        return Label("Marker", detail="I’ve counted")
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
+        branch, sender = self.name(step.name), self.names.get(str(step.source))
         match step.subject:
-            case snapshot.Money() if node.recorded is None:
-                return "It hasn’t noted its balance yet, so this money simply joins it."
-            case snapshot.Money() if step.source in node.awaiting_marker:
-                return "This money arrived ahead of its sender’s marker, so it is added to the count."
-            case snapshot.Money():
-                return "This money arrived after its sender’s marker, so it isn’t added to the count."
+            case snapshot.Money(amount=amount) if node.recorded is None:
+                return f"{branch} hasn’t noted its balance yet, so the ${amount} will be counted as part of that."
+            case snapshot.Money(amount=amount) if step.source in node.awaiting_marker:
+                return f"Caught! The ${amount} arrived ahead of {sender}’s marker, so {branch} adds it to the count."
+            case snapshot.Money(amount=amount):
+                return f"It came after the marker, so {sender} has counted this ${amount}, and {branch} doesn’t."
             case snapshot.Marker() | "look" if node.recorded is None:
-                return "It notes its balance, and sends a marker to both other branches."
+                return f"{branch} notes ${node.balance}, and sends markers so that the others count too."
             case snapshot.Marker():
-                return "From now on, it won’t count any money from that branch."
-        return "The money leaves its balance, and is now in an envelope."
+                return f"{branch} ticks {sender} off, and won’t count any more money from there."
+            case (_, amount) if node.recorded is None:
+                return f"The ${amount} is now in an envelope, and in nobody’s balance."
+            case (_, amount):
+                return f"{branch} has already counted this ${amount}, which travels behind its marker."
+        return ""
 
     def stake(self, world: World) -> Stake:
         figures = [("Real total", f"${_TOTAL}"), ("Counted", f"${snapshot.adds_up(world)}")]
         coins = [Token("$", is_missing=dollars >= snapshot.adds_up(world)) for dollars in range(0, _TOTAL, 20)]
+        moving = sum(message.amount for _, _, message in world.in_flight if isinstance(message, snapshot.Money))
+        waiting = [self.name(name) for name, node in world.nodes.items() if getattr(node, "recorded", None) is None]
         if harm := self.harm(world):
             return Stake(harm, "bad", figures, coins)
         if snapshot.complete(world):
-            return Stake("This time, the count came out right.", "good", figures, coins)
-        return Stake("The count isn’t finished yet.", "wait", figures, coins)
+            return Stake("This time, the count came to exactly $300.", "good", figures, coins)
+        if moving:
+            return Stake(f"${moving} is in flight. Will it be counted once?", "wait", figures, coins)
+        if len(waiting) == len(self.names):
+            return Stake("The count hasn’t started yet.", "good", figures, coins)
+        note = f"{waiting[0]} hasn’t noted its balance yet." if waiting else "The count ends with the last marker."
+        return Stake(note, "wait", figures, coins)
 
     def harm(self, world: World) -> str:
         return "" if snapshot.conserves(_TOTAL)(world) else "The count is wrong"

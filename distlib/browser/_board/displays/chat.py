@@ -6,11 +6,99 @@ from collections.abc import Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Happening, Label, Stake
+from distlib.browser._board.displays.checklist import checklist
 from distlib.browser._board.displays.story import Story
-from distlib.consistency.broadcast.protocol import Member, Post
+from distlib.consistency.broadcast.protocol import Post
 from distlib.node import World
 
 _DISHES = {"X": "Pizza", "Y": "Sushi"}
+_SHADES = {"X": 1, "Y": 2}
+"""A suggestion has the colour of the phone that made it."""
+
+
+class _Chat(Story):
+    title = "Everyone has acknowledged"
+    story = (
+        "Bob texts “Pizza” just as Cat texts “Sushi”, and everyone goes with the first one that their phone shows. "
+        "A phone that has both shows pizza first. It shows nothing until it has heard from both friends, and even a "
+        "“Got it” counts."
+    )
+    goal = "Send the friends to different restaurants."
+    normal = "When envelopes arrive in the order in which they were sent, every phone shows pizza first."
+    hint = "Can Ann’s phone hear from Bob’s phone without hearing about pizza?"
+    why = (
+        "Bob’s “Got it” overtook his “Pizza”, so it looked as if he had suggested nothing. Lamport’s total-order "
+        "broadcast works only if each sender’s messages arrive in order."
+    )
+    names: ClassVar = {"ann": "Ann", "bob": "Bob", "cat": "Cat"}
+    symbols: ClassVar = dict.fromkeys(names, "phone")
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if dinner := _dinner(node):
+            return Label("off for pizza" if dinner == "Pizza" else "off for sushi", "good")
+        if not node.heard:
+            return Label("no word yet")
+        return Label(checklist({other.title(): other in node.heard for other in node.others}), "wait")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        node: Any = world.nodes[name]
+        boxes = [
+            Entry(_DISHES[post.text], tag, _SHADES[post.text])
+            for post, tag in zip(node.delivered, ("first", "second"), strict=False)
+        ]
+        boxes += [Entry(_DISHES[post.text], "held", _SHADES[post.text], is_firm=False) for post in node.held]
+        if _is_misled(node):
+            boxes.append(Entry("Pizza", "overtaken", _SHADES["X"], is_firm=False))
+        return boxes or [Entry("No suggestions yet", shade=-1)]
+
+    def disk(self, name: str, saved: Any) -> str:
+        return ""  # nothing can crash, so the disk doesn't matter
+
+    def message(self, message: Any) -> Label:
+        sent = f"sent 6:0{message.time}"  # the Lamport timestamp
+        if isinstance(message, Post):
+            return Label(_DISHES[message.text], "wait", sent)
+        return Label("Got it" if message.time == 2 else "Got both", detail=sent)
+
+    def explain(self, step: Happening) -> str:
+        old: Any = step.before.nodes[step.name]
+        new: Any = step.after.nodes[step.name]
+        friend, sender = step.name.title(), str(step.source).title()
+        if _dinner(old):
+            return f"That changes nothing, because {friend} has already left for dinner."
+        if _dinner(new) == "Sushi":
+            return f"Both friends have been in touch, with not a word about pizza, so {friend} leaves for sushi."
+        if _dinner(new):
+            return f"Both friends have been in touch, and pizza goes first, so {friend} leaves for the pizzeria."
+        if _is_misled(new) and not _is_misled(old):
+            return "That overtook Bob’s “Pizza”! The phone ticks Bob off, and assumes that he suggested nothing."
+        if isinstance(step.subject, Post):
+            missing = next(other for other in new.others if other not in new.heard).title()
+            return f"The phone tells everyone that it got this, but holds it back until it hears from {missing}."
+        if step.source in old.heard:
+            return f"The phone had already heard from {sender}, so it keeps waiting."
+        return f"The phone ticks {sender} off, because any message will do."
+
+    def stake(self, world: World) -> Stake:
+        pizza, sushi = _diners(world, "Pizza"), _diners(world, "Sushi")
+        figures = [("Pizzeria", ", ".join(pizza) or "nobody"), ("Sushi bar", ", ".join(sushi) or "nobody")]
+        misled = [name.title() for name, phone in world.nodes.items() if _is_misled(phone) and not _dinner(phone)]
+        if pizza and sushi:
+            return Stake(f"{sushi[0]} got Bob’s “Got it” before his “Pizza”.", "bad", figures)
+        if sushi:
+            return Stake(f"{sushi[0]} is out for sushi. Who’s for pizza?", "wait", figures)
+        if misled:
+            return Stake(f"{misled[0]} has heard from Bob, but not about pizza…", "wait", figures)
+        if len(pizza) == len(world.nodes):
+            return Stake("Pizza for three. Nobody eats alone this time.", "good", figures)
+        if pizza:
+            return Stake(f"{pizza[0]} is out for pizza. Will the others follow?", "good", figures)
+        return Stake("Everyone is hungry, and nobody has left yet.", "good", figures)
+
+    def harm(self, world: World) -> str:
+        pizza, sushi = _diners(world, "Pizza"), _diners(world, "Sushi")
+        return f"{min(sushi, pizza, key=len)[0]} eats alone" if pizza and sushi else ""
 
 
 def _dinner(phone: Any) -> str:
@@ -18,60 +106,13 @@ def _dinner(phone: Any) -> str:
     return _DISHES[phone.delivered[0].text] if phone.delivered else ""
 
 
-class _Chat(Story):
-    title = "Everyone has acknowledged"
-    story = (
-        "Bob suggests pizza just as Cat suggests sushi, and the first message in the chat decides dinner. Each phone "
-        "holds a message back until it has heard from both other phones, and a “Got it” counts. If it is holding "
-        "both suggestions, pizza goes first."
-    )
-    key_sentence = -2
-    goal = "Send the friends to different restaurants."
-    normal = "When envelopes arrive in the order in which they were sent, every phone shows pizza first."
-    hint = "Can Ann’s phone hear from Bob’s phone without hearing about pizza?"
-    why = (
-        "Bob’s “Got it” overtook his own “Pizza”, so a phone concluded that he had suggested nothing, and showed "
-        "sushi first. This way of ordering messages works only if each sender’s envelopes arrive in order."
-    )
-    names: ClassVar = {"ann": "Ann’s phone", "bob": "Bob’s phone", "cat": "Cat’s phone"}
-    symbols: ClassVar = dict.fromkeys(names, "phone")
+def _diners(world: World, dish: str) -> list[str]:
+    return [name.title() for name, phone in world.nodes.items() if _dinner(phone) == dish]
 
-    def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
-        return Label(f"heard from {len(node.heard)} of {len(node.others)}", "wait" if node.held else "calm")
 
-    def entries(self, name: str, world: World) -> Sequence[Entry]:
-        node: Any = world.nodes[name]
-        shades = {"X": 2, "Y": 4}
-        shown = [Entry(_DISHES[post.text], "shown", shades[post.text]) for post in node.delivered]
-        return [*shown, *(Entry(_DISHES[post.text], "held", shades[post.text], is_firm=False) for post in node.held)]
-
-    def disk(self, name: str, saved: Any) -> str:
-        return f"{_DISHES[saved[0]]} first" if saved else ""
-
-    def message(self, message: Any) -> Label:
-        return Label(_DISHES[message.text], "good") if isinstance(message, Post) else Label("Got it")
-
-    def explain(self, step: Happening) -> str:
-        before, after = (_dinner(world.nodes[step.name]) for world in (step.before, step.after))
-        if before:
-            return "It has already settled on dinner."
-        if after == "Sushi":
-            return "It has heard from both other phones and knows nothing of pizza, so it shows sushi first."
-        if after:
-            return "It has heard from both other phones, so it shows pizza first."
-        if isinstance(step.subject, Post):
-            return "It holds the suggestion back for now, and tells the others “Got it”."
-        return "It takes this to mean that no earlier suggestion is coming from that phone."
-
-    def stake(self, world: World) -> Stake:
-        figures = [(name.title(), _dinner(phone) or "?") for name, phone in world.nodes.items()]
-        if harm := self.harm(world):
-            return Stake(harm, "bad", figures)
-        return Stake("The friends haven’t split up so far.", "good", figures)
-
-    def harm(self, world: World) -> str:
-        return "Dinner is split" if len({_dinner(phone) for phone in world.of(Member)} - {""}) > 1 else ""
+def _is_misled(phone: Any) -> bool:
+    """Return whether a phone has Bob's acknowledgement, but not the suggestion that he sent before it."""
+    return "bob" in phone.heard and all(post.sender != "bob" for post in (*phone.held, *phone.delivered))
 
 
 DISPLAYS: dict[str, Display] = {"everyone has acknowledged": _Chat()}

@@ -11,26 +11,21 @@ from distlib.file_systems.gossip.protocol import stays_deleted
 from distlib.node import World
 
 
-def _content(register: Any) -> str:
-    if register.value:
-        return "the photo"
-    return "“deleted” note" if register.time else "nothing"
-
-
 class _Photo(Story):
     title = "Back from the dead"
     story = (
-        "Ann takes an embarrassing photo, and then deletes it, which leaves a “deleted” note. Her phone and laptop "
-        "sync by sending each other what they have, and the newer item wins. To save space, a device throws the note "
-        "away when it next syncs."
+        "Ann takes an embarrassing photo and deletes it, which leaves a “deleted” note. Her phone and laptop sync by "
+        "sending what they have, and the newer item wins. To save space, a device drops the note when it next syncs."
     )
-    goal = "Bring the photo back to Ann’s phone after she has deleted it."
+    goal = "Bring the deleted photo back to Ann’s phone."
+    normal = "As long as the phone has its “deleted” note, the laptop’s old copy can’t get back in."
+    normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
     hint = "Get the photo onto the laptop first. Once the note is gone, how would the phone know that it was deleted?"
     why = (
-        "Without its note, the phone couldn’t tell a photo that it had deleted from one that it had never seen, so it "
-        "took the photo back. Such a note, called a tombstone, must be kept until every device has seen it."
+        "Without its note, the phone couldn’t tell a photo that it had deleted from one that it had never seen. Such "
+        "a note, called a tombstone, must be kept until every device has seen it."
     )
-    names: ClassVar = {"a": "Ann’s phone", "b": "Ann’s laptop"}
+    names: ClassVar = {"a": "Phone", "b": "Laptop"}
     symbols: ClassVar = {"a": "phone", "b": "laptop"}
     timers: ClassVar = {"gossip": "Sync", "update": "Take a photo"}
 
@@ -40,49 +35,74 @@ class _Photo(Story):
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        return Label("has the photo", "wait") if node.data.value else Label("no photo")
+        if node.data.value:
+            return Label("has the photo", "wait")
+        if node.data.time:
+            return Label("next sync drops the note", "wait")
+        return Label("no photo, no note")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
-        return "party.jpg" if node.data.value else ""
+        if node.data.value:
+            return "party.jpg"
+        return "“Deleted”" if node.data.time else ""
 
     def disk(self, name: str, saved: Any) -> str:
-        return _content(saved.data) if saved and saved.data.time else ""
+        return ""  # nothing can crash, so the disk doesn't matter
 
     def message(self, message: Any) -> Label:
         if message.data.value:
-            return Label("Photo", "good", "party.jpg")
-        return Label("Deleted", "bad") if message.data.time else Label("Nothing here")
+            return Label("Photo", "wait", "party.jpg")
+        if message.data.time:
+            return Label("Deleted", "bad")
+        return Label("Nothing", detail="any more" if message.seen else "yet")
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         new: Any = step.after.nodes[step.name]
-        if step.subject == "update" and new.data.value:
-            return "Ann takes the photo, which so far is only on her phone."
-        if step.subject == "update":
-            return "Ann deletes the photo, and a “deleted” note takes its place."
-        if step.subject == "gossip" and old.data != new.data:
-            return "It throws its “deleted” note away before it syncs, so it has nothing to send."
-        if step.subject == "gossip":
-            return "It sends what it has to the other device."
-        if old.data == new.data:
-            return "This is no newer than what it already has."
-        if new.data.value:
-            return "It has no photo and no note, so this photo looks new, and it keeps it."
-        return "The note is newer than the photo, so this device deletes it too."
+        match step.subject:
+            case "update" if new.data.value:
+                return "It seemed a good idea at the time. So far, only the phone has it."
+            case "update":
+                return "A “deleted” note takes the photo’s place, and will beat any older copy."
+            case "gossip" if old.data != new.data:
+                return "It drops the note to save a few bytes, and forgets that there ever was a photo."
+            case "gossip" if new.data.value:
+                return "A copy of the photo is now in flight, beyond the reach of any Delete button."
+            case "gossip":
+                return "It has nothing to send, and dutifully sends that."
+        if old.data != new.data:
+            return "It has no photo and no note, so this looks like a lovely new picture. It keeps it."
+        if not step.subject.data.value:
+            return "An empty sync deletes nothing. Only a note could do that."
+        return "It has this photo already." if new.data.value else "The note is newer, so the photo bounces off it."
 
     def stake(self, world: World) -> Stake:
         phone: Any = world.nodes["a"]
         laptop: Any = world.nodes["b"]
-        figures = [("Laptop", _content(laptop.data)), ("Phone", _content(phone.data))]
-        photos = [Token("photo", is_missing=not device.data.value) for device in (laptop, phone)]
-        if harm := self.harm(world):
-            return Stake(harm, "bad", figures, photos)
-        notes = ("Ann hasn’t taken the photo yet.", "Ann is about to regret this photo.", "Ann thinks that it’s gone.")
-        return Stake(notes[phone.seen.get("a", 0)], "good", figures, photos)
+        photos = [Token("photo", is_missing=not device.data.value) for device in (phone, laptop)]
+        copies = sum(not photo.is_missing for photo in photos)
+        figures = [("Copies wanted", "1" if phone.seen.get("a") == 1 else "0"), ("Copies stored", str(copies))]
+        note, tone = ("The laptop helpfully restored what Ann deleted.", "bad") if self.harm(world) else _outlook(world)
+        return Stake(note, tone, figures, photos)
 
     def harm(self, world: World) -> str:
         return "" if stays_deleted(world) else "The photo is back"
+
+
+def _outlook(world: World) -> tuple[str, str]:
+    """Say how close the photo is to coming back, and return a tone to match."""
+    phone: Any = world.nodes["a"]
+    is_copied = any(message.data.value for _, _, message in world.in_flight)
+    if not phone.seen:
+        return "Ann hasn’t taken the photo yet.", "good"
+    if phone.data.value:
+        return ("A copy has left the phone…", "wait") if is_copied else ("Ann is about to regret this photo.", "good")
+    if not is_copied:
+        return "No copy ever left the phone, so it’s gone for good.", "good"
+    if phone.data.time:
+        return "Only the note keeps the old copy out…", "wait"
+    return "The note is gone, but a copy survives…", "wait"
 
 
 DISPLAYS: dict[str, Display] = {"back from the dead": _Photo()}

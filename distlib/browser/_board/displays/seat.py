@@ -12,22 +12,21 @@ from distlib.node import World
 from distlib.runtimes.trace import Kind
 
 _OWNERS = {"x": "Ann", "y": "Bob"}
+_BIDDERS = {1: "Ann", 2: "Bob"}
 
 
 class _Seat(Story):
     title = "A promise in memory"
     story = (
-        "Ann and Bob both want the last concert seat. Ann’s app bids 1 and Bob’s bids 2. Each app gets a promise "
-        "for its bid, and then books. The box office accepts any booking unless it has promised a higher bid. It "
-        "writes bookings to disk, but keeps promises only in memory."
+        "Ann bids 1 and Bob bids 2 for the last concert seat. Each app first gets the box office to promise to "
+        "refuse lower bids, and then books. Bookings go on disk, but promises stay in memory."
     )
-    goal = "Get the same seat confirmed for both Ann and Bob."
+    goal = "Sell the seat to both Ann and Bob."
     normal = "When nothing fails, Bob’s higher bid wins, and Ann’s booking is ignored."
     hint = "Get a promise for each app before either books. How could the box office forget the higher one?"
     why = (
-        "The crash erased the promise to Bob’s bid of 2, so Ann’s bid of 1 got through after Bob had been told that "
-        "the seat was free. This protocol is Paxos, where a bid is called a ballot. A promise must be on disk "
-        "before it is sent."
+        "The crash erased the promise to Bob, so Ann’s lower bid got in after Bob had been told that the seat was "
+        "free. In Paxos, where a bid is called a ballot, a promise must be on disk before it is sent."
     )
     top = ("p", "q")
     names: ClassVar = {"p": "Ann’s app", "q": "Bob’s app", "a1": "Box office"}
@@ -37,10 +36,10 @@ class _Seat(Story):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "a1":
-            return Label("seat booked" if node.accepted[0] else "seat is free")
+            return Label(f"booked for {_OWNERS[node.accepted[1]]}" if node.accepted[0] else "seat is free")
         if node.chosen:
             return Label(f"{_OWNERS[node.chosen]}’s seat", "good")
-        return Label("booking" if node.promises else "asking", "wait")
+        return Label("has a promise", "wait") if node.promises else Label("wants a promise")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
@@ -49,12 +48,12 @@ class _Seat(Story):
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":
             return None
-        return [("promised", f"bid {node.promised}")] if node.promised else []
+        if not node.promised:
+            return [("", "no promise")]
+        return [(f"promised {_BIDDERS[node.promised]}:", f"no bid below {node.promised}")]
 
     def disk(self, name: str, saved: Any) -> str:
-        if saved is None:
-            return ""
-        return f"{_OWNERS[saved.accepted[1]]}’s seat" if name == "a1" else f"bid {saved}"
+        return f"{_OWNERS[saved.accepted[1]]}’s seat" if name == "a1" and saved else ""
 
     def message(self, message: Any) -> Label:
         bid = f"bid {message.ballot}"
@@ -62,51 +61,86 @@ class _Seat(Story):
             case paxos.Promise(accepted=(_, owner)):
                 return Label(f"Promised {bid}", detail=f"{_OWNERS[owner]}’s seat" if owner else "seat is free")
             case paxos.Accept():
-                return Label(f"Book for {_OWNERS[message.value]}", detail=bid)
+                return Label(f"Book for {_OWNERS[message.value]}", "wait", bid)
             case paxos.Accepted():
                 return Label("Booked", "good", bid)
-        return Label("Promise?", detail=bid)
+        return Label(f"{_BIDDERS[message.ballot]} bids {message.ballot}", detail="promise?")
 
     def explain(self, step: Happening) -> str:
-        office: Any = step.before.nodes["a1"]
-        match step.subject:
-            case paxos.Prepare() | paxos.Accept() if step.is_ignored:
-                return f"It has already promised bid {office.promised}, so it ignores this request."
-            case _ if step.is_ignored:
-                return "This message tells it nothing new."
-            case paxos.Prepare():
-                return f"It promises to refuse any bid below {step.subject.ballot}, but doesn’t write that to disk."
-            case paxos.Promise(accepted=(0, _)):
-                return "The seat was free, so the app books it for its owner."
-            case paxos.Promise():
-                return "The seat is already taken, so the app can only confirm that booking."
-            case paxos.Accept():
-                return "It remembers no promise to a higher bid, so it accepts the booking."
-            case paxos.Accepted():
-                return "The app announces who has the seat, and that is final."
-        return _forgotten(step) if step.kind in (Kind.CRASH, Kind.START) else ""
+        if step.kind in (Kind.CRASH, Kind.START):
+            return _explain_crash(step)
+        if step.name == "a1":
+            return _explain_office(step)
+        app: Any = step.after.nodes[step.name]
+        bidder, owner = _BIDDERS[app.ballot], _OWNERS[app.value]
+        if step.is_ignored:
+            return "The app has heard that already."
+        if isinstance(step.subject, paxos.Accepted):
+            return f"The app announces that the seat is {owner}’s, and there are no refunds."
+        if step.subject.accepted[0]:
+            return f"The seat is already {owner}’s, so the app can only confirm that booking."
+        return f"{bidder} hears that the seat is free, and books without ever asking again."
 
     def stake(self, world: World) -> Stake:
         owners = {app.chosen for app in world.of(paxos.Proposer) if app.chosen}
         figures = [("Seats", "1"), ("Tickets issued", str(len(owners)))]
         tickets = [Token("ticket")] * len(owners) or [Token("ticket", is_missing=True)]
-        if harm := self.harm(world):
-            return Stake(harm, "bad", figures, tickets)
-        return Stake(
-            "The seat has one owner." if owners else "No ticket has been issued yet.", "good", figures, tickets
-        )
+        if self.harm(world):
+            return Stake("Ann and Bob will have to share.", "bad", figures, tickets)
+        if warning := _warning(world):
+            return Stake(warning, "wait", figures, tickets)
+        note = f"The seat is {_OWNERS[min(owners)]}’s alone." if owners else "Nobody has a ticket yet."
+        return Stake(note, "good", figures, tickets)
 
     def harm(self, world: World) -> str:
         return "" if paxos.one_value(world) else "One seat, sold twice"
 
 
-def _forgotten(step: Happening) -> str:
-    """Say which promise a crash has erased. A promise that was sent stays in flight, because it can be resent."""
-    sent = [message.ballot for _, _, message in step.before.in_flight if isinstance(message, paxos.Promise)]
-    highest = max(sent, default=0)
-    if highest <= getattr(step.after.saved["a1"], "promised", 0):
+def _sent(world: World) -> list[Any]:
+    """Return every message sent so far. They all stay in flight, because they can be resent."""
+    return [message for _, _, message in world.in_flight]
+
+
+def _forgotten(world: World) -> int:
+    """Return the highest bid that was promised if the box office no longer knows of it, and otherwise 0."""
+    highest = max((message.ballot for message in _sent(world) if isinstance(message, paxos.Promise)), default=0)
+    return highest if highest > getattr(world.nodes["a1"] or world.saved["a1"], "promised", 0) else 0
+
+
+def _warning(world: World) -> str:
+    """Describe the most advanced threat to the seat, or return an empty string."""
+    sent = _sent(world)
+    told_free = [bid for bid in _BIDDERS if paxos.Promise(bid, (0, "")) in sent]
+    booked = [bid for bid in _BIDDERS if paxos.Accepted(bid) in sent]
+    if booked == [1, 2] and paxos.Accept(2, "y") in sent:
+        return "Both bookings got in…"
+    if booked == [1] and 2 in told_free:
+        return "Ann’s in, unknown to Bob…"
+    if forgotten := _forgotten(world):
+        return f"{_BIDDERS[forgotten]}’s promise is forgotten…"
+    return "Both heard “seat is free”…" if told_free == [1, 2] and not booked else ""
+
+
+def _explain_office(step: Happening) -> str:
+    office: Any = step.before.nodes["a1"]
+    bid = step.subject.ballot
+    if step.is_ignored:
+        return f"It remembers its promise to {_BIDDERS[office.promised]}, so bid {bid} gets no answer."
+    if isinstance(step.subject, paxos.Prepare):
+        return f"It promises {_BIDDERS[bid]} to refuse any bid below {bid}. Why write down what you can remember?"
+    if bid < _forgotten(step.before):
+        return "Promise to Bob? What promise? It books the seat for Ann."
+    if office.accepted[0] and office.accepted[1] != step.subject.value:
+        return "Bid 2 beats bid 1, so it books the same seat again, this time for Bob."
+    return f"It has promised no higher bid, so it books the seat for {_OWNERS[step.subject.value]}."
+
+
+def _explain_crash(step: Happening) -> str:
+    if not (forgotten := _forgotten(step.after)):
         return "The crash hasn’t made it forget any promise that it sent."
-    return f"Its promise to bid {highest} was only in memory, so it has forgotten that promise."
+    if step.kind is Kind.CRASH:
+        return f"Its promise to {_BIDDERS[forgotten]} was only in memory, and is gone."
+    return f"It feels fine, and has no idea that it promised {_BIDDERS[forgotten]} anything."
 
 
 DISPLAYS: dict[str, Display] = {"a promise in memory": _Seat()}

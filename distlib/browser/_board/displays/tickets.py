@@ -12,54 +12,61 @@ from distlib.node import World
 
 office: Any = import_module("distlib.consistency.leader_election.protocol")
 
+_OTHER = {"ann": "bob", "bob": "ann"}
+
 
 class _Tickets(Story):
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob have each sold a ticket. To record it, each takes a lock, reads the tally, adds one and writes "
-        "it back. The lock can expire, so it comes with a rising number, its token. The tally refuses a write whose "
-        "token is older than the last write’s."
+        "To record a ticket sale, Ann and Bob each take the lock, read the tally and write back one more. A turn "
+        "expires sooner or later, and the next one gets a higher token. The tally refuses a write whose token is "
+        "older than the last write’s."
     )
     goal = "Get both sales written while the tally shows only 1."
     normal = "When nothing fails, Ann and Bob take turns, and the tally reaches 2."
-    hint = "Let the lock expire, so that both desks read 0. In which order will the tally accept both writes?"
+    hint = "Let the lock expire, so that Ann and Bob both read 0. In which order will the tally accept both writes?"
     why = (
-        "Both desks read 0 and wrote 1. The write with the old token got through because the newer token had only "
-        "been used to read, which the tally doesn’t record. It must remember the tokens of reads as well as writes."
+        "The expired token still worked, because the newer one had only been used to read, which the tally doesn’t "
+        "record. Fencing must remember the tokens of reads as well as writes."
     )
     top = ("ann", "bob")
-    names: ClassVar = {"ann": "Ann’s desk", "bob": "Bob’s desk", "lock": "Lock", "disk": "Tally"}
+    names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Tally"}
     normal_timers = (("ann", 0), ("bob", "again"), ("bob", 1))
 
     def timer(self, name: str, timer: Hashable) -> str:
-        if name == "lock":
-            return "Expire"
-        return "Retry" if timer == "again" else "Add one"
+        if isinstance(timer, int):  # a desk names this timer after the value that it read
+            return f"Write {timer + 1}"
+        return "Expire now" if name == "lock" else "Retry"
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        node: Any = world.nodes[name]
+        return f"Expire {node.holder.title()}’s turn" if name == "lock" and node.holder else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "lock":
-            return Label(f"{node.holder.title()} has it", "wait") if node.holder else Label("free")
+            return Label(f"{node.holder.title()}’s, for now", "wait") if node.holder else Label("free")
         if name == "disk":
-            return Label(f"last write: token {node.written}" if node.written else "no writes yet")
+            return Label(f"needs token {node.written}+" if node.written else "takes any token")
         if node.done:
             return Label("finished", "good")
-        if node.asks and isinstance(node.asks[1], office.Acquire):
+        if not _has_token(node):
             return Label("wants the lock")
+        if _has_expired(name, world):
+            return Label(f"token {node.token}, expired", "bad")
         return Label(f"token {node.token}", "wait")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
-        return str(node.count) if name == "disk" else ""
+        if name in _OTHER:
+            value = _value_read(name, world)
+            return "" if value is None else f"Saw {value}"
+        if name == "lock":
+            return f"Token {node.token}" if node.token else ""
+        return str(node.count)
 
     def disk(self, name: str, saved: Any) -> str:
-        if saved is None:
-            return ""
-        if name == "disk":
-            return f"tally {saved.count}, token {saved.written}"
-        if name == "lock":
-            return f"issued token {saved}"
-        return "sale recorded" if saved else "not recorded"
+        return ""  # nothing can crash, so the disk doesn't matter
 
     def message(self, message: Any) -> Label:
         if isinstance(message, office.Acquire):
@@ -67,57 +74,130 @@ class _Tickets(Story):
         token = f"token {message.token}"
         match message:
             case office.Count():
-                return Label(f"It’s {message.count}", detail=token)
+                return Label(f"Tally is {message.count}", detail=token)
             case office.Write():
-                return Label(f"Write {message.count}", detail=token)
+                return Label(f"Write {message.count}", "wait", token)
             case office.Refused():
                 return Label("Refused", "bad", token)
         texts = {office.Granted: "Your turn", office.Read: "Read tally", office.Written: "Written"}
         return Label(texts.get(type(message), "Unlock"), detail=token)
 
     def explain(self, step: Happening) -> str:
-        node: Any = step.before.nodes[step.name]
-        match step.subject:
-            case office.Acquire() if step.is_ignored:
-                return "The other desk has the lock, so this one will have to retry."
-            case _ if step.is_ignored:
-                return "This message tells it nothing new."
-            case office.Acquire() if not node.holder:
-                return "It grants the lock, with a token that is higher than any before."
-            case office.Granted():
-                return "It believes that it has the lock, and asks for the tally."
-            case office.Read():
-                return "It answers without checking or remembering the token."
-            case office.Count():
-                return "Press “Add one” when you want this desk to write its result."
-            case office.Write():
-                return _explain_write(step.subject, node)
-            case office.Refused():
-                return "Its token was too old, so it starts again."
-            case "over":
-                return "The lock is free again, but the desk that had it isn’t told."
-        return ""
+        if step.name == "lock":
+            return _explain_lock(step)
+        if step.is_ignored:
+            return f"{step.name.title()} isn’t waiting for that any more."
+        return _explain_tally(step) if step.name == "disk" else _explain_desk(step)
 
     def stake(self, world: World) -> Stake:
         tally: Any = world.nodes["disk"]
         figures = [("Sales written", str(tally.writes)), ("Tally shows", str(tally.count))]
-        coins = [Token("$", is_missing=sale >= tally.count) for sale in range(tally.writes)]
-        if harm := self.harm(world):
-            return Stake(harm, "bad", figures, coins)
-        return Stake("The tally is right so far.", "good", figures, coins)
+        tickets = [Token("ticket", is_missing=sale >= tally.count) for sale in range(2)]
+        if self.harm(world):
+            last = _last_writer(world)
+            first, value = _OTHER[last].title(), tally.count - 1
+            note = f"{last.title()} read {value}, {first}’s late write got in, and {last.title()} overwrote it."
+            return Stake(note, "bad", figures, tickets)
+        if warning := _warning(world):
+            return Stake(warning, "wait", figures, tickets)
+        return Stake("The tally is right so far.", "good", figures, tickets)
 
     def harm(self, world: World) -> str:
-        return "" if office.nothing_lost(world) else "A sale vanished"
+        return "" if office.nothing_lost(world) else f"{_OTHER[_last_writer(world)].title()}’s sale vanished"
 
 
-def _explain_write(write: Any, tally: Any) -> str:
-    if write.token < tally.newest:
-        return "A newer token has already written, so it refuses."
-    if write.token == tally.written:
-        return "It has seen this request before."
-    if write.count <= tally.count:
-        return "The token is the newest, so it accepts, and overwrites the other desk’s sale."
-    return "No newer token has written yet, so it accepts."
+def _has_token(desk: Any) -> bool:
+    return not desk.done and not (desk.asks and isinstance(desk.asks[1], office.Acquire))
+
+
+def _has_expired(name: str, world: World) -> bool:
+    """Return whether a desk is working with a token whose lease has ended."""
+    desk: Any = world.nodes[name]
+    lock: Any = world.nodes["lock"]
+    return _has_token(desk) and (lock.holder, lock.token) != (name, desk.token)
+
+
+def _value_read(name: str, world: World) -> int | None:
+    """Return the tally that a desk has read and is working from, or None if there is none or it can't be told."""
+    desk: Any = world.nodes[name]
+    if desk.asks:
+        return desk.asks[1].count - 1 if isinstance(desk.asks[1], office.Write) else None
+    # The value is in a timer, which a world doesn't show, but the reply stays in flight because it can be resent.
+    replies = [message for _, _, message in world.in_flight if isinstance(message, office.Count)]
+    values = [reply.count for reply in replies if reply.token == desk.token]
+    return values[0] if len(values) == 1 and not desk.done else None
+
+
+def _last_writer(world: World) -> str:
+    tally: Any = world.nodes["disk"]
+    return next(target for _, target, message in world.in_flight if message == office.Written(tally.written))
+
+
+def _warning(world: World) -> str:
+    """Describe the most advanced threat to the tally, or return an empty string."""
+    tally: Any = world.nodes["disk"]
+    desks: dict[str, Any] = {name: world.nodes[name] for name in _OTHER}
+    writing = [name for name, desk in desks.items() if _has_token(desk) and desk.token > tally.written]
+    values = {name: value for name in writing if (value := _value_read(name, world)) is not None}
+    for name, value in values.items():
+        if value < tally.count:
+            return f"{name.title()} still thinks that the tally is {value}…"
+    if len(values) == len(desks):
+        return f"Both have read {tally.count}. Whose write goes first?"
+    if len(writing) == len(desks):
+        return "Ann and Bob both think they have the lock."
+    expired = [name for name in writing if _has_expired(name, world)]
+    return f"{expired[0].title()}’s turn is over, and nobody has said so." if expired else ""
+
+
+def _explain_lock(step: Happening) -> str:
+    old: Any = step.before.nodes["lock"]
+    new: Any = step.after.nodes["lock"]
+    holder = old.holder.title()
+    match step.subject:
+        case office.Acquire() if step.is_ignored:
+            return f"It’s still {holder}’s turn, so {str(step.source).title()} will have to retry."
+        case office.Acquire() if old.holder:
+            return f"It’s already {holder}’s turn, so the lock repeats token {old.token}."
+        case office.Acquire():
+            return f"{new.holder.title()} gets token {new.token}, and the turn lasts until you let it expire."
+        case "over" if old.holder:
+            return f"The lock is free again. Nobody tells {holder}, who carries on regardless."
+    return f"{holder} hands the lock back." if old.holder != new.holder else "That turn was already over."
+
+
+def _explain_desk(step: Happening) -> str:
+    clerk = step.name.title()
+    match step.subject:
+        case office.Granted():
+            return f"{clerk} now trusts token {step.subject.token}, and asks what the tally shows."
+        case office.Count(count=value):
+            return f"{clerk} works out that {value} + 1 = {value + 1}, and will write that whenever you say."
+        case office.Written():
+            return f"{clerk} is done, and sends the lock back."
+        case office.Refused():
+            return f"{clerk}’s token was too old, so it’s back to the queue."
+        case "again":
+            return f"{clerk} is tired of waiting, and sends the same request again."
+    if _has_expired(step.name, step.before):
+        return f"{clerk} sends the write with an expired token, and a clear conscience."
+    return f"{clerk} sends the write, but nothing changes until it arrives."
+
+
+def _explain_tally(step: Happening) -> str:
+    tally: Any = step.before.nodes["disk"]
+    request, clerk = step.subject, str(step.source).title()
+    if isinstance(request, office.Read):
+        return f"It answers {tally.count}, and makes no note of {clerk}’s token."
+    if request.token < tally.newest:
+        return f"Token {tally.newest} has already written, so token {request.token} is refused. The fence works."
+    if request.token == tally.written:
+        return "It has seen this write before, so it only repeats its answer."
+    if request.count <= tally.count:
+        return f"The token is the newest, so it replaces {tally.count} with… {request.count}."
+    if _has_expired(str(step.source), step.before):
+        return f"{clerk}’s token has expired, but no newer one has written yet, so the write gets in."
+    return f"The token is good, so {clerk}’s sale is counted."
 
 
 DISPLAYS: dict[str, Display] = {"a lock with fencing tokens": _Tickets()}
