@@ -104,7 +104,7 @@ def test_every_envelope_that_the_raft_replay_sends_arrives_or_is_lost_on_screen(
         flying += [effect["envelope"]["id"] for effect in event["effects"] if effect["kind"] == "send"]
         assert sorted(flying) == sorted(envelope["id"] for envelope in frame["scene"]["flying"])
     assert not flying
-    assert [card["figure"] for card in frames[-1]["scene"]["nodes"]] == ["Total 1", *["Total 6"] * 4]
+    assert [card["figure"] for card in frames[-1]["scene"]["nodes"]] == ["Last saw 1", "Last saw 6", *["Total 6"] * 3]
 
 
 @EVERY_REPLAY

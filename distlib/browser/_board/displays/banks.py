@@ -187,7 +187,7 @@ class Banks(Display):
     def _verdict(self, world: World) -> str:
         idle = [bank for bank in OWNERS if self.balance(bank, world) == OPENING]
         if len(idle) != 1:
-            return ""
+            return "The coordinator committed, but neither bank did its half." if idle else ""
         (moved,) = OWNERS.keys() - idle
         return self.verdict.format(idle=self.name(idle[0]), moved=self.name(moved))
 

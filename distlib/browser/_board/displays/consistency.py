@@ -40,8 +40,8 @@ class Raft(Labelled):
         if not is_a(node, "Client"):
             return "Total ?"
         answers = [server.machine.answers.get(name) for server in _servers(world)]
-        told = (last.result for last in answers if last and last.serial == node.serial - 1)
-        return f"Total {next(told, '?')}"
+        told = (f"Last saw {last.result}" for last in answers if last and last.serial == node.serial - 1)
+        return next(told, "No reply yet" if node.serial == 1 else "")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Return a server's log, read from its disk while it is down, and mark any conflict with the leader's log."""

@@ -31,7 +31,7 @@ def _told(world: World, answer: type) -> list[str]:
 
 
 class _Scores(Story):
-    goal = "Leave Bob waiting forever. Stalling and lost messages don’t count."
+    goal = "Leave Bob waiting forever. Delays and losses don’t count."
     normal = "When nothing fails, Ann fetches the score and fills the cache, where Bob finds it."
     hint = "Ann may leave, but Bob keeps asking. What if it is her turn to fetch the score when she leaves?"
     top = ("r1", "r2")
@@ -117,6 +117,8 @@ class _Scores(Story):
                 return f"{fan} asks the cache for the score."
             case "slice" if node.running:
                 return f"It sends the score to {_FANS[node.running[0].reader]}, not to the cache."
+            case "slice":
+                return "The query was dropped, so there is no answer to send."
             case "patience":
                 return "She goes off to make tea, without a word to the cache."
             case "page 1" if node.leases:
@@ -128,8 +130,12 @@ class _Scores(Story):
     def stake(self, world: World) -> Stake:
         cache: Any = world.nodes["cache"]
         bob: Any = world.nodes["r2"]
-        holder = " or ".join(_told(world, site.Miss)) if cache.leases else "free"
-        figures = [("Lock", holder), ("Bob sees", {"served": "2–1", "waiting": "a spinner"}.get(bob.state, "nothing"))]
+        holders = _told(world, site.Miss)
+        lock = "free" if not cache.leases else f"{holders[0]}’s" if len(holders) == 1 else "taken"
+        figures = [
+            ("The lock is", lock),
+            ("Bob sees", {"served": "2–1", "waiting": "a spinner"}.get(bob.state, "nothing")),
+        ]
         if self.harm(world):
             return Stake("Ann left with the lock, which never expires, so Bob will wait forever.", "bad", figures)
         if bob.state == "served":

@@ -17,7 +17,7 @@ def consensus() -> Script:
         story="Three servers replicate a counter, to which Ann and Bob add. Each box is a log entry, which is filled "
         "in once the server knows that it is committed. We leave out routine heartbeats and acknowledgements.",
     )
-    run.phase("Electing a leader")
+    run.phase("An election")
     run.fire("s1", "timeout", "Ann’s +1 needs a leader, and there is none, so Server 1 becomes a candidate in term 1.")
     run.deliver("s1", "s2", "A server votes only once per term, so it saves its vote before replying.")
     run.deliver("s1", "s3", "It hasn’t voted in this term either, so it agrees.")
@@ -37,7 +37,7 @@ def consensus() -> Script:
         run.deliver("s1", follower, "It fills in its box and adds 1 to its own total.")
         run.hide(follower, "s1")
     run.deliver("s1", "ann", "Her +1 will now survive the crash of any server. She sends +2.")
-    run.phase("Losing the leader")
+    run.phase("A crash")
     run.deliver("ann", "s1", "Only the leader has +2 so far. Keep an eye on that dashed box.")
     run.lose("s1", "s2")
     run.lose("s1", "s3", "Neither follower will ever hear of this entry.")
@@ -55,7 +55,7 @@ def consensus() -> Script:
     run.deliver("bob", "s2", "It logs +5 as entry 2, where Server 1 has +2. They can’t both stay.")
     run.round_trip("s2", "s3", "Two of the three disks now have +5.", "That is a majority, so the total becomes 6.")
     run.deliver("s2", "bob", "Two servers out of three were enough to serve him.")
-    run.phase("Repairing a log")
+    run.phase("Log repair")
     run.restart("s1", "It is a mere follower now, and its +2 conflicts with the leader’s +5.")
     run.deliver("s2", "s1", "The leader’s log wins: +2 is deleted, and +5 takes its place.")
     run.hide("s1", "s2")
