@@ -175,9 +175,9 @@ def translated(name: str, entries: list[Entry], shared: dict[str, str]) -> tuple
 
 
 def without_names(program: dict[str, str], shared: dict[str, str]) -> dict[str, str]:
-    """Remove the entries that keep a name in English only for the sake of code, so that figures show it in Chinese."""
+    """Return the table for a page's output, in which a name that its code keeps in English is translated as usual."""
     known = Words(shared)
-    return {text: said for text, said in program.items() if said != text or known.say(text) in (None, text)}
+    return shared | {text: said for text, said in program.items() if said != text or known.say(text) in (None, text)}
 
 
 def said_in(name: str) -> Path:

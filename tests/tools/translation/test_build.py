@@ -2,13 +2,33 @@
 
 from __future__ import annotations
 
+import json
+
+from tools import translate
 from tools.translate import text_of
-from tools.translation.build import IN_BETS, typeset, without_names
+from tools.translation.build import IN_BETS, translated, typeset, without_names
+from tools.translation.catalogue import Entry, write
 
 
 def test_a_name_that_code_needs_in_english_is_chinese_in_figures() -> None:
     shared, own = {"said {word}": "已答“{word}”", "yes": "是"}, {"said yes": "said yes", "Valkey": "Valkey"}
     assert without_names(shared | own, shared) == shared | {"Valkey": "Valkey"}
+
+
+def test_code_keeps_a_shared_name_in_english_while_its_output_shows_the_chinese(tmp_path, monkeypatch) -> None:
+    monkeypatch.setattr(translate, "ROOT", tmp_path)
+    monkeypatch.setattr(translate, "CATALOGUES", tmp_path / "zh")
+    outputs = [{"text": "write skew\nin doubt"}]
+    cell = {"cell_type": "code", "metadata": {}, "source": 'show("write skew", "in doubt")', "outputs": outputs}
+    (tmp_path / "page.ipynb").write_text(json.dumps({"cells": [cell]}), "utf-8")
+    shared = {"write skew": "写偏斜", "in doubt": "存疑"}
+    write(translate.path_of("program"), [Entry(*pair, "program") for pair in shared.items()])
+    write(translate.path_of("page.ipynb"), [Entry("write skew", "write skew", "code")])
+    page, said = translated("page.ipynb", translate.current_entries("page.ipynb"), shared)
+    (cell,) = json.loads(page)["cells"]
+    assert cell["source"] == 'show("write skew", "存疑")'
+    assert cell["outputs"] == [{"text": "写偏斜\n存疑"}]
+    assert said["words"] == shared  # the table for cells that the reader runs again
 
 
 def test_typesetting_binds_numbers_to_units_and_leaves_code_unchanged() -> None:
