@@ -244,7 +244,9 @@ def _unwrapped(printed: str) -> list[list[str]]:
 
 def _continues(above: list[str], line: str) -> bool:
     first, last, words = above[0], above[-1], line.split()
-    if len(last) < 50 or not words or last.endswith(":") or _NEW_LINE.match(line.lstrip()):
+    if len(last) < 50 or not words or _NEW_LINE.match(line.lstrip()):
+        return False
+    if last.endswith(":") and not re.search(r"\([^)]*$", " ".join(above)):  # a heading, unless it is in parentheses
         return False
     if words[:2] == first.split()[:2]:  # the next row of a table
         return False

@@ -38,6 +38,13 @@ def test_a_template_that_is_a_single_field_is_ignored():
     assert translation.Words({"{advice}": "{advice}"}).say("An unknown sentence.") is None
 
 
+def test_a_line_that_ends_in_a_colon_continues_only_inside_parentheses():
+    start = "✓ no write is lost: checked in all 120 states, with limits on how often timers fire"
+    texts = []
+    translation.in_lines(f"{start} (client:\n  once)\n\n{start} (twice):\n  a table", texts.append)
+    assert texts == [f"{start} (client: once)", f"{start} (twice):", "a table"]
+
+
 def test_a_paragraph_that_a_drawing_wraps_is_translated_whole_and_wrapped_again():
     english = "Two election quorums can be disjoint, so Raft could elect two leaders in the same term."
     chinese = "两个选举 Quorum 可能不相交，因此 Raft 可能在同一任期选出两个主节点。"
