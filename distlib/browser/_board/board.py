@@ -307,7 +307,7 @@ class Board(Game):
         is_ignored = move.event is Kind.DELIVER and is_unchanged and not script
         worlds = space.world(state), space.world(step.state)
         note = self.display.explain(Happening(move.event, step.name, subject, source, *worlds, is_ignored))
-        effects = [
+        effects: list[Json] = [
             {"kind": "other", "text": _branch(each)} if _is_branch(each) else self.painter.effect(step.name, each)
             for each in (script[place] for place in _listed(script))
         ]

@@ -5,6 +5,7 @@
   const { el, svg, text, fill, least, isStill } = dsBoard;
   const FLIGHT_MILLISECONDS = 420;
   const GAP = 12;
+  const FEW = 3; // this many envelopes get another chance at their full size
   const ORDINALS = ["first", "second", "third"];
 
   dsBoard.Mail = class {
@@ -99,13 +100,13 @@
     }
 
     /* Give each envelope a slot. If there are too few, shrink the envelopes, then move them, and then make the network
-     * taller. It stays that way until it is empty, unless the to-do list needs the room. */
+     * taller. It stays tall until it is empty, unless the to-do list needs the room. */
     arrange(obstacle) {
       const { network, envelopes } = this;
       const isResized = this.width !== network.offsetWidth;
       this.width = network.offsetWidth;
       if (isResized) this.spots.clear();
-      if (isResized || !envelopes.size) network.classList.remove("db-crowded");
+      if (isResized || envelopes.size <= FEW) network.classList.remove("db-crowded");
       if (isResized || !envelopes.size || this.isSharingStage !== (obstacle.parentNode === this.stage && !obstacle.hidden)) network.style.minHeight = "";
       this.isSharingStage = obstacle.parentNode === this.stage && !obstacle.hidden;
       if (!envelopes.size || !network.offsetWidth) return this.wires.replaceChildren();

@@ -112,7 +112,10 @@
 
     /* Return the scene after a step, and say so if that takes a while. */
     async sceneAfter(step) {
-      const timer = setTimeout(() => this.tell(say("waiting")), PATIENCE_MILLISECONDS);
+      const timer = setTimeout(() => {
+        this.tell(say("waiting"));
+        this.view.keepInView();
+      }, PATIENCE_MILLISECONDS);
       try {
         return await this.run.source.scene(this.steps + step);
       } finally {
