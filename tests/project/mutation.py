@@ -1,4 +1,4 @@
-"""Measure the grader by mutation testing: ``python -m tests.project.mutation STORE.py [COUNT]``.
+"""Measure the grader by mutation testing: ``python -m tests.project.mutation STORE.py [COUNT [FIRST]]``.
 
 Each mutant differs from a correct store in one small way. The program grades a seeded sample of them, prints what
 caught each one, and ends with the totals. A mutant that survives needs a look: it is either still correct, or a gap in
@@ -14,7 +14,7 @@ from pathlib import Path
 from random import Random
 from types import ModuleType
 
-from distlib.project.grader.student_process import Student
+from distlib.project.grader.student_process import Student, one
 from distlib.project.store import PROJECT
 
 BOUNDARIES = {ast.Lt: ast.LtE, ast.LtE: ast.Lt, ast.Gt: ast.GtE, ast.GtE: ast.Gt, ast.Eq: ast.GtE, ast.NotEq: ast.Lt}
@@ -76,6 +76,7 @@ def caught_by(source):
         "scenarios": [replace(check, search=None) for check in checks],
         "search": [replace(check, tries=lambda student: iter(())) for check in checks if check.search],
     }
+    one.cache_clear()  # It keeps earlier mutants alive, and collecting a large heap looks like an endless loop.
     student = Student(store)
     for layer, chosen in layers.items():
         for check in chosen:
@@ -84,16 +85,16 @@ def caught_by(source):
     return "survived", ""
 
 
-def main(path, count="30"):
+def main(path, count="20", first="0"):
     source = Path(path).read_text("utf-8")
     every = mutants(source)
     Random(0).shuffle(every)
     totals = Counter()
-    for number, (node, variant) in enumerate(every[: int(count)]):
+    for number, (node, variant) in list(enumerate(every))[int(first) : int(count)]:
         layer, says = caught_by(mutated(source, node, variant))
         totals[layer] += 1
         change = f"{ast.unparse(node).splitlines()[0]}  ->  {ast.unparse(variant)}"
-        print(f"{number:3} {layer:9} line {node.lineno}: {change}\n{says}".strip(), flush=True)
+        print(f"{number:3} {layer:9} line {node.lineno}: {change}\n{says}".rstrip(), flush=True)
     print(f"{totals.total()} of {len(every)} mutants: {dict(totals)}")
 
 

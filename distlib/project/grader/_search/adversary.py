@@ -58,17 +58,27 @@ class Adversary:
         """The current run."""
         return self.position.cluster
 
-    def play(self) -> None:
-        """Continue from one of the kept states, for the rest of its leader's term and a few more terms."""
-        self.position = self.corpus.choose().copy()
+    def play(self) -> bool:
+        """Continue from one of the kept states, and return whether the result calls for a check of progress."""
+        position = self.position = self.corpus.choose().copy()
+        is_follower = position.actor and self.setup.servers > 1 and not position.guesses[position.actor].leads
+        if is_follower and self._chance(0.4):
+            # Whatever has just gone wrong inside a follower stays hidden until that follower leads.
+            self.elect(position.actor)
+            for move in (self.time_out, self.request, self.deliver_late):
+                if self._chance(0.75):
+                    move()
+            return True
         if self._chance(0.4):
             self.deliver()
         stays = self.position.guesses[self.position.focus].leads and self._chance(0.5)
         if stays:
             self.lead()
         for _ in range(self.random.choice([0, 0, 1] if stays else [1, 1, 2])):
-            self.elect()
+            self.elect(position.actor if self._chance(0.5) else "")
+            position.actor = ""
             self.lead()
+        return False
 
     def lead(self) -> None:
         """Let the leader work through a few partitions, while other things go wrong."""
@@ -86,10 +96,10 @@ class Adversary:
 
     # The moves.
 
-    def elect(self) -> None:
+    def elect(self, favourite: str) -> None:
         """Let a server time out until it wins an election, usually with a bare majority that excludes the leader."""
         position, guesses = self.position, self.position.guesses
-        candidate, voters = self._choose_majority()
+        candidate, voters = self._choose_majority(favourite)
         position.focus = candidate
         self._connect([candidate, *voters])
         if guesses[candidate].leads:
@@ -110,32 +120,13 @@ class Adversary:
                     break
             if self._chance(0.1):
                 self.deliver_late()
+            elif self._chance(0.03 if self.setup.clients else 0.5):
+                self.jumble()
             self.deliver(until=lambda: guesses[candidate].leads)
             if guesses[candidate].leads or 2 * (len(voters) + 1) <= len(self._group()):
                 break
         if self._chance(0.4):
             self.deliver()
-
-    def _choose_majority(self) -> tuple[str, list[str]]:
-        """Return a candidate and its voters. Most often, their logs allow them to vote for it."""
-        position, guesses = self.position, self.position.guesses
-        favourites = [name for name in self._group() if guesses[name].has_led] if self._chance(0.4) else []
-        member = position.focus if self._chance(0.7) else self.random.choice([*guesses])
-        if position.actor and self._chance(0.6):
-            favourites, member = [position.actor], position.actor
-        position.actor = ""
-        group = self._shuffled(self.cluster.groups[group_of(member)])
-        if self._chance(0.7):  # Prefer the other side of the partition.
-            group.sort(key=lambda name: (name == position.focus, name in position.connected))
-        needed, is_careful = len(group) // 2, self._chance(0.8)
-        for candidate in sorted(group, key=lambda name: name == position.focus or name not in favourites):
-            own = guesses[candidate].last_entry
-            voters = [
-                name for name in group if name != candidate and not (is_careful and guesses[name].last_entry > own)
-            ]
-            if len(voters) >= needed:
-                break
-        return candidate, voters[: needed - self._chance(0.08)]
 
     def request(self, preferred: str = "") -> None:
         """Let one or more clients send a request to the leader, or retry one. New requests are `preferred` ones."""
@@ -197,11 +188,21 @@ class Adversary:
         if self._chance(0.5):
             self.deliver()
 
-    def _other_leader(self) -> list[str]:
-        """Return the other group's most likely leader, in a list that is empty if there is only one group."""
-        guesses = self.position.guesses
-        others = [name for name in guesses if name not in self._group()]
-        return sorted(others, key=lambda name: (guesses[name].leads, guesses[name].term))[-1:]
+    def jumble(self) -> None:
+        """Let a candidate time out again and again, while a few peers hear it and their replies arrive late."""
+        cluster, position = self.cluster, self.position
+        for _ in range(6):
+            requests = [each for each in cluster.in_flight if each.target in position.connected]
+            for request in self._shuffled(requests)[: self.random.choice([1, 2, len(requests)])]:
+                self._deliver(request)
+            cluster.in_flight.clear()
+            replies = [each for each in cluster.sent if each.target == position.focus][-4:]
+            for reply in reversed(replies) if self._chance(0.7) else ():
+                self._deliver(reply)
+                if position.guesses[position.focus].leads:
+                    return
+            if not cluster.in_flight:
+                self._fire_timers(position.focus)
 
     def crash(self) -> None:
         """Crash and restart one server, or a whole group."""
@@ -225,6 +226,32 @@ class Adversary:
                     return
 
     # Their parts.
+
+    def _choose_majority(self, favourite: str) -> tuple[str, list[str]]:
+        """Return a candidate and its voters. Most often, their logs allow them to vote for it."""
+        position, guesses = self.position, self.position.guesses
+        favourites = [name for name in self._group() if guesses[name].has_led] if self._chance(0.4) else []
+        member = position.focus if self._chance(0.7) else self.random.choice([*guesses])
+        if favourite:
+            favourites, member = [favourite], favourite
+        group = self._shuffled(self.cluster.groups[group_of(member)])
+        if self._chance(0.7):  # Prefer the other side of the partition.
+            group.sort(key=lambda name: (name == position.focus, name in position.connected))
+        needed, is_careful = len(group) // 2, self._chance(0.8)
+        for candidate in sorted(group, key=lambda name: name == position.focus or name not in favourites):
+            own = guesses[candidate].last_entry
+            voters = [
+                name for name in group if name != candidate and not (is_careful and guesses[name].last_entry > own)
+            ]
+            if len(voters) >= needed:
+                break
+        return candidate, voters[: needed - self._chance(0.08 if self.setup.clients else 0.3)]
+
+    def _other_leader(self) -> list[str]:
+        """Return the other group's most likely leader, in a list that is empty if there is only one group."""
+        guesses = self.position.guesses
+        others = [name for name in guesses if name not in self._group()]
+        return sorted(others, key=lambda name: (guesses[name].leads, guesses[name].term))[-1:]
 
     def _connect(self, members: list[str]) -> None:
         """Connect these members of one group, and perhaps the other group. The messages in flight are held back."""

@@ -71,7 +71,7 @@ class Cluster:
         self.crossing: dict[int, str] = {}
         """The messages between the two groups, by number: the class of each, or "" once it has arrived."""
         self.history: History = ()
-        self.safety = RaftSafety()
+        self.safety = RaftSafety(len(servers) // len(self.groups))
         self.violation = ""
         self.steps: list[Step] = []
         for name in servers:

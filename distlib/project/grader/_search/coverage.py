@@ -89,17 +89,10 @@ def _divergence(before: Guess, after: Guess) -> Iterator[Feature]:
 def _suspicions(cluster: Cluster, name: str, before: Guess, after: Guess, others: Mapping[str, Guess]) -> Iterator[str]:
     group, safety = group_of(name), cluster.safety
 
-    def is_majority(followers: int) -> bool:
-        return 2 * (followers + 1) > len(others) + 1
-
-    if after.leads and not before.leads:
-        votes = sum(safety.promises.get((group, after.term, other)) == name for other in others)
-        if not is_majority(votes):
-            yield "leads without a majority"
     committed = safety.shown.get((group, after.commit_index), {}).get(after.term)
     if committed and before.leads and after.commit_index > before.commit_index:
         holders = sum(other.acknowledged >= (after.term, after.commit_index) for other in others.values())
-        if committed.term == after.term and not is_majority(holders):
+        if committed.term == after.term and 2 * (holders + 1) <= len(others) + 1:
             yield "commits without a majority"
         if any(committed.term < other.last_entry[0] < after.term for other in others.values()):
             yield "commits an old entry that a rival could overwrite"

@@ -13,13 +13,15 @@ from typing import Any
 from distlib.project._names import group_of
 from distlib.project.messages import AppendEntries, Entry, promise
 
-TWO_PROMISES = "a term has two leaders, or a server has voted twice"
+BAD_ELECTION = "election"
+"""A term has two leaders or one without a majority, or a server has voted twice. The hints describe which it is."""
 
 
 class RaftSafety:
     """What the messages of a run have revealed about its elections and logs. Each replica group has its own keys."""
 
-    def __init__(self) -> None:
+    def __init__(self, group_size: int) -> None:
+        self.group_size = group_size
         self.promises: dict[tuple[str, int, str], str] = {}
         """The leader of each term and every server's vote in it. See `messages.promise`."""
         self.shown: dict[tuple[str, int], dict[int, Entry]] = {}
@@ -40,9 +42,17 @@ class RaftSafety:
         if not promised:
             return ""
         key, server = promised
+        is_new = key not in self.promises
         if self.promises.setdefault(key, server) != server:
-            return TWO_PROMISES
+            return BAD_ELECTION
+        if is_new and isinstance(message, AppendEntries) and self._lacks_votes(source, message.term):
+            return BAD_ELECTION
         return self._observe_log(group_of(source), message) if isinstance(message, AppendEntries) else ""
+
+    def _lacks_votes(self, leader: str, term: int) -> bool:
+        """Return whether a leader lacks a majority. If it has no `Vote` at all, the store may have its own message."""
+        voters = {voter for (_, when, voter), chosen in self.promises.items() if (when, chosen) == (term, leader)}
+        return 1 < len(voters - {"leader"} | {leader}) <= self.group_size // 2
 
     def _observe_log(self, group: str, message: AppendEntries) -> str:
         term, changed = message.term, []

@@ -7,7 +7,7 @@ from typing import Any
 
 from distlib.node import Invoke
 from distlib.project.grader._search.cluster import NOT_LINEARIZABLE, Cluster, Step
-from distlib.project.grader._search.raft_safety import TWO_PROMISES
+from distlib.project.grader._search.raft_safety import BAD_ELECTION
 from distlib.project.grader.cluster_state import Customer, Moment
 from distlib.project.grader.scoring import Failed
 from distlib.project.grader.student_process import Student
@@ -23,7 +23,7 @@ STEPS_TO_DIAGNOSE = 500
 def unsafe(student: Student, servers: Mapping[str, Any], run: Cluster) -> Failed:
     """Explain a run that violates a safety property. If the student's code fails in it, raise `StoppedError`."""
     trace = _replayed(student, servers, run, run.steps).play().trace
-    observed = "" if run.violation in (NOT_LINEARIZABLE, TWO_PROMISES) else run.violation
+    observed = "" if run.violation in (NOT_LINEARIZABLE, BAD_ELECTION) else run.violation
     return Failed(diagnose(trace, observed), with_lost(without_idle_lanes(trace)))
 
 

@@ -50,8 +50,8 @@ class _Search:
         spent_on_progress = 0.0
         while self._spent() < 1000 * self.setup.effort:
             try:
-                self.adversary.play()
-                if spent_on_progress < share * (before := self._spent()):
+                is_urgent, before = self.adversary.play(), self._spent()
+                if spent_on_progress < share * before * (1.5 if is_urgent else 1):
                     self._require_progress(self.adversary.cluster)
                     spent_on_progress += self._spent() - before
             except ViolationFound:

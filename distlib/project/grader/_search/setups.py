@@ -62,7 +62,7 @@ _MIXED = ("append", "append", "append", "read", "write")
 _SWAPS = ("swap", "swap", "append", "append", "read")
 
 SETUPS = {
-    3: [Setup(3, 1, Family.FAULT), Setup(5, 2, Family.FAULT)],
+    3: [Setup(3, 1, Family.FAULT), Setup(5, 3, Family.EVENT)],
     4: [
         Setup(3, 7, Family.FAULT, "abcd"),
         Setup(3, 7, Family.DIVERGENCE, "abcdefghijkl"),
