@@ -75,7 +75,7 @@ class Adversary:
         if stays:
             self.lead()
         for _ in range(self.random.choice([0, 0, 1] if stays else [1, 1, 2])):
-            self.elect(position.actor if self._chance(0.5) else "")
+            self.elect(position.actor if position.actor != position.focus and self._chance(0.5) else "")
             position.actor = ""
             self.lead()
         return False

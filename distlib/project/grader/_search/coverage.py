@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator, Mapping
+from collections.abc import Collection, Hashable, Iterator, Mapping
 from enum import Enum, auto
 from typing import Any, TypeAlias
 
@@ -64,6 +64,8 @@ def observe(
     if "Answer" in done and any(other.leads and other.term < after.term for other in others.values()):
         yield Family.TWO_LEADERS, event
     yield from _divergence(before, after)
+    if after.leads and not before.leads:
+        yield from _figure_8(before, others.values())
     if isinstance(content, AppendEntries) and any(isinstance(message, Appended) for message in sent):
         matched = content.previous_index + len(content.entries)
         if matched < min(content.commit_index, before.last_entry[1]) and before.last_entry[0] < content.term:
@@ -84,6 +86,14 @@ def _divergence(before: Guess, after: Guess) -> Iterator[Feature]:
         yield Family.DIVERGENCE, ("truncates its log", before.has_led)
     if after.last_entry != before.last_entry and after.highest_heard > length - after.leads >= 0:
         yield Family.DIVERGENCE, ("has outdated acknowledgements", after.leads, min(2, after.highest_heard - length))
+
+
+def _figure_8(winner: Guess, others: Collection[Guess]) -> Iterator[Feature]:
+    """Yield the stages of Figure 8 in the Raft paper that an election completes, by the number of entries at stake."""
+    if stranded := max((other.stranded for other in others), default=0):
+        yield Family.DIVERGENCE, ("replaces a leader with stranded entries", stranded.bit_length())
+    if winner.stranded and any(other.last_entry[0] > winner.last_entry[0] for other in others):
+        yield Family.SUSPICION, ("leads with entries that a rival could overwrite", winner.stranded.bit_length())
 
 
 def _suspicions(cluster: Cluster, name: str, before: Guess, after: Guess, others: Mapping[str, Guess]) -> Iterator[str]:

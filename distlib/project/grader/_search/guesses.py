@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
-from distlib.project.messages import Appended, AppendEntries, Entry, RequestVote
+from distlib.project.messages import Appended, AppendEntries, Entry, Request, RequestVote
 from distlib.runtimes.trace import Kind
 
 
@@ -21,17 +21,20 @@ class Guess(NamedTuple):
     commit_index: int = 0
     highest_heard: int = 0
     """The highest index that any follower has ever acknowledged to it."""
+    stranded: int = 0
+    """How many requests it has received as a leader since a follower last acknowledged anything."""
 
 
 def updated(guess: Guess, kind: Kind, received: Any, sent: list[Any]) -> Guess:
     """Return the guess after a step of this kind, in which the server received and sent these messages."""
-    term, leads, has_led, last_entry, acknowledged, commit_index, highest_heard = guess
+    term, leads, has_led, last_entry, acknowledged, commit_index, highest_heard, stranded = guess
     if kind is Kind.START:
         leads, commit_index = False, 0
     if getattr(received, "term", 0) > term:
         term, leads = received.term, False
     if isinstance(received, Appended):
-        highest_heard = max(highest_heard, received.index)
+        highest_heard, stranded = max(highest_heard, received.index), 0
+    stranded += leads and isinstance(received, Request)
     for message in sent:
         if isinstance(message, AppendEntries):
             term, leads, has_led = message.term, True, True
@@ -42,7 +45,7 @@ def updated(guess: Guess, kind: Kind, received: Any, sent: list[Any]) -> Guess:
             term, leads, acknowledged = message.term, False, (message.term, message.index)
             if isinstance(received, AppendEntries) and received.entries and message.index == _end_of(received)[1]:
                 last_entry = _end_of(received)
-    return Guess(term, leads, has_led, last_entry, acknowledged, commit_index, highest_heard)
+    return Guess(term, leads, has_led, last_entry, acknowledged, commit_index, highest_heard, stranded)
 
 
 def _end_of(message: AppendEntries) -> tuple[int, int]:

@@ -78,9 +78,9 @@ SETUPS = {
         Setup(5, 7, Family.TWO_LEADERS, "abcde", _READS, longest=2),
     ],
     7: [
-        Setup(1, 3, Family.FAULT, "abm", _MIXED, longest=0, keys=("x", "y")),
-        Setup(3, 11, Family.OWN_MESSAGE, "am", _MIXED, longest=0, keys=("x", "")),
-        Setup(3, 6, Family.FAULT, "abm", _MIXED, longest=3, keys=("xy", "")),
+        Setup(1, 5, Family.FAULT, "abm", _MIXED, longest=0, keys=("x", "y")),
+        Setup(3, 16, Family.OWN_MESSAGE, "am", _MIXED, longest=0, keys=("x", "")),
+        Setup(3, 5, Family.FAULT, "abm", _MIXED, longest=3, keys=("xy", "")),
     ],
     8: [
         Setup(1, 4, Family.FAULT, "abc", _SWAPS, longest=0, keys=("xy", "z")),
