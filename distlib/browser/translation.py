@@ -57,8 +57,10 @@ BESIDE = re.compile(r'(?<=<text x=")([\d.]+)(?="[^>]* class="ds-small ds-halo[^>
 LEGEND = re.compile(r'([\d.]+)( [\d.]+ L )\1(?=[^>]*--d-paper\)" />(.*?)<defs>)')
 _PARAGRAPH = re.compile(r'(?:<text x="0" y="[\d.]+">[^<]+</text>){2,}')
 """Matches consecutive lines of plain text at the left edge of a drawing, which may be one wrapped paragraph."""
-_NEW_LINE = re.compile(r"\w+Error:|\d+ of \d+ |Step \d")
+_NEW_LINE = re.compile(r"\w+Error:|\d+ of \d+ |Step \d|[✓✗?] ")
 _BETWEEN_SENTENCES = re.compile(r"(?<=[.?]) (?=[A-Z])")
+_AFTER_SENTENCE = re.compile(r"(?<=[.?]) (?=[A-Z`]|[a-z]\d)")
+"""Also matches before a sentence that starts with code or with a node's name."""
 
 
 def general(text: str) -> tuple[str, list[str]]:
@@ -96,21 +98,35 @@ class Words:
         has_code = bool(CODE.search(text))
         for pattern in self.patterns:
             if pattern.tells or not has_code:
-                said = {name: self._part(name, part, inner or pattern.tells) for name, part in pattern.parts(text)}
+                parts = pattern.parts(text)
+                if any(_cuts_a_sentence(part) for _, part in parts) and (sentences := self._in_sentences(text)):
+                    return sentences
+                said = {name: self._part(name, part, inner or pattern.tells) for name, part in parts}
                 if said and None not in said.values():
                     return spaced(FIELD.sub(lambda field, said=said: said[field[1]], pattern.other))  # type: ignore[misc]
         if text.endswith(",") and (item := self.say(text[:-1], inner)):  # a line of a list that is wrapped in a figure
             return f"{item}，"
-        for gap in _BETWEEN_SENTENCES.finditer(text):  # as in a figure's description followed by its summary
+        return self._in_sentences(text) or (text if has_code and not _SENTENCE.fullmatch(text) else None)
+
+    def _in_sentences(self, text: str) -> str | None:
+        """Translate a text that consists of several entries, such as an observation followed by advice."""
+        for gap in _AFTER_SENTENCE.finditer(text):
             first, rest = text[: gap.start()], text[gap.end() :]
-            if first in self.table and (said_rest := self.say(rest)) is not None:
-                return spaced(f"{self.table[first]} {said_rest}")
-        return text if has_code and not _SENTENCE.fullmatch(text) else None
+            said = self.say(first)
+            is_known = first in self.table or said not in (None, first)  # `say` returns code and names unchanged
+            if is_known and (said_rest := self.say(rest)) is not None:
+                return spaced(f"{said} {said_rest}")
+        return None
 
     def _part(self, name: str, part: str, inner: bool) -> str | None:
         if name in {"claims", "others"} and re.fullmatch(KINDS["claims"], part):
             return self.say(part)  # A quoted claim isn't a name, even if it is a single word.
         return part if name.startswith(("class", "error", "value")) else self.say(part, inner)
+
+
+def _cuts_a_sentence(part: str) -> bool:
+    """Return whether a field holds one sentence and the start of the next, which its translation might move apart."""
+    return not part.endswith((".", "?")) and bool(_AFTER_SENTENCE.search(part))
 
 
 class Pattern:
@@ -225,7 +241,7 @@ def in_lines(printed: str, say: Say) -> str:
     """Translate printed output, treating a sentence that wraps over several lines as one text."""
     told = []
     for lines in _unwrapped(printed):
-        text = " ".join(line.strip() for line in lines)
+        text = re.sub(r"(?<=[A-Za-z]-)\n", "", "\n".join(line.strip() for line in lines)).replace("\n", " ")
         said = say(text) if text else None
         told += lines if said in (None, text) else [" " * _indent(lines[0]) + str(said)]
     return "\n".join(told)
@@ -246,11 +262,14 @@ def _continues(above: list[str], line: str) -> bool:
     first, last, words = above[0], above[-1], line.split()
     if len(last) < 50 or not words or _NEW_LINE.match(line.lstrip()):
         return False
-    if last.endswith(":") and not re.search(r"\([^)]*$", " ".join(above)):  # a heading, unless it is in parentheses
+    is_mid_paragraph = len(above) > 1 and words[0].islower() and not _indent(line)
+    if last.endswith(":") and not (is_mid_paragraph or re.search(r"\([^)]*$", " ".join(above))):  # a heading
         return False
     if words[:2] == first.split()[:2]:  # the next row of a table
         return False
-    if len(last) + len(words[0]) > 87 and (len(last) < 89 or last[-1] not in ".?"):  # the next word didn't fit
+    # The first line of a grader's message is a column shorter, because it is wrapped together with a leading newline.
+    room = 86 if len(above) == 1 and re.match(r"[A-Z]|[a-z]\d", first) else 87
+    if len(last) + len(words[0]) > room and (len(last) < 89 or last[-1] not in ".?"):  # the next word didn't fit
         return True
     # Prose may be wrapped early by hand. The rows that a loop prints aren't prose, and must stay apart.
     is_prose = re.match(r" *(?:[A-Z][a-z]*[ ,.:']|[`\"“])", first) and "  " not in first.strip()

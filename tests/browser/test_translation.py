@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import json
 import re
+from textwrap import fill
 
 import pytest
 
 from distlib.browser import translation
 from distlib.browser._board import cell_to_board
-from distlib.browser.translation import Words, in_html, in_its_language
+from distlib.browser.translation import Words, in_html, in_its_language, in_lines
 from distlib.figures.svg import number, text_width
 from distlib.planning import _pictures
 
@@ -77,3 +78,44 @@ def test_a_claim_of_one_word_is_translated_unless_it_is_unknown():
     assert words.say("Break “agreement”.") == "破坏“协定性”。"
     assert words.say("Break “agreement”, or block “termination”.") == "破坏“协定性”，或阻止“终止性”。"
     assert words.say("Break “mine”.") == "破坏“mine”。"
+
+
+GRADER = {
+    "Client {client} {what} and receives {result}.": "客户端 {client} {what}，收到{result}。",
+    "reads {key}": "读取 {key}",
+    "{who}, the leader of term {term}, commits too early.": "任期 {term} 的主节点 {who} 提交得太早。",
+    "`on_start` needs a no-op entry.": "`on_start` 需要空操作条目。",
+    "Count only entries from your own term: older ones can be overwritten.": "只计算本任期的条目：旧条目可能被覆盖。",
+    "✓ {check}: {1} of {2}": "✓ {check}：{1} / {2} 分",
+    "the store is linearizable despite lost messages, duplicated messages and crashes": "线性一致",
+}
+OBSERVED = "Client {client} reads x and receives “ab”."
+
+
+@pytest.mark.parametrize(
+    ("advice", "chinese"),
+    [
+        ("s1, the leader of term 3, commits too early.", "任期 3 的主节点 s1 提交得太早。"),
+        ("`on_start` needs a no-op entry.", "`on_start` 需要空操作条目。"),
+        (
+            "s1, the leader of term 3, commits too early. "
+            "Count only entries from your own term: older ones can be overwritten.",
+            "任期 3 的主节点 s1 提交得太早。只计算本任期的条目：旧条目可能被覆盖。",
+        ),
+    ],
+)
+def test_a_diagnosis_is_translated_in_order_wherever_its_lines_break(advice, chinese):
+    words = Words(GRADER)
+    for length in range(1, 50):
+        client = "a" * length
+        printed = fill(f"{OBSERVED.format(client=client)} {advice}", 88, initial_indent="\n")
+        assert in_lines(printed, words.say).replace("\n", "") == f"客户端 {client} 读取 x，收到“ab”。{chinese}"
+
+
+def test_a_diagnosis_with_unknown_advice_stays_in_english():
+    assert Words(GRADER).say(f"{OBSERVED.format(client='a')} Save your vote.") is None
+
+
+def test_a_long_result_is_not_joined_with_the_next_one():
+    result = "  ✓ the store is linearizable despite lost messages, duplicated messages and crashes: 5 of 5"
+    assert in_lines(f"{result}\n{result}", Words(GRADER).say).splitlines() == ["  ✓ 线性一致：5 / 5 分"] * 2

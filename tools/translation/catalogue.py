@@ -48,6 +48,8 @@ _LINE_BREAK_IN_STRING = re.compile(r'"\n(?:#\| )?"')
 _MARKDOWN = MarkdownIt()
 CODE = re.compile(r"(`+)(.+?)\1")
 ROLE = re.compile(r"(\{[\w:-]+\})`([^`]*)`")
+_CODE_OR_ROLE = re.compile(f"{CODE.pattern}|{ROLE.pattern}")
+"""Code comes first, so that braces at the end of a code span aren't mistaken for the name of a role."""
 MATHEMATICS = re.compile(r"(?<![\\$])\$[^$]+\$")
 LINK = re.compile(r"\]\(([^)]*)\)")
 NUMBER = re.compile(r"(?<![\w.])(\d[\d,]*(?:\.\d+)?)(?: ?(thousand|million|billion|[千万亿]))?")
@@ -218,9 +220,10 @@ def is_copied(text: str, translation: str) -> bool:
 
 
 def _in_markdown(text: str, translation: str) -> Iterator[str]:
-    roles = [[f"{role}`…<{target(words)}>`" for role, words in ROLE.findall(one)] for one in (text, translation)]
+    both = [_CODE_OR_ROLE.findall(one) for one in (text, translation)]
+    roles = [[f"{role}`…<{target(words)}>`" for *_, role, words in spans if role] for spans in both]
     yield from _lost(roles[0], roles[1], "{}")
-    codes = [{code for _, code in CODE.findall(ROLE.sub("", one))} for one in (text, translation)]
+    codes = [{code for _, code, *_ in spans if code} for spans in both]
     yield from (f"`{code}` is missing" for code in sorted(codes[0] - codes[1]))
     yield from _lost(LINK.findall(text), LINK.findall(translation), "the link ({})")
     yield from _lost(MATHEMATICS.findall(CODE.sub("", text)), MATHEMATICS.findall(CODE.sub("", translation)), "{}")
@@ -257,5 +260,5 @@ def _values(found: re.Match[str]) -> set[float]:
 
 def plain(text: str) -> str:
     """Return a text without code, links and mathematics."""
-    text = ROLE.sub(lambda role: re.sub("<[^<>]*>$", "", role[2]), text)
-    return MATHEMATICS.sub("", LINK.sub("]", FIELD.sub("", CODE.sub("", text))))
+    text = _CODE_OR_ROLE.sub(lambda span: re.sub("<[^<>]*>$", "", span[4] or ""), text)
+    return MATHEMATICS.sub("", LINK.sub("]", FIELD.sub("", text)))

@@ -38,13 +38,15 @@ def commits(turn: Turn) -> Iterator[str]:
     )
     stale = [(place, follower, ack.term) for place, follower, ack in covering if follower not in holders]
     if late := [(follower, old) for place, follower, old in stale if place > elected]:
+        follower, old_term = late[0]
         yield (
-            f"{early} It seems to count {late[0][0]}'s delayed acknowledgement from term {late[0][1]}. Ignore every "
+            f"{early} It seems to count {follower}'s delayed acknowledgement from term {old_term}. Ignore every "
             "`Appended` whose term isn't your current term."
         )
     elif stale:
+        _, follower, old_term = stale[0]
         yield (
-            f"{early} It seems to count what {stale[0][1]} acknowledged in term {stale[0][2]}, which may have been "
+            f"{early} It seems to count what {follower} acknowledged in term {old_term}, which may have been "
             "overwritten since. Reset every follower's match index when you become the leader."
         )
     else:

@@ -39,12 +39,20 @@ def quote(value: Any) -> str:
 
 
 def asks(operation: Any) -> str:
-    """Describe an operation as what a client does, such as "reads x"."""
+    """Describe an operation as what a client does, such as "reads x". Each verb is spelled out for translators."""
     match operation:
         case ("append", key, ""):
             return f"reads {key} by appending the empty string"
-        case ("append" | "write" as name, key, text):
-            return f"{name}s “{text}” to {key}"
+        case ("append", key, text):
+            return f"appends “{text}” to {key}"
+        case ("write", key, text):
+            return f"writes “{text}” to {key}"
+        case ("read", key):
+            return f"reads {key}"
+        case ("move", key):
+            return f"moves {key}"
+        case ("swap", key, other):
+            return f"swaps {key} and {other}"
         case (name, *keys):
             return f"{name}s {' and '.join(keys)}"
     raise ValueError(f"{operation!r} is not an operation of the store")

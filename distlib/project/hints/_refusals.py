@@ -21,7 +21,7 @@ class Ballot(NamedTuple):
     def suspects(self) -> set[str]:
         """Return the common mistakes that would make the server refuse this request."""
         has_voted = any(each.told(Vote) or each.told(RequestVote) for each in self.turn.past)
-        applies = {"shorter": self.theirs[1] < self.own[1], "equal": self.theirs == self.own, "old vote": has_voted}
+        applies = {"shorter": self.theirs[1] < self.own[1], "equal": self.theirs == self.own, "voted": has_voted}
         return {mistake for mistake, refuses in applies.items() if refuses}
 
 
@@ -85,7 +85,7 @@ def explain(trace: Trace) -> str:
             "log is shorter, so compare the lengths only if the terms are equal."
         ),
         "equal": "Both logs end with the same entry. Does your log comparison accept a log that equals your own?",
-        "old vote": "Does the server clear its previous vote when it sees a higher term?",
+        "voted": "Does the server clear its previous vote when it sees a higher term?",
     }
     if "shorter" in suspects:  # the rarest circumstance, so it is unlikely to hold in every refusal by chance
         suspects = {"shorter"}

@@ -46,6 +46,12 @@ def test_a_number_may_be_written_in_chinese_units() -> None:
     assert not [*faults("2.5 million people, ten of them for 1,000 days", "250 万人，其中 10 人 1000 天")]
 
 
+def test_braces_at_the_end_of_a_code_span_are_not_a_role() -> None:
+    text = "`m - {key}` removes 1 key. Use `sorted`."
+    assert not [*faults(text, "`m - {key}` 去掉 1 个键。请用 `sorted`。")]
+    assert [*faults(text, "`m - {key}` 去掉 1 个键。请排序。")] == ["`sorted` is missing"]
+
+
 def test_a_catalogue_survives_a_round_trip(tmp_path: Path) -> None:
     entries = [Entry('"yes" \\ no', "“是”", "code", was="yes"), Entry("still to do")]
     write(tmp_path / "page.po", entries)
