@@ -62,12 +62,8 @@ class Adversary:
         """Continue from one of the kept states, and return whether the result calls for a check of progress."""
         position = self.position = self.corpus.choose().copy()
         is_follower = position.actor and self.setup.servers > 1 and not position.guesses[position.actor].leads
-        if is_follower and self._chance(0.4):
-            # Whatever has just gone wrong inside a follower stays hidden until that follower leads.
-            self.elect(position.actor)
-            for move in (self.time_out, self.request, self.deliver_late):
-                if self._chance(0.75):
-                    move()
+        if is_follower and self._chance(0.7 if self.setup.emphasis is Family.OWN_MESSAGE else 0.4):
+            self.audit(position.actor)
             return True
         if self._chance(0.4):
             self.deliver()
@@ -79,6 +75,16 @@ class Adversary:
             position.actor = ""
             self.lead()
         return False
+
+    def audit(self, follower: str) -> None:
+        """Elect a follower and put it to work, because a bug inside it can stay hidden until it leads."""
+        self.elect(follower)
+        self.time_out()
+        if self._chance(0.8):
+            self.request(everyone=True)
+        if self._chance(0.7):
+            self.deliver_late(self.position.focus)
+            self.deliver()
 
     def lead(self) -> None:
         """Let the leader work through a few partitions, while other things go wrong."""
@@ -128,13 +134,13 @@ class Adversary:
         if self._chance(0.4):
             self.deliver()
 
-    def request(self, preferred: str = "") -> None:
+    def request(self, preferred: str = "", everyone: bool = False) -> None:
         """Let one or more clients send a request to the leader, or retry one. New requests are `preferred` ones."""
         cluster = self.cluster
         clients = self._shuffled(self.setup.clients)
         if self._chance(0.6):
             clients.sort(key=lambda client: client in cluster.waiting)
-        for client in clients[: self.random.choice([1, 1, 1, 2, 3, len(clients)])]:
+        for client in clients if everyone else clients[: self.random.choice([1, 1, 1, 2, 3, len(clients)])]:
             operation = self.setup.operation(self.random, client, preferred)
             for server in [self.position.focus, *self._other_leader()][: self.random.choice([1, 2, 2])]:
                 self._take(Kind.SEND, client, (server, operation))
@@ -151,7 +157,7 @@ class Adversary:
             self._connect([name for name in self._group() if guesses[name].term <= guesses[rival].term])
             self.request("read")
             if self._chance(0.8):
-                self.deliver_late()
+                self.deliver_late(rival)
 
     def time_out(self) -> None:
         """Fire a server's timers, so that it sends heartbeats, retransmits or starts an election."""
@@ -165,9 +171,9 @@ class Adversary:
         half = len(followers) // 2
         self._connect([focus, *followers[: self.random.choice([0, max(0, half - 1), half, half, len(followers)])]])
 
-    def deliver_late(self) -> None:
+    def deliver_late(self, target: str = "") -> None:
         """Deliver some old messages to one server, whether or not they have arrived before."""
-        target = self.position.focus if self._chance(0.6) else self.random.choice([*self.cluster.states])
+        target = target or (self.position.focus if self._chance(0.6) else self.random.choice([*self.cluster.states]))
         self._start(target)
         by_kind: dict[str, dict[tuple[str, int], Envelope]] = {}
         # A message from a later term would only make the server step down.
