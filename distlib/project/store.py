@@ -302,6 +302,7 @@ def stays_small(student: Student) -> Iterator[Moment]:
     """Check that the largest saved state is about the same size over thirty requests as over the first ten."""
     writes = tuple(("write", "x", letter) for letter in "abcdefghijklmnopqrstuvwxyzabcd")
     begin = Moment(_compacting_cluster(student, ["a"], longest=3, customers={"a": writes}))
+    yield begin
     after = _settle(begin, seconds=9.0)
     require(after)
     if not after.is_served():
