@@ -17,7 +17,7 @@ from distlib.node import CancelTimer, Complete, Invoke, Save, Send, SetTimer, Wo
 Json: TypeAlias = dict[str, Any]
 
 PROSE = {"title", "story", "goal", "normal", "hint", "why", "name", "text", "detail", "note", "harm", "label"}
-PROSE |= {"caption", "value", "disk", "tag"}
+PROSE |= {"caption", "value", "disk", "tag", "figure"}
 """The keys whose values a reader sees, and which a translated edition therefore translates."""
 
 
