@@ -8,10 +8,10 @@ Because a timer may fire at any moment, a probe that guesses wrongly can't make 
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
 from distlib.node import Send
 from distlib.project._names import group_of
@@ -19,11 +19,27 @@ from distlib.project.grader.student_process import StoppedError
 from distlib.project.messages import AppendEntries
 from distlib.runtimes.trace import Kind
 
-if TYPE_CHECKING:
-    from distlib.project.grader.cluster_state import Moment
-
 MOST_HEARTBEATS = 8
 """The limit on extra heartbeats in one exchange of messages, for leaders whose every heartbeat looks new."""
+
+
+class Moment(Protocol):
+    """The part of `cluster_state.Moment` that the probes use."""
+
+    initial: Mapping[str, Any]
+    clients: list[str]
+    nodes: dict[str, Any]
+    timers: dict[str, dict[Any, float]]
+    fresh: list[Any]
+    sent: dict[Any, None]
+
+    def __init__(self, initial: Mapping[str, Any]) -> None: ...
+    def copy(self) -> Moment: ...
+    def leaders(self) -> list[tuple[int, str]]: ...
+    def take(self, kind: Kind, name: str, subject: Any = None) -> bool: ...
+    def deliver(self, message: Any) -> bool: ...
+    def next(self, group: Collection[str]) -> Any: ...
+    def _fire_timers(self, name: str) -> None: ...
 
 
 class ExtraTimers:
