@@ -13,7 +13,7 @@ from playwright.sync_api import Browser, Locator, Page, expect
 from distlib import explore
 from distlib.browser._board.board import Board
 from distlib.browser._board.cell_to_board import PUZZLE
-from distlib.browser._board.displays.puzzles import for_puzzle
+from distlib.browser._board.displays.puzzles import DISPLAYS, for_puzzle
 from distlib.puzzles import puzzle
 from tests.book.conftest import serving
 from tests.book.firefox import PATIENCE_SECONDS
@@ -64,6 +64,19 @@ def make_an_attempt(board: Locator) -> None:
             board.locator("[data-do=all]").press("Enter")
         board.locator("[data-do=reset]").press("Enter")
         board.locator("[aria-busy=false] [data-do=undo][aria-disabled]").wait_for()
+
+
+def choose_reason(board: Locator, place: int) -> None:
+    """Answer "What saves it?" by keyboard, starting from the first answer."""
+    board.locator("[data-do='reason 0']:focus").wait_for()
+    for _ in range(place):
+        board.page.keyboard.press("Tab")
+    board.page.keyboard.press("Enter")
+
+
+def right_reason(name: str) -> int:
+    """Return the position of the right answer to a puzzle's "What saves it?"."""
+    return [reason.objection for reason in DISPLAYS[name].reasons].index("")
 
 
 def copied_link(board: Locator) -> str:
@@ -138,7 +151,8 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
         else:
             make_an_attempt(board)
             board.get_by_role("button", name="Nobody can break it").press("Enter")
-            board.locator(".db-held").wait_for()
+            choose_reason(board, right_reason(name))
+            expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3", timeout=PATIENCE_SECONDS * 1000)
 
 
 def test_a_puzzle_that_nobody_can_break_is_solved_by_trying_and_then_saying_so(page: Page) -> None:
@@ -146,18 +160,52 @@ def test_a_puzzle_that_nobody_can_break_is_solved_by_trying_and_then_saying_so(p
     board = page.locator("[data-boards=a-shop-and-its-warehouse]")
     board.scroll_into_view_if_needed()
     declare = board.get_by_role("button", name="Nobody can break it")
-    declare.click()
+    expect(declare).to_be_disabled()
+    declare.press("Enter")
     board.locator(".db-note").get_by_text("Try to break it first").wait_for()
     assert not board.locator(".db-verdict").count()
     make_an_attempt(board)
     stake = board.locator(".db-amounts").text_content()
     declare.click()
+    choose_reason(board, right_reason("a shop and its warehouse"))
     board.locator(".db-held").wait_for()
     assert board.locator(".db-amounts").text_content() != stake  # the order has been carried out
-    assert board.locator("xpath=ancestor::section[1]").locator(".why").is_visible()
-    assert page.locator(".why").count() > page.locator(".why:visible").count() == 1
+    assert not page.locator(".why:visible").count()  # it would repeat the board's explanation
     page.reload()
     assert "You have solved 1 of " in str(page.locator(".solved-count").text_content())
+    assert board.locator("xpath=ancestor::section[1]").locator(".why").is_visible()
+    assert page.locator(".why").count() > page.locator(".why:visible").count() == 1
+
+
+def test_a_wrong_safeguard_costs_a_star_and_the_right_one_leads_to_the_protocol_without_it(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-file-moves-slowly]")
+    board.scroll_into_view_if_needed()
+    make_an_attempt(board)
+    board.get_by_role("button", name="Nobody can break it").click()
+    choose_reason(board, 1)
+    expect(board.locator(":focus")).to_contain_text(DISPLAYS["a file moves slowly"].reasons[1].objection)
+    page.keyboard.press("Escape")
+    assert "You have solved 0 of " in str(page.locator(".solved-count").text_content())
+    board.get_by_role("button", name="Nobody can break it").click()
+    choose_reason(board, right_reason("a file moves slowly"))
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")
+    board.get_by_role("button", name="without the safeguard").press("Enter")
+    expect(page.locator("[data-boards=a-file-moves] :focus")).to_be_in_viewport()
+
+
+def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-page-for-two]")
+    board.scroll_into_view_if_needed()
+    for action in ("timer r1 come", "deliver r1>cache", "timer r1 patience"):
+        board.locator(f"[aria-busy=false] [data-do^='{action}']").click()
+    last = board.locator("[data-do=finale]")
+    last.wait_for()
+    assert not page.locator(".solved, .db-verdict").count()
+    last.click()
+    expect(board.locator(".db-verdict")).to_have_text("Bob is locked out")
+    assert page.locator(".solved").count() == 1
 
 
 def test_wrongly_saying_that_nobody_can_break_it_keeps_the_moves_and_costs_a_star(page: Page) -> None:

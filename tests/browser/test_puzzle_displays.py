@@ -88,6 +88,14 @@ def test_every_win_reaches_a_visible_harm_and_no_other_scene_shows_one(name):
     assert all(scene["stake"]["tone"] != "bad" for scene in tour(name).scenes)
 
 
+@pytest.mark.parametrize("name", PUZZLES)
+def test_only_an_unbreakable_puzzle_asks_what_saves_it_and_one_of_three_answers_is_right(name):
+    display = DISPLAYS[name]
+    are_right = sorted(not reason.objection for reason in display.reasons)
+    assert are_right == ([] if tour(name).wins else [False, False, True])
+    assert not display.unguarded or tour(display.unguarded).wins
+
+
 def test_the_cache_shows_who_holds_its_lock_and_who_is_refused_when_bob_is_locked_out():
     wins = tour("a page for two").wins
     assert wins

@@ -31,13 +31,21 @@ book.levels = {};
     return { demandsTest: true, reading, onward: { label: "More puzzles", go: () => location.assign("puzzles.html") } };
   };
 
-  /* A solved puzzle leads to the next unsolved one, and to the chapter that its explanation links to. */
-  const afterPuzzle = (place) => {
+  /* A solved puzzle leads to the next unsolved one, to the chapter that its explanation links to, and perhaps to
+   * the same protocol without its safeguard. */
+  const afterPuzzle = (place, level) => {
     const here = places.indexOf(place);
     const others = [...places.slice(here + 1), ...places.slice(0, here)].map((other) => other.closest("section"));
     const next = () => others.find((section) => !section.matches(".solved")) ?? others[0];
     const chapter = place.closest("section").querySelector(".why a[href*='chapters/']");
+    const twin = places.find((other) => other.dataset.boards === level.unguarded?.replace(/\W+/g, "-"));
+    const openTwin = async () => {
+      await show(twin, twin.dataset.boards);
+      location.assign(`#${twin.closest("section").id}`);
+      twin.querySelector("button.db-letter, .db-timer")?.focus({ preventScroll: true });
+    };
     return {
+      unguarded: twin && openTwin,
       onward: others[0] && { label: "Next puzzle", go: () => location.assign(`#${next().id}`) },
       reading: chapter && { label: "Read the chapter", go: () => chapter.click() },
     };
@@ -71,7 +79,7 @@ book.levels = {};
       options.notice = "Your first move starts Python, which is a download of 16 MB the first time.";
     }
     if (cell.matches(".puzzle")) {
-      return dsBoard.play(place, { ...level, title: "" }, { ...options, ...afterPuzzle(place), isPuzzle: true }); // the heading has the title
+      return dsBoard.play(place, { ...level, title: "" }, { ...options, ...afterPuzzle(place, level), isPuzzle: true }); // the heading has the title
     }
     const game = dsBoard.play(place, level, { ...options, ...onTheCover(place, name) });
     place.prepend(tabs(place, name));
@@ -115,6 +123,7 @@ book.levels = {};
   };
   document.addEventListener("boardwon", ({ target, detail }) => {
     if (target.closest(".puzzle") && detail.isSolved) book.store.set(SOLVED + target.closest("section").id, true);
+    target.closest(".puzzle")?.closest("section").querySelector(".why")?.setAttribute("hidden", ""); // the board has just explained it
     if (target.closest(".cover")) {
       book.store.set(SOLVED + target.dataset.shown, true);
       target.querySelector(".board-levels [aria-current=true]")?.classList.add("is-solved");

@@ -221,6 +221,9 @@ class Board(Game):
             harm = self.display.harm(self.space.world(aftermath[-1].state if aftermath else state))
             won = {"claims": [*broken, *lost], "harm": harm, "aftermath": self._frames(state, aftermath)}
             return {**scene, "won": won}
+        if type(self.display).recovery_timer is not Display.recovery_timer:
+            timer = self.display.recovery_timer(self.space.world(state))
+            scene["recoveryMove"] = f"timer {timer[0]} {words(timer[1])}" if timer else ""
         moves = self._moves(state)
         boots = [self._boot_move(step) for step in self._boots if is_opening]
         return {**scene, "moves": [*moves, *boots]}

@@ -19,7 +19,7 @@ from distlib.figures.wording import words
 from distlib.node import World, spaced
 from distlib.runtimes.trace import Kind
 
-__all__ = ["Display", "Entry", "Happening", "Label", "Stake", "Token", "plain"]
+__all__ = ["Display", "Entry", "Happening", "Label", "Reason", "Stake", "Token", "plain"]
 
 _SYMBOLS = {
     **dict.fromkeys(("client", "customer", "reader", "writer", "producer", "ann", "bob", "cat"), "person"),
@@ -72,6 +72,13 @@ class Stake(NamedTuple):
     tokens: Sequence[Token] = ()
 
 
+class Reason(NamedTuple):
+    """An answer to the question "What saves it?". A wrong answer has an `objection`, and the right one has none."""
+
+    text: str
+    objection: str = ""
+
+
 class Happening(NamedTuple):
     """A step to be explained to the reader.
 
@@ -116,6 +123,12 @@ class Display:
     """A nudge that is shown before the board gives away any moves."""
     why: str = ""
     """The explanation that is shown once the puzzle is solved."""
+    reasons: Sequence[Reason] = ()
+    """The answers among which a player chooses after rightly saying that nobody can break the protocol."""
+    triumph: str = ""
+    """The headline that follows the right answer, such as "Saved by the lease"."""
+    unguarded: str = ""
+    """The name of the puzzle that has the same protocol without the safeguard."""
     top: Sequence[str] = ()
     """The nodes in the upper row. By default, it holds the first half of the nodes."""
 
@@ -192,6 +205,13 @@ class Display:
         A claim may be violated before any harm is visible. The board then continues the run until it is.
         """
         return ""
+
+    def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
+        """Return the (node, timer) pair that fires next in a recovery once nothing is in flight, or None at its end.
+
+        Override this if the shortest recovery, which the board plays by default, would rely on duplicate messages.
+        """
+        return None
 
     def brings_bad_news(self, target: str, message: Any) -> bool:
         """Return whether this message tells the victim about the harm, so that the board delivers it after a win."""

@@ -17,7 +17,7 @@ from distlib.node import CancelTimer, Complete, Invoke, Save, Send, SetTimer, Wo
 Json: TypeAlias = dict[str, Any]
 
 PROSE = {"title", "story", "goal", "normal", "hint", "why", "name", "text", "detail", "note", "harm", "label"}
-PROSE |= {"caption", "value", "disk", "tag", "figure"}
+PROSE |= {"caption", "value", "disk", "tag", "figure", "objection", "triumph"}
 """The keys whose values a reader sees, and which a translated edition therefore translates."""
 
 
@@ -43,9 +43,10 @@ class Painter:
     def level(self) -> Json:
         """Return the parts of a board that stay the same throughout a run."""
         display = self.display
-        texts = {key: getattr(display, key) for key in ("title", "story", "goal", "normal", "hint", "why")}
+        texts = {key: getattr(display, key) for key in ("title", "story", "goal", "normal", "hint", "why", "triumph")}
         top = [name for name in display.top if name in self.names] or self.names[: max(1, len(self.names) // 2)]
-        return {**texts, "top": [*top], "keySentence": display.key_sentence}
+        question = {"reasons": [reason._asdict() for reason in display.reasons], "unguarded": display.unguarded}
+        return {**texts, **question, "top": [*top], "keySentence": display.key_sentence}
 
     def scene(self, world: World, timers: Mapping[str, Iterable[Any]]) -> Json:
         """Return the scene for a state, given each node's pending timers."""

@@ -157,7 +157,7 @@ class Banks(Display):
         else:
             warning = self.warning(world)
             note, tone = (warning, "wait") if warning else ("Every dollar is there.", "good")
-            third = ("Not lost yet" if gap > 0 else "Not paid yet", f"${abs(gap)}") if gap else third
+            third = ("Owed to Bob" if gap > 0 else "Owed by Alice", f"${abs(gap)}") if gap else third
         missing = [Token("$", 1, is_missing=True)] * (gap // COIN)
         coins = [*[Token("$", 0)] * (alice // COIN), *missing, *[Token("$", 2)] * (bob // COIN)]
         return Stake(note, tone, [("Alice", f"${alice}"), ("Bob", f"${bob}"), third], coins)

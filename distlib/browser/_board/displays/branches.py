@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Happening, Label, Reason, Stake, Token
 from distlib.browser._board.displays.checklist import checklist
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
@@ -25,11 +25,20 @@ class _Branches(Story):
     key_sentence = -2
     goal = "Make the branches miscount their $300."
     normal = "When no money is moving, each branch notes $100, and the count comes to $300."
-    hint = "Start the count while a payment is in flight. Can that money be missed, or counted twice?"
+    hint = "Money is missed if it leaves before its sender’s marker and arrives after it. Can you arrange that?"
     why = (
         "Money can’t overtake a marker or fall behind one, so every dollar is counted once: in a noted balance, or "
         "as it arrives. This is the Chandy–Lamport snapshot."
     )
+    reasons = (
+        Reason(
+            "All three branches note their balances at the same moment.",
+            "You can delay a marker for as long as you like.",
+        ),
+        Reason("Money and markers on the same route can’t overtake each other."),
+        Reason("No branch makes a payment while the count is running.", "A branch can pay in the middle of the count."),
+    )
+    triumph = "The count adds up"
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
     symbols: ClassVar = dict.fromkeys(names, "bank")
     timers: ClassVar = {"look": "Start the count", ("b", 10): "Pay York $10", ("c", 20): "Pay Hull $20"}

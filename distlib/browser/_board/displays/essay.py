@@ -6,7 +6,7 @@ from collections.abc import Hashable
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Happening, Label, Reason, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -153,11 +153,24 @@ class _EagerMove(_Essay):
 class _SlowMove(_Essay):
     title = "A file moves slowly"
     story = _SETTING + "The old server sends the file, and keeps a frozen copy until told to delete it."
-    hint = "Try saving the essay in the middle of the move, or resending an old envelope. Who answers Ann?"
+    hint = "You need the old server to say “Saved” after it has sent a blank file, or to delete too early. Will it?"
     why = (
         "The old server keeps its copy until the file is on the new server’s disk. It accepts no changes while it is "
         "frozen, so the file that it sends has everything that Ann was told was saved."
     )
+    reasons = (
+        Reason("The old server freezes its copy until the new server has the file."),
+        Reason(
+            "The directory waits for Ann to finish before it moves the file.",
+            "The directory can start the move at any moment.",
+        ),
+        Reason(
+            "Ann’s laptop keeps retrying until a server has her essay.",
+            "It stops at “Saved”, so it can’t repair a later loss.",
+        ),
+    )
+    triumph = "The essay survives"
+    unguarded = "a file moves"
 
 
 DISPLAYS: dict[str, Display] = {"a file moves": _EagerMove(), "a file moves slowly": _SlowMove()}

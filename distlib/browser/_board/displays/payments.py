@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from typing import Any
 
-from distlib.browser._board.display import Display, Happening
+from distlib.browser._board.display import Display, Happening, Reason
 from distlib.browser._board.displays.banks import OWNERS, Banks, HastyBanks, is_settled, state_of, tpc
 from distlib.node import World
 from distlib.runtimes.trace import Kind
@@ -112,11 +112,24 @@ class _VoteThenSave(_Payment):
 class _DeafBank(_Payment):
     title = "A deaf bank"
     story = _SETTING + "These banks ignore any decision that arrives before they have been asked to vote."
-    hint = "Time out the coordinator, and let “Abort” overtake “Prepare”. Can anyone still be made to commit?"
+    hint = "A yes moves no money: only “Commit” does. What would make the coordinator send that after an “Abort”?"
     why = (
         "A bank that missed the abort may vote yes, but a vote moves no money. The coordinator has the abort on disk "
         "and never changes it, so the bank hears the same answer when it asks."
     )
+    reasons = (
+        Reason(
+            "A bank that ignored the abort votes no when it is asked.",
+            "It has no record of the abort, so it votes yes.",
+        ),
+        Reason("The coordinator saves its abort and never changes it."),
+        Reason(
+            "A bank that has waited too long cancels its own half.",
+            "After voting yes, a bank can only ask and wait.",
+        ),
+    )
+    triumph = "Every dollar is safe"
+    unguarded = "a short log"
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Decision) and step.is_ignored and not before:

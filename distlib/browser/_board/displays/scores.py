@@ -6,7 +6,7 @@ from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Happening, Label, Stake
+from distlib.browser._board.display import Display, Entry, Happening, Label, Reason, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -31,7 +31,7 @@ def _told(world: World, answer: type) -> list[str]:
 
 
 class _Scores(Story):
-    goal = "Leave Bob waiting forever. Delays and losses don’t count."
+    goal = "Reach a state where Bob can never get the score, even if he keeps asking."
     normal = "When nothing fails, Ann fetches the score and fills the cache, where Bob finds it."
     hint = "Ann may leave, but Bob keeps asking. What if it is her turn to fetch the score when she leaves?"
     top = ("r1", "r2")
@@ -106,7 +106,7 @@ class _Scores(Story):
             case site.Hit():
                 return f"2–1! {fan} has the score at last."
             case site.Fetch():
-                return f"It starts on {fan}’s query. Press “Finish query” to get the answer."
+                return f"It starts on {fan}’s query, and will answer when the query finishes."
             case site.Cancel():
                 return f"It drops any query of {fan}’s. The cache hears nothing about this."
             case site.Row():
@@ -181,11 +181,22 @@ class _Locked(_Scores):
 
 class _Leased(_Scores):
     title = "A page for two, for a while"
-    story = _SETTING + "This lock is a lease: you choose when it runs out, but it always does."
+    story = _SETTING + "This lock is a lease, which means that it has a time limit."
+    hint = "Bob is stuck only if no button can ever help him again. Once Ann has left, which buttons remain?"
     why = (
         "If the fan with the lease disappears, the lease runs out, and Bob gets his turn the next time that he asks. "
         "You can delay him for as long as you like, but there is always a way forward."
     )
+    reasons = (
+        Reason("Ann hands the lock back to the cache when she leaves.", "The cache never hears that she has left."),
+        Reason(
+            "The database sends the score straight to the cache.",
+            "The database answers only the fan who asked.",
+        ),
+        Reason("The cache can unlock without hearing from Ann."),
+    )
+    triumph = "Saved by the lease"
+    unguarded = "a page for two"
     lock_button = "Lease runs out"
     when_time_passes = "Time’s up. The cache takes its lock back, and will give it to the next fan who asks."
 
@@ -193,6 +204,16 @@ class _Leased(_Scores):
         if name != "cache" or not getattr(world.nodes[name], "leases", ()):
             return None
         return [Entry("◔ ticking", "lease", 5, is_firm=False), *(super().entries(name, world) or ())]
+
+    def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
+        nodes: Any = world.nodes
+        if nodes["database"].running:
+            return "database", "slice"
+        if nodes["r2"].state == "away":
+            return "r2", "come"
+        if nodes["cache"].leases:
+            return "cache", "page 1"
+        return None if nodes["r2"].state == "served" else ("r2", "again")
 
 
 DISPLAYS: dict[str, Display] = {"a page for two": _Locked(), "a page for two, for a while": _Leased()}

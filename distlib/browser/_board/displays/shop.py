@@ -6,7 +6,7 @@ from collections.abc import Hashable
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Happening, Label, Reason, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.runtimes.trace import Kind
@@ -22,11 +22,20 @@ class _Shop(Story):
     )
     goal = "Get Mia a free bike: a second one, or one with no saved order."
     normal = "When nothing fails, the shop saves one order and the warehouse ships one bike."
-    hint = "Try resending “Ship #1”, or pulling the plug between two lines. What does each disk remember?"
+    hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
     why = (
         "The order is on disk before the warehouse hears of it, and the warehouse remembers what it has shipped. A "
         "crash can leave Mia with no bike at all, but it can never get her a free one."
     )
+    reasons = (
+        Reason("Mia’s phone stops retrying as soon as the shop confirms.", "You can still resend her old order."),
+        Reason(
+            "The shop sends the warehouse only one message for each order.",
+            "The network can deliver that one message twice.",
+        ),
+        Reason("The shop saves first, and the warehouse records what it ships."),
+    )
+    triumph = "No free bikes"
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}
     symbols: ClassVar = {"customer": "phone"}
 

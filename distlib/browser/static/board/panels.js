@@ -13,6 +13,10 @@
     return [el("b", {}, text("role")), " ", goal || aims.join(" ") || text("noClaim")];
   };
 
+  /* Return an answer to "What saves it?", with the objection to it if the player has wrongly chosen it. */
+  dsBoard.reasonOf = ({ text: words, objection }, isRefuted) =>
+    isRefuted ? [el("s.blank", {}, words), el("br"), el("b.alarm", {}, "−1★ ", objection)] : words;
+
   const cardButtons = (game, { id, name, timers }) => {
     const { run } = game;
     const move = (key, looks, ...content) =>
@@ -44,6 +48,15 @@
     ];
   };
 
+  /* Return an envelope of a game that is already won, in which only the last delivery is left to make. */
+  const finalEnvelope = (game, message) => {
+    const { run, view } = game;
+    const about = view.cast.about(message, { inFull: true });
+    if (message.id !== run.now.finale.event.envelope.id) return el(".letter", { role: "img", "aria-label": text("inFlight", about) }, view.face(message));
+    const attributes = { type: "button", "data-do": "finale", "aria-label": text("deliver", about) };
+    return el("button.letter", { ...attributes, click: () => game.act(() => game.deliverFinale()) }, view.face(message));
+  };
+
   const todo = (game) => {
     const { job, cuts } = game.run;
     const { cast } = game.view;
@@ -70,7 +83,7 @@
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
       offer(game, "reset", () => game.startOver(), { symbol: "reset", isOff: isAtStart }, text("startOver")),
     ];
-    if (isOver && !game.isInAftermath) {
+    if (game.hasEnded) {
       return [
         back,
         run.frames.length > 1 && button("replay", () => game.replay(0, true).play(), { symbol: "diagram" }, text("replay")),
@@ -84,25 +97,42 @@
     const isStuck = !game.wasNudged && (game.movesMade >= MOVES_BEFORE_HELP || game.advice?.verdict === "safe");
     const price = level.hint && !game.wasNudged ? "freeHint" : "costlyHint";
     const hintWord = options.isPuzzle && !game.wasGuided ? price : "hint";
+    // While it is too early for a verdict, the button looks disabled, but a press still explains why.
+    const declare = offer(game, "declare", () => isOver || game.declare(), { symbol: "shield", isOff: isOver || game.needsAttempt }, text("nobodyCan"));
     return [
       back,
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
       run.keepsMessages && (!hasOthers || run.now.old.length > 0) && tool("resend", () => game.resend(), "send", "resend", isOver || !run.now.old.length),
       hasClaims && tool("hint", () => game.hint(), "hint", hintWord, isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
-      hasClaims && !options.showsDeadEnds && tool("declare", () => game.declare(), "shield", "nobodyCan", isOver),
+      hasClaims && !options.showsDeadEnds && declare,
     ];
   };
 
-  /* Return three stars, less two for the gold ring, one for a wrong guess and one for a detour. A win keeps one. */
-  const stars = ({ won, wasGuided, hasGuessedWrongly, run, shortest }) => {
-    const count = Math.max(1, 3 - 2 * wasGuided - hasGuessedWrongly - Boolean(won && run.length !== shortest));
+  /* Return three stars, less two for the gold ring, one for each wrong answer and one for a detour. A win keeps one. */
+  const stars = ({ won, wasGuided, hasGuessedWrongly, wrongReasons, run, shortest }) => {
+    const count = Math.max(1, 3 - 2 * wasGuided - hasGuessedWrongly - wrongReasons.size - Boolean(won && run.length !== shortest));
     const star = (place) => el(place < count ? "span.star.earned" : "span.star", {}, icon("star"));
     return el("span.stars", { role: "img", "aria-label": text("stars", { count }) }, [0, 1, 2].map(star));
   };
 
+  const hasNamedSafeguard = ({ proof, options, level }) => proof && options.isPuzzle && level.reasons?.length > 0;
+
+  /* Return the verdict on the stage. A player who has named the safeguard gets the stars there too. */
+  const stamp = (game) => {
+    const { won, level } = game;
+    if (won) return el(".verdict", {}, won.harm || text("broken"));
+    const verdict = el(".verdict.held", {}, level.triumph || text("held"));
+    if (!hasNamedSafeguard(game)) return verdict;
+    const prize = stars(game);
+    Object.assign(prize.style, { justifyContent: "center", marginTop: "8px", fontSize: "clamp(30px, 7cqi, 48px)" });
+    return [verdict, prize];
+  };
+
   const ending = (game) => {
-    const { won, proof, level, options, run } = game;
-    const onward = options.onward && button("onward", options.onward.go, { look: "primary", symbol: "next" }, options.onward.label);
+    const { won, proof, level, options, run, wrongReasons } = game;
+    const isNamed = hasNamedSafeguard(game);
+    const unguarded = proof && options.unguarded && button("unguarded", options.unguarded, { look: "primary" }, text("removeSafeguard"));
+    const onward = options.onward && button("onward", options.onward.go, { look: !unguarded && "primary", symbol: "next" }, options.onward.label);
     const failure = (id) => {
       const { name, isGoal } = level.claims.find((claim) => claim.id === id);
       return text(isGoal ? "stuck" : "violated", { name });
@@ -111,17 +141,17 @@
     const isTold = level.goal && won?.harm; // the story has its own goal, and never mentions the claims
     const facts = won
       ? [text(run.length === 1 ? "wonInOne" : "wonIn", { count: run.length }), ...(isTold ? [] : won.claims.map(failure))]
-      : [text("checked", { count: proof.states.toLocaleString("en") }), assumes];
+      : [text("checked", { count: proof.states.toLocaleString("en") }), assumes, wrongReasons.size > 0 && text("choseWrongly", { count: wrongReasons.size })];
     const remark = game.message ?? (options.isPuzzle && game.wasGuided && !options.run && text("usedHint"));
     const { shortest } = game;
     const isScored = options.isPuzzle && !options.run && (proof || shortest);
     const record = won && isScored && text(run.length === shortest ? "shortest" : "shorter", { count: shortest });
     return [
-      el(".headline", {}, text(won ? "won" : "right"), isScored && stars(game)),
+      el(".headline", {}, text(won ? "won" : isNamed ? "foundSafeguard" : "right"), isScored && !isNamed && stars(game)),
       level.why && el(".said", {}, level.why),
       el(".facts", {}, [...facts, record, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
       remark && el(".remark", {}, remark),
-      el(".actions", {}, onward, options.reading && button("reading", options.reading.go, {}, options.reading.label)),
+      el(".actions", {}, unguarded, onward, options.reading && button("reading", options.reading.go, {}, options.reading.label)),
     ];
   };
 
@@ -161,6 +191,7 @@
       const prompt = el(".said", {}, el("b", {}, text(now.flying.length ? "begin" : "beginWithoutMail")));
       return [prompt, guidance(game) || [key(game), el(".actions", {}, normal, options.notice && el(".facts", {}, options.notice))]];
     }
+    if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text("finale"))];
     const { effects, done } = now.event;
     return [
       el(".said", {}, view.cast.narrate(now)),
@@ -170,10 +201,10 @@
   };
 
   dsBoard.drawGame = (game, isLively) => {
-    const { run, view, won, proof, advice } = game;
+    const { run, view, won, proof, advice, hasEnded } = game;
     const { scene, flying } = run.picture;
     const isOver = Boolean(won || proof);
-    const hasEnded = isOver && !game.isInAftermath;
+    const { finale } = run.now;
     const isFresh = run.frames.length === 1 && !run.job;
     view.draw({
       mode: "play",
@@ -183,21 +214,21 @@
       working: hasEnded ? undefined : (run.job ?? run.now).event?.node,
       isLively,
       buttons: isOver ? undefined : (node) => cardButtons(game, node),
-      envelope: isOver ? undefined : (message) => envelope(game, message),
+      envelope: finale ? (message) => finalEnvelope(game, message) : isOver ? undefined : (message) => envelope(game, message),
       goal: dsBoard.goalOf(game.level),
-      stamp: hasEnded && el(won ? ".verdict" : ".verdict.held", {}, won ? won.harm || text("broken") : text("held")),
+      stamp: hasEnded && stamp(game),
       note: hasEnded ? ending(game) : commentary(game),
       todo: run.job && todo(game),
       tools: tools(game, isOver),
     });
 
     // With hints on, the focus follows the ring, so that pressing Enter repeatedly plays the shortest win.
-    const pointed = view.point(game.isGuided && !game.waiting && advice?.action);
+    const pointed = view.point(!game.waiting && (finale ? "finale" : game.isGuided && advice?.action));
     if (pointed && view.root.contains(document.activeElement)) pointed.focus({ preventScroll: true });
     view.root.setAttribute("aria-busy", game.waiting > 0);
     if (game.waiting || (isFresh && !game.message && !advice && !isOver)) return;
     const line = run.job && el("span", {}, view.cast.line(run.job.event.effects[run.job.done])).textContent;
-    const hint = pointed && text("hintIs", { move: pointed.getAttribute("aria-label") ?? pointed.textContent });
+    const hint = pointed && !finale && text("hintIs", { move: pointed.getAttribute("aria-label") ?? pointed.textContent });
     const sentences = [...view.note.querySelectorAll(".db-headline, .db-said, .db-facts, .db-remark")].map((part) => part.textContent);
     view.announce(...sentences, line && text("upNext", { line }), scene.stake?.tone !== "good" && scene.stake?.note, hint);
   };

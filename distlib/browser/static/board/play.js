@@ -5,7 +5,7 @@
   const PATIENCE_MILLISECONDS = 900;
   const AFTERMATH_MILLISECONDS = 1700;
   const SETTLING_MILLISECONDS = 1500;
-  const MOST_SETTLING_STEPS = 24;
+  const MOST_SETTLING_STEPS = 40;
   const MOVES_BEFORE_VERDICT = 4;
   const STEPS_BEFORE_DEAD_END = 6;
   const IDLE_MILLISECONDS = 2000;
@@ -26,6 +26,7 @@
       this.shortest = null; // the length of the shortest win, which is looked up after a puzzle's first win
       this.isGuided = this.wasGuided = this.wasNudged = this.hasRestarted = this.hasReported = this.hasGuessedWrongly = false;
       this.movesMade = 0; // including those that have been undone
+      this.wrongReasons = new Set(); // the wrong answers to "What saves it?" that the player has chosen
     }
 
     /* The steps taken so far, as a link encodes them. */
@@ -35,6 +36,16 @@
 
     get won() {
       return this.run.frames.findLast(({ isAftermath }) => !isAftermath).scene.won;
+    }
+
+    /* Whether the game is decided, and its consequences have been played out. */
+    get hasEnded() {
+      return Boolean(this.won || this.proof) && !this.isInAftermath && !this.run.now.finale;
+    }
+
+    /* Whether a puzzle still needs an attempt before it accepts a verdict. */
+    get needsAttempt() {
+      return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT;
     }
 
     draw(isLively = false) {
@@ -55,7 +66,7 @@
       this.waiting++;
       this.queue = this.queue.then(async () => {
         this.message = null;
-        const wasOver = this.won || this.proof;
+        const { hasEnded } = this;
         try {
           await action();
         } catch (error) {
@@ -66,7 +77,7 @@
         this.draw(!this.waiting);
         if (this.waiting) return;
         this.view.keepInView();
-        if (!wasOver && (this.won || this.proof) && this.hasReported) this.applaud();
+        if (!hasEnded && this.hasEnded && this.hasReported) this.applaud();
         this.consult();
       });
       return this.queue;
@@ -76,6 +87,10 @@
     async applaud() {
       this.view.bringIntoView();
       this.view.celebrate();
+      for (const [place, star] of this.view.stamp.querySelectorAll(".db-earned").entries()) {
+        const pop = { scale: [0, 1.6, 1], rotate: ["-90deg", "10deg", "0deg"] };
+        if (!isStill()) star.animate(pop, { duration: 450, delay: 400 * (place + 1), fill: "backwards" }).onfinish = () => place === 2 && this.view.celebrate();
+      }
       while (this.options.isPuzzle && this.won && !this.shortest && !this.waiting) {
         const { verdict, distance } = await this.run.source.advice("").catch(() => ({}));
         this.shortest = distance;
@@ -148,7 +163,8 @@
       const event = run.eventOf(move, outcome);
       const [after] = await Promise.all([this.sceneAfter(outcome.step), this.carry(event)]);
       const isHinted = (cut) => this.isGuided && cut.step === this.advice?.step && !cut.isBorrowed;
-      if (outcome.cuts.some((cut) => cut.done > 0 || isHinted(cut))) run.job = { event, outcome, after, done: 0 };
+      const matters = (cut) => cut.done > 0 && !run.isRetry(event, after);
+      if (outcome.cuts.some((cut) => matters(cut) || isHinted(cut))) run.job = { event, outcome, after, done: 0 };
       else await this.commit(event, after, outcome.step);
       return undefined;
     }
@@ -158,26 +174,46 @@
       this.movesMade++;
       this.hasRestarted ||= event.kind === "start";
       if (!scene.won) return;
-      this.report();
-      await this.playAftermath(isStill() ? 0 : AFTERMATH_MILLISECONDS);
+      await this.playAftermath(isStill() ? 0 : AFTERMATH_MILLISECONDS, this.options.isPuzzle);
+      if (this.hasEnded) this.report();
     }
 
-    /* Continue a won run until the harm is visible. */
-    async playAftermath(milliseconds) {
+    /* Continue a won run until the harm is visible. With `leavesFinale`, the last delivery is left to the player. */
+    async playAftermath(milliseconds, leavesFinale = false) {
       const { run, won } = this;
+      const frames = run.now.scene.won?.aftermath ?? [];
       this.isInAftermath = true;
-      for (const { event, scene } of run.now.scene.won?.aftermath ?? []) {
+      for (const frame of frames) {
+        const { event } = frame;
         if (run.now.old.includes(event.envelope?.id)) run.resend(event.envelope);
+        run.now.isAftermath ||= run.now.event.kind === "duplicate";
+        if (leavesFinale && frame === frames.at(-1) && event.kind === "deliver") {
+          run.now.finale = frame;
+          break;
+        }
         if (milliseconds && this.waiting < 2) {
           this.draw(true);
           await sleep(milliseconds);
           await this.carry(event);
         }
-        run.now.isAftermath ||= run.now.event.kind === "duplicate";
-        run.push(event, { ...scene, won, crashes: run.now.scene.crashes }, "", { isAftermath: true });
+        this.pushAftermath(frame);
       }
       this.isInAftermath = false;
       if (won) run.now.stamp = won.harm || text("broken");
+    }
+
+    pushAftermath({ event, scene }) {
+      const { run, won } = this;
+      run.push(event, { ...scene, won, crashes: run.now.scene.crashes }, "", { isAftermath: true });
+    }
+
+    async deliverFinale() {
+      const { finale, stamp } = this.run.now;
+      if (!finale) return;
+      await this.carry(finale.event);
+      this.pushAftermath(finale);
+      this.run.now.stamp = stamp;
+      this.report();
     }
 
     report() {
@@ -258,7 +294,10 @@
     }
 
     startOver() {
-      if (this.won || this.proof) this.hasGuessedWrongly = false;
+      if (this.won || this.proof) {
+        this.hasGuessedWrongly = false;
+        this.wrongReasons.clear();
+      }
       this.run.truncate(0);
       this.proof = null;
       this.isGuided = this.wasGuided = false;
@@ -284,7 +323,7 @@
     async declare() {
       if (this.options.demandsTest && !this.hasRestarted) return void (this.message = say("testFirst"));
       const { isPuzzle } = this.options;
-      if (isPuzzle && this.movesMade < MOVES_BEFORE_VERDICT) return void (this.message = say("tryFirst", { count: MOVES_BEFORE_VERDICT }));
+      if (this.needsAttempt) return void (this.message = say("tryFirst", { count: MOVES_BEFORE_VERDICT }));
       const advice = await this.adviser.search("");
       this.message = null;
       if (advice.verdict === "breakable") {
@@ -293,11 +332,47 @@
         this.hasGuessedWrongly = true;
       }
       if (advice.verdict === "unknown") this.message = say("unknown", { count: advice.states.toLocaleString("en") });
-      if (advice.verdict !== "safe") return undefined;
+      if (advice.verdict !== "safe" || !(await this.askWhatSavesIt())) return undefined;
       this.proof = advice;
       this.run.job = null;
-      this.report();
-      return this.options.demandsTest || isPuzzle ? this.settle() : undefined;
+      try {
+        if (this.options.demandsTest || isPuzzle) await this.settle();
+      } finally {
+        this.report();
+      }
+      return undefined;
+    }
+
+    /* Ask until the player names the safeguard, and return true, or goes back to the board, and return false. */
+    async askWhatSavesIt() {
+      const { view, wrongReasons } = this;
+      const reasons = (this.options.isPuzzle && this.level.reasons) || [];
+      let chosen;
+      while (reasons.length && (!chosen || chosen.reason.objection)) {
+        if (this.waiting > 1) return false;
+        this.tell(say("chooseReason"));
+        const option = (reason, place) => ({ action: `reason ${place}`, content: dsBoard.reasonOf(reason, wrongReasons.has(reason)), reason });
+        const choice = view.choose(text("whatSavesIt"), reasons.map(option));
+        view.keepInView();
+        if (chosen) view.control(chosen.action).focus({ preventScroll: true }); // so that a screen reader reads the objection
+        chosen = await choice;
+        this.message = null;
+        if (!chosen) return false;
+        if (chosen.reason.objection) wrongReasons.add(chosen.reason);
+      }
+      return true;
+    }
+
+    /* Return the next move of the recovery and its outcome, or nothing if the recovery is complete. */
+    async nextInRecovery() {
+      const { run } = this;
+      const { scene, flying } = run.now;
+      if (scene.recoveryMove === undefined) {
+        const { recovery } = await run.source.advice(this.steps);
+        return recovery && run.find(recovery);
+      }
+      const move = [...flying.map(({ id }) => `deliver ${id}`), scene.recoveryMove].map((key) => run.move(key)).find(Boolean);
+      return move && { move, outcome: move.outcomes[0] ?? { step: "", note: move.note, isIgnored: true } };
     }
 
     /* Continue without further faults to a good end, so that the player sees the protocol recover. */
@@ -311,17 +386,17 @@
       this.isInAftermath = true;
       try {
         for (let count = 0; count < MOST_SETTLING_STEPS; count++) {
-          const { recovery } = await run.source.advice(this.steps);
-          const found = recovery && run.find(recovery);
+          const found = await this.nextInRecovery();
           if (!found) break;
+          const { step } = found.outcome;
           const event = run.eventOf(found.move, found.outcome);
           if (run.now.old.includes(event.envelope?.id)) {
             run.resend(event.envelope);
             run.now.isAftermath = true;
           }
-          const [scene] = await Promise.all([run.source.scene(this.steps + recovery), linger()]);
+          const [scene] = await Promise.all([run.source.scene(this.steps + step), linger()]);
           await this.carry(event);
-          run.push(event, scene, recovery, { isAftermath: true });
+          run.push(event, scene, step, { isAftermath: true });
         }
         if (run.now.isAftermath) await linger();
       } finally {
@@ -352,11 +427,14 @@
         this.resume();
         this.act(() => {
           const won = this.run.frames.findIndex(({ scene }) => scene.won);
+          if (last < this.run.frames.length - 1) this.proof = null;
           if (won < 0 || last < won) this.run.truncate(last);
         });
       };
       this.view.holdFocus();
-      return playFrames(this.view, this.run.numbered, { index, isDiagramInFront, exit: { label: text("takeOver"), go } });
+      const frames = this.run.numbered;
+      if (this.proof) Object.assign(frames.at(-1), { stamp: this.level.triumph || text("held"), isHeld: true });
+      return playFrames(this.view, frames, { index, isDiagramInFront, exit: { label: text("takeOver"), go } });
     }
 
     /* Show what the protocol does when nothing goes wrong. */
@@ -399,8 +477,10 @@
    * link           takes a run, and returns a promise of an address that shares it
    * onward         a button {label, go} to offer after a win
    * reading        a second such button, which leads to the chapter
+   * unguarded      a function that opens the puzzle with the same protocol but no safeguard
    *
-   * A win dispatches the event "boardwon", whose detail says whether it `isSolved` without hints. */
+   * Once its consequences have been shown, a win dispatches the event "boardwon", whose detail says whether
+   * it `isSolved` without hints. */
   dsBoard.play = (place, level, options = {}) => {
     const game = new Game(place, level, options);
     game.draw();

@@ -72,6 +72,14 @@
       return { kind, node, envelope, timer, effects, note, label, missed, isIgnored };
     }
 
+    /* Return whether an event only repeats a request. A crash partway through it then achieves no more than losing
+     * its messages and crashing afterwards. */
+    isRetry({ kind, node, effects }, after) {
+      const card = ({ nodes }) => JSON.stringify(nodes.find(({ id }) => id === node));
+      const onlySends = effects.every((effect) => ["send", "timer"].includes(effect.kind));
+      return this.keepsMessages && kind === "timer" && onlySends && card(this.now.scene) === card(after);
+    }
+
     oldAfter({ kind, envelope, effects, done }) {
       if (!this.keepsMessages) return [];
       if (kind === "duplicate") return this.now.old.filter((id) => id !== envelope.id);

@@ -39,7 +39,7 @@
     get position() {
       const { frames, index } = this;
       const stepOf = (frame) => frame.step ?? frames.indexOf(frame);
-      if (frames[index].isAftermath) return text("afterwards");
+      if (frames[index].isAftermath) return text(frames.at(-1).isHeld ? "recovery" : "afterwards");
       return text("stepOf", { step: stepOf(frames[index]), count: stepOf(frames.findLast(({ isAftermath }) => !isAftermath)) });
     }
 
@@ -146,7 +146,7 @@
         working: event?.node,
         isLively,
         goal: this.goal,
-        stamp: isInvited ? leave("accept", "invitation") : isAtEnd && frame.stamp && el(".verdict", {}, frame.stamp),
+        stamp: isInvited ? leave("accept", "invitation") : isAtEnd && frame.stamp && el(frame.isHeld ? ".verdict.held" : ".verdict", {}, frame.stamp),
         note: [
           el(".telling", {}, el(".position", {}, this.phaseButtons(), heading && [el("b", {}, heading), " "], position, time), said),
           hasList && view.cast.list(event.effects, event.done ?? Infinity),
