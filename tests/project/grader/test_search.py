@@ -60,20 +60,18 @@ def test_one_check_of_every_step_with_several_servers_has_a_search():
     assert searches == [0, 0, 1, 1, 1, 1, 1, 1]
 
 
-def test_the_counterexample_is_the_same_in_every_process(tmp_path):
-    path = tmp_path / "my_store.py"
-    path.write_text(source_of("a restart forgets the pending handoffs"), "utf-8")
+def test_the_search_makes_the_same_calls_in_every_process():
     program = (
-        "import pathlib, sys; from tests.project.grader.test_search import first_failure, search_of;"
-        "print(ascii(first_failure(pathlib.Path(sys.argv[1]), search_of(7)).in_words()))"
+        "import itertools, pathlib, sys\n"
+        "from distlib.project.grader._search.search import Student, search\n"
+        "with Student(pathlib.Path(sys.argv[1])) as student:\n"
+        "    print([student.questions for _ in itertools.islice(search(8, student), 15)])"
     )
+    command = [sys.executable, "-c", program, DESIGN]
     first, second = (
-        subprocess.check_output(
-            [sys.executable, "-c", program, path], cwd=ROOT, env=os.environ | {"PYTHONHASHSEED": seed}
-        )
-        for seed in "12"
+        subprocess.check_output(command, cwd=ROOT, env=os.environ | {"PYTHONHASHSEED": seed}) for seed in "12"
     )
-    assert b"never gets a reply" in first
+    assert first.count(b",") == 14
     assert first == second
 
 
