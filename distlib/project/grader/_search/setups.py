@@ -84,8 +84,9 @@ SETUPS = {
     ],
     8: [
         Setup(1, 4, Family.FAULT, "abc", _SWAPS, longest=0, keys=("xy", "z")),
+        Setup(1, 3, Family.FAULT, "abc", _SWAPS, longest=0, keys=("xz", "y")),
         Setup(3, 14, Family.OWN_MESSAGE, "abc", _SWAPS, longest=0, keys=("x", "y")),
-        Setup(3, 5, Family.FAULT, "abc", _SWAPS, longest=3, keys=("xz", "y")),
+        Setup(3, 3, Family.FAULT, "abc", _SWAPS, longest=3, keys=("xz", "y")),
     ],
 }
 """The setups of each step."""
