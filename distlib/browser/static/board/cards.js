@@ -3,6 +3,7 @@
 (() => {
   const { el, icon, isIcon, text, fill, isStill } = dsBoard;
   const SHADES = 6;
+  const CLOCK = "◔"; // an entry that starts with this stands for something that is running out
   const FEW_TOKENS = 3; // this many fit between the two figures of a stake
 
   const flash = (element, scale = 1.1) => {
@@ -35,12 +36,15 @@
       const plug = others.at(-1)?.matches(".db-crash") && others.pop();
       const badge = el("span.badge", {}, icon(isIcon(node.symbol) ? node.symbol : "server"));
       fill(head, badge, el(".who", {}, el("span.name", {}, node.name), pill(status)), plug);
-      fill(controls, node.figure && el("span.figure", {}, node.figure), others);
-      // A row that has been used keeps its height, so that the card doesn't jump about.
-      if (controls.querySelector(".db-timer")) controls.classList.add("db-used");
+      // A person who is waiting for an unknown figure sees a spinner.
+      const isLoading = node.symbol === "person" && status.tone === "wait" && node.figure?.startsWith("?");
+      fill(controls, node.figure && el(isLoading ? "span.figure.loading" : "span.figure", {}, node.figure), others);
+      // A row with a figure keeps its height when its button goes, so that the card doesn't jump about.
+      if (node.figure && controls.querySelector(".db-timer")) controls.classList.add("db-used");
       if (isLively && this.figure !== node.figure && node.figure) flash(controls.firstChild);
       this.figure = node.figure;
 
+      entries.classList.toggle("db-draining", Boolean(node.entries?.some((box) => box.text.startsWith(CLOCK))));
       const known = node.memory?.length ? node.memory.map(field) : blank(node.isUp ? "empty" : "erased");
       const boxes = node.entries?.length ? node.entries.map(entry) : blank("empty");
       const log = node.isLogOnDisk && el(".entries", {}, boxes);
@@ -53,6 +57,28 @@
         part.hidden = value === null;
         if (fill(part, content) && isLively) flash(part);
       }
+    }
+  };
+
+  /* The padlock of a lock service or a cache. It hangs on the card of the node that their status names as its holder. */
+  dsBoard.Padlock = class {
+    constructor(cards) {
+      this.cards = cards;
+      this.element = el("span.padlock", {}, icon("lock"));
+    }
+
+    draw(nodes, isLively) {
+      const { element } = this;
+      const keeper = nodes.find(({ symbol, isUp, status }) => isUp && (symbol === "lock" || (symbol === "bolt" && status.tone === "wait")));
+      const named = nodes.filter((node) => keeper && node !== keeper && keeper.status.text.includes(node.name));
+      if (named.length !== 1) return element.remove();
+      const card = this.cards.get(named[0].id).element;
+      if (element.parentNode === card) return undefined;
+      const before = (element.isConnected ? element : this.cards.get(keeper.id).element).getBoundingClientRect();
+      card.append(element);
+      const after = element.getBoundingClientRect();
+      const flight = { translate: [`${before.x - after.x}px ${before.y - after.y}px`, "0 0"], scale: [1, 1.7, 1] };
+      return isLively && !isStill() && element.animate(flight, { duration: 800, easing: "ease-in-out" });
     }
   };
 

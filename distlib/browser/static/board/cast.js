@@ -20,6 +20,9 @@
     constructor(nodes) {
       this.ids = nodes.map((node) => node.id);
       this.names = new Map(nodes.map((node) => [node.id, node.name]));
+      // Only some payments have a customer. Its colour comes last, so that the coordinator and the banks keep theirs.
+      const isExtra = (id) => id === "customer" && this.ids.includes("coordinator");
+      this.byHue = this.ids.toSorted((one, other) => isExtra(one) - isExtra(other));
     }
 
     name(id) {
@@ -27,7 +30,7 @@
     }
 
     hue(id) {
-      return this.ids.indexOf(id) % HUES;
+      return this.byHue.indexOf(id) % HUES;
     }
 
     /* Return the fields with which the message table refers to an envelope. */

@@ -1,12 +1,16 @@
-/* The envelopes in flight. Each rests in a slot of a grid between the two rows of cards, so that none covers another,
- * and a wire runs through it from its sender to its receiver. It stays there for as long as there is room. */
+/* The envelopes in flight. Each waits in its receiver's lane, between the two rows of cards, and an arrow leads on from
+ * it. The envelopes of one link queue in the order in which they were sent, with the oldest nearest to the receiver. */
 "use strict";
 (() => {
-  const { el, svg, text, fill, least, isStill } = dsBoard;
+  const { el, svg, fill, isStill } = dsBoard;
   const FLIGHT_MILLISECONDS = 420;
-  const GAP = 12;
-  const FEW = 3; // this many envelopes get another chance at their full size
-  const ORDINALS = ["first", "second", "third"];
+  const GAP = 10; // between two envelopes
+  const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
+  const FEW = 2; // this many envelopes get another chance at their full size
+  const MOST_ABREAST = 3;
+
+  const overlap = (one, other, margin) =>
+    Math.abs(one.x - other.x) < (one.width + other.width) / 2 + margin && Math.abs(one.y - other.y) < (one.height + other.height) / 2 + margin;
 
   dsBoard.Mail = class {
     /* `cardOf` returns the element of a node's card. */
@@ -14,7 +18,7 @@
       Object.assign(this, { stage, network, cast, cardOf });
       this.wires = svg("svg.wires", { "aria-hidden": true });
       this.envelopes = new Map();
-      this.spots = new Map(); // where each message last rested, measured from the centre of the network
+      this.order = []; // the messages' ids, oldest first
       stage.prepend(this.wires);
     }
 
@@ -43,14 +47,9 @@
           arrivals.push(this.envelopes.get(message.id));
         }
         const count = flying.filter(({ id }) => id === message.id).length;
-        const isAmbiguous = flying.some(({ from, to, text }) => from !== message.from && to === message.to && text === message.text);
-        this.envelopes.get(message.id).element.classList.toggle("db-ambiguous", isAmbiguous);
-        const onLink = flying.filter(({ from, to }) => from === message.from && to === message.to);
-        const place = onLink.findIndex(({ id }) => id === message.id);
-        const order = onLink.length > count && text(ORDINALS[place] ?? "later", { count: place + 1 });
-        const badge = [order, count > 1 && `×${count}`].filter(Boolean).join(" ");
-        fill(this.envelopes.get(message.id).element, face(message), badge && el("span.count", {}, badge));
+        fill(this.envelopes.get(message.id).element, face(message), count > 1 && el("span.count", {}, `×${count}`));
       }
+      this.order = [...new Set(flying.map(({ id }) => id))];
       this.arrange(obstacle);
       if (isLively) arrivals.forEach((envelope, place) => this.fly(envelope, { isLeaving: false, delay: 110 * place }));
     }
@@ -62,91 +61,128 @@
       if (wire) for (const element of [wire, this.cardOf(message.to)]) element.classList.add("db-traced");
     }
 
-    /* Return a slot for each envelope, or undefined if there are too few. If `keeps`, none may leave its last spot. */
-    plan(obstacle, keeps) {
-      const area = this.box(this.network);
-      const all = [...this.envelopes.values()];
-      const width = Math.max(...all.map(({ element }) => element.offsetWidth)) + GAP;
-      const height = Math.max(...all.map(({ element }) => element.offsetHeight)) + GAP;
-      const taken = obstacle && !obstacle.hidden ? [this.box(obstacle)] : [];
-      const isFree = ({ x, y }, size) =>
-        taken.every((box) => Math.abs(x - box.x) >= (size.width + box.width) / 2 + 4 || Math.abs(y - box.y) >= (size.height + box.height) / 2 + 4);
-      const [columns, rows] = [area.width / width, (area.height - GAP) / height].map((count) => Math.max(1, Math.floor(count)));
-      const grid = Array.from({ length: columns * rows }, (_, cell) => ({
-        x: area.x + (area.width * ((cell % columns) + 0.5 - columns / 2)) / columns,
-        y: area.y + height * (Math.floor(cell / columns) + 0.5 - rows / 2),
-      }));
+    /* Return the lanes that hold envelopes. `side` is -1 for the upper row of cards, and 1 for the lower row. */
+    lanes(area) {
+      const cards = this.cast.ids.map((id) => ({ id, ...this.box(this.cardOf(id)) }));
+      const lanes = new Map();
+      for (const envelope of this.order.map((id) => this.envelopes.get(id)).filter(Boolean)) {
+        const card = cards.find(({ id }) => id === envelope.message.to);
+        const side = Math.sign(card.y - area.y);
+        const neighbours = cards.filter(({ x, y }) => Math.sign(y - area.y) === side && Math.abs(x - card.x) > 1);
+        const room = Math.min(2 * (area.width / 2 - Math.abs(card.x - area.x)) + GAP, ...neighbours.map(({ x }) => Math.abs(x - card.x)));
+        const key = `${side} ${Math.round(card.x)}`;
+        if (!lanes.has(key)) lanes.set(key, { x: card.x, side, room, queue: [] });
+        lanes.get(key).queue.push(envelope);
+      }
+      return [...lanes.values()];
+    }
+
+    /* Return the envelopes of a lane by their places in it. If `keeps`, they don't close up when one of them has left. */
+    places(queue, keeps) {
+      const places = [];
+      const last = new Map(); // the place of each sender's newest envelope
+      for (const envelope of queue) {
+        let place = Math.max((last.get(envelope.message.from) ?? -1) + 1, (keeps && envelope.slot?.place) || 0);
+        const isReserved = () => keeps && !envelope.slot && queue.some(({ slot }) => slot?.place === place);
+        while (places[place] || isReserved()) place++;
+        places[place] = envelope;
+        last.set(envelope.message.from, place);
+      }
+      return places;
+    }
+
+    /* Return a slot for each envelope, or undefined if they don't fit with at most `abreast` side by side in a lane. */
+    layOut(area, lanes, taken, { abreast, keeps, lead }) {
       const slots = new Map();
-      for (const envelope of all) {
-        const size = { width: envelope.element.offsetWidth, height: envelope.element.offsetHeight };
-        const spot = this.spots.get(envelope.message.id);
-        const leeway = Math.max(0, (area.height - size.height) / 2 - 4);
-        const before = spot && { x: area.x + spot.x, y: area.y + Math.max(-leeway, Math.min(leeway, spot.y)) };
-        const wish = before ?? this.wish(envelope.message, area);
-        const stays = keeps && before && isFree(before, size);
-        const slot = stays ? before : least(grid.filter((cell) => isFree(cell, size)), ({ x, y }) => (x - wish.x) ** 2 + (y - wish.y) ** 2);
-        if (!slot) return undefined;
-        slots.set(envelope, slot);
-        taken.push({ ...slot, ...size });
+      for (const { x, side, room, queue } of lanes) {
+        const places = this.places(queue, keeps);
+        const { width } = queue[0].size;
+        const height = Math.max(...queue.map(({ size }) => size.height));
+        const columns = Math.max(1, Math.min(abreast, places.length, Math.floor(room / (width + GAP))));
+        for (const envelope of queue) {
+          const place = places.indexOf(envelope);
+          const depth = lead + Math.floor(place / columns) * (height + GAP) + height / 2;
+          const across = ((place % columns) - (columns - 1) / 2) * (width + GAP);
+          const ahead = places.findLast((other, before) => other && before < place && (place - before) % columns === 0);
+          const slot = { x: x + across, y: area.y + side * (area.height / 2 - depth), ...envelope.size, place, side, ahead };
+          if (depth + height / 2 > area.height - 6 || [...taken, ...slots.values()].some((other) => overlap(slot, other, 3))) return undefined;
+          slots.set(envelope, slot);
+        }
       }
       return slots;
     }
 
-    /* Return the best place for an envelope: on its route, and nearer to its receiver than to its sender. */
-    wish(message, area) {
-      const [from, to] = [message.from, message.to].map((id) => this.box(this.cardOf(id)));
-      const side = Math.sign(from.y - area.y) + Math.sign(to.y - area.y); // nonzero if both cards are in one row
-      return { x: 0.3 * from.x + 0.7 * to.x, y: area.y + (side * area.height) / 8 + 10 * Math.sign(to.y - area.y) };
+    /* Return the roomiest layout that fits the network as it is, or undefined if none does. */
+    plan(obstacle) {
+      const area = this.box(this.network);
+      const lanes = this.lanes(area);
+      for (const { room, queue } of lanes) for (const { element } of queue) element.style.maxWidth = `${room - GAP}px`;
+      for (const envelope of this.envelopes.values()) envelope.size = { width: envelope.element.offsetWidth, height: envelope.element.offsetHeight };
+      const taken = obstacle.hidden ? [] : [this.box(obstacle)];
+      for (let abreast = 1; abreast <= MOST_ABREAST; abreast++) {
+        for (const keeps of [true, false]) {
+          for (let lead = MOST_LEAD; lead >= LEAST_LEAD; lead -= GAP) {
+            const slots = this.layOut(area, lanes, taken, { abreast, keeps, lead });
+            if (slots) return slots;
+          }
+        }
+      }
+      return undefined;
     }
 
-    /* Give each envelope a slot. If there are too few, shrink the envelopes, then move them, and then make the network
-     * taller. It stays tall until it is empty, unless the to-do list needs the room. */
+    /* Give each envelope a slot. If they don't fit, flatten the envelopes, and then make the network taller. */
     arrange(obstacle) {
       const { network, envelopes } = this;
-      const isResized = this.width !== network.offsetWidth;
+      if (this.width !== network.offsetWidth || envelopes.size <= FEW) network.classList.remove("db-crowded");
       this.width = network.offsetWidth;
-      if (isResized) this.spots.clear();
-      if (isResized || envelopes.size <= FEW) network.classList.remove("db-crowded");
-      if (isResized || !envelopes.size || this.isSharingStage !== (obstacle.parentNode === this.stage && !obstacle.hidden)) network.style.minHeight = "";
-      this.isSharingStage = obstacle.parentNode === this.stage && !obstacle.hidden;
+      network.style.minHeight = "";
       if (!envelopes.size || !network.offsetWidth) return this.wires.replaceChildren();
-      let slots = this.plan(obstacle, true);
+      let slots = this.plan(obstacle);
       if (!slots) network.classList.add("db-crowded");
-      for (let tries = 0; !slots && tries < 100; tries++) {
-        if (tries) network.style.minHeight = `${network.offsetHeight + 24}px`;
-        slots = this.plan(obstacle, true) ?? this.plan(obstacle, false);
+      for (let tries = 0; !slots && tries < 200; tries++) {
+        if (tries) network.style.minHeight = `${network.offsetHeight + GAP}px`;
+        slots = this.plan(obstacle);
       }
       const area = this.box(network);
-      for (const envelope of envelopes.values()) {
-        const { element, message } = envelope;
-        const slot = (envelope.slot = slots?.get(envelope) ?? area);
-        this.spots.set(message.id, { x: slot.x - area.x, y: slot.y - area.y });
-        element.style.left = `${slot.x - area.x + (area.width - element.offsetWidth) / 2}px`;
-        element.style.top = `${slot.y - area.y + (area.height - element.offsetHeight) / 2}px`;
+      for (const [envelope, slot] of slots ?? []) {
+        envelope.slot = slot;
+        envelope.element.style.left = `${slot.x - area.x + (area.width - slot.width) / 2}px`;
+        envelope.element.style.top = `${slot.y - area.y + (area.height - slot.height) / 2}px`;
       }
-      this.wires.replaceChildren(...[...envelopes.values()].map((envelope) => this.wire(envelope)));
+      const placed = [...(slots?.keys() ?? [])];
+      this.wires.replaceChildren(...placed.map((envelope) => this.wire(envelope, obstacle.hidden ? undefined : this.box(obstacle))));
+      for (const envelope of placed) envelope.behind.classList.toggle("db-blocked", this.isBlocked(envelope, placed));
     }
 
-    /* Return the wire of an envelope, and keep its two halves for the envelope to fly along. */
-    wire(envelope) {
+    /* Return whether the wire from an envelope's sender runs behind another envelope. */
+    isBlocked(envelope, all) {
+      const { behind } = envelope;
+      const length = behind.getTotalLength();
+      return Array.from({ length: 16 }, (_, step) => behind.getPointAtLength((length * step) / 15)).some(({ x, y }) =>
+        all.some((other) => other !== envelope && overlap({ x, y, width: 0, height: 0 }, other.slot, 3)),
+      );
+    }
+
+    /* Return the wire of an envelope, and keep its two halves for the envelope to fly along. Its arrow stops at whatever
+     * comes first: the next envelope in the lane, the obstacle or the receiver. */
+    wire(envelope, obstacle) {
       const { message, slot } = envelope;
-      const port = (id, shift) => {
-        const card = this.box(this.cardOf(id));
-        const inward = Math.sign(slot.y - card.y);
-        const reach = 0.36 * card.width;
-        const x = card.x + Math.max(-reach, Math.min(reach, (slot.x - card.x) / 3)) + shift;
-        return { x, y: card.y + inward * (card.height / 2 + 3), inward };
-      };
-      const shift = message.from === message.to ? 20 : 0;
-      const [from, to] = [port(message.from, -shift), port(message.to, shift)];
-      const half = (end) => {
-        const bend = from.inward === to.inward ? `${(end.x + slot.x) / 2},${slot.y}` : `${(end.x + slot.x) / 2},${(end.y + 3 * slot.y) / 4}`;
-        return svg("path.wire", { d: `M${slot.x},${slot.y}C${bend} ${end.x},${(end.y + slot.y) / 2} ${end.x},${end.y + 6 * end.inward}` });
-      };
-      Object.assign(envelope, { behind: half(from), ahead: half(to) });
-      envelope.behind.classList.add("db-behind");
-      const tip = svg("path.tip", { d: `M${to.x},${to.y}l-6,${10 * to.inward}h12z` });
-      return svg("g", { "data-hue": this.cast.hue(message.from) }, envelope.behind, envelope.ahead, tip);
+      const { x, y, side } = slot;
+      const [from, to] = [message.from, message.to].map((id) => this.box(this.cardOf(id)));
+      const within = (card, wish) => card.x + Math.max(-0.4 * card.width, Math.min(0.4 * card.width, wish - card.x));
+      const inward = Math.sign(y - from.y);
+      const start = { x: within(from, message.from === message.to ? x - 30 : (2 * from.x + x) / 3), y: from.y + inward * (from.height / 2 + 3) };
+      const bend = inward === side ? `${x},${(start.y + y) / 2}` : `${start.x},${y}`;
+      envelope.behind = svg("path.wire.behind", { d: `M${x},${y}C${bend} ${start.x},${(start.y + y) / 2} ${start.x},${start.y}` });
+      envelope.ahead = svg("path.flight", { d: `M${x},${y}L${within(to, x)},${to.y - (side * to.height) / 2}` });
+
+      const isInTheWay = obstacle && Math.abs(obstacle.x - x) < obstacle.width / 2 && (obstacle.y - y) * (to.y - obstacle.y) > 0;
+      const stop = slot.ahead?.slot ?? (isInTheWay ? obstacle : to);
+      const end = { x: within(stop, x), y: stop.y - side * (stop.height / 2 + 1) };
+      const shaft = svg("path.wire", { d: `M${x},${y}L${end.x},${end.y - 8 * side}` });
+      const tip = svg("path.tip", { d: `M${end.x},${end.y}l-7,${-10 * side}h14z`, "data-hue": this.cast.hue(message.to) });
+      shaft.dataset.hue = tip.dataset.hue;
+      return svg("g", { "data-hue": this.cast.hue(message.from) }, envelope.behind, envelope.ahead, shaft, tip);
     }
 
     fly({ element, slot, behind, ahead }, { isLeaving, delay = 0 }) {

@@ -1,9 +1,9 @@
 /* The layout of the board. It draws whatever play.js or watch.js gives it, and knows nothing about the rules. */
 "use strict";
 (() => {
-  const { el, text, fill, Cast, Card, Mail, drawStake, drawDiagram, isStill } = dsBoard;
+  const { el, text, fill, Cast, Card, Padlock, Mail, drawStake, drawDiagram, isStill } = dsBoard;
 
-  const NARROW_PIXELS = 640; // as in board.css
+  const [NARROW_PIXELS, WIDE_PIXELS] = [640, 960]; // as in board.css
   const CONFETTI = 36;
   const [HEADER_PIXELS, FOOT_PIXELS] = [54, 6]; // the parts of the window that the board keeps clear of
 
@@ -33,6 +33,7 @@
       this.table = el(".table", {}, this.stake, arena, this.note, this.todo, this.tools);
       this.root = el(".layout", {}, this.brief, this.table, this.reader);
       this.mail = new Mail(this.stage, this.network, this.cast, (id) => this.cards.get(id).element);
+      this.padlock = new Padlock(this.cards);
       place.replaceChildren(el(".board", { role: "group", "aria-label": level.title || text("board") }, this.root));
       new ResizeObserver(() => requestAnimationFrame(() => this.arrange())).observe(this.stage);
       document.fonts?.ready.then(() => this.arrange());
@@ -55,16 +56,17 @@
       this.isPressed = false;
     }
 
-    /* Scroll as little as possible to show the goal, the stage and the controls, and the story too if there is room. */
+    /* Scroll to show the stage and the controls and, if there is room, the goal, the highlighted rule and the story. If the
+     * story doesn't fit, the first part that does goes right under the header, so that no line is cut in half. */
     bringIntoView() {
       const { bottom } = this.root.getBoundingClientRect();
-      const starts = [this.root, this.brief.querySelector(".db-goal"), this.table].filter((part) => part?.offsetHeight);
+      const starts = [this.root, ...this.brief.querySelectorAll(".db-rule, .db-goal"), this.table].filter((part) => part.offsetHeight);
       const fits = (part) => bottom - part.getBoundingClientRect().top <= innerHeight - HEADER_PIXELS - FOOT_PIXELS;
       const start = starts.find(fits);
       if (!start) return;
       const isAbove = start.getBoundingClientRect().top < HEADER_PIXELS - 1;
       const behavior = isStill() ? "instant" : "smooth";
-      if (isAbove) start.scrollIntoView({ block: "start", behavior });
+      if (isAbove || start !== this.root) start.scrollIntoView({ block: "start", behavior });
       else if (bottom > innerHeight) this.root.scrollIntoView({ block: "end", behavior });
     }
 
@@ -76,7 +78,9 @@
     face({ text: words, detail, from, to }) {
       const sender = el("span.sender", {}, text("sender", { from: this.cast.name(from) }));
       const addressee = el("span.addressee", { "data-hue": this.cast.hue(to) }, text("addressee", { to: this.cast.name(to) }));
-      return [el("b", {}, words), detail && el("span.detail", { title: detail }, detail), sender, addressee];
+      const ends = [from, to].map((id) => el("span", { "data-hue": this.cast.hue(id), "data-name": this.cast.name(id) }));
+      const route = el("span.route", { "aria-hidden": true }, ends); // replaces those two lines on a flattened envelope
+      return [el("b", {}, words), detail && el("span.detail", { title: detail }, detail), sender, addressee, route];
     }
 
     /* Return the story, in which the rule that the puzzle turns on is highlighted. */
@@ -116,6 +120,7 @@
       if (mood === "fresh" || mood === "demo") this.table.style.minHeight = "";
       drawStake(this.stake, scene, level.claims ?? [], isLively);
       for (const node of scene.nodes) this.cards.get(node.id).draw(node, buttons?.(node), { isWorking: node.id === working, isLively });
+      this.padlock.draw(scene.nodes, isLively);
       fill(this.stamp, stamp);
       fill(this.note, note);
       fill(this.todo, todo);
@@ -134,8 +139,8 @@
 
     /* Once the table has grown, keep it from shrinking, so that the buttons below it stay where they are. */
     holdHeight() {
-      const goal = this.brief.querySelector(".db-goal")?.offsetHeight ?? 0;
-      const room = innerHeight - HEADER_PIXELS - 3 * FOOT_PIXELS - goal;
+      const above = [...this.brief.querySelectorAll(".db-rule, .db-goal")].reduce((sum, part) => sum + part.offsetHeight + FOOT_PIXELS, 0);
+      const room = innerHeight - HEADER_PIXELS - 2 * FOOT_PIXELS - above;
       this.table.style.minHeight = `${Math.min(room, this.table.offsetHeight)}px`;
     }
 
@@ -151,12 +156,13 @@
       (this.control(this.wanted) ?? others[0])?.focus({ preventScroll: true });
     }
 
-    /* Put the to-do list near its card: in a row of the stage if the board is narrow, and floating if it is wide. */
+    /* Put the to-do list beside its card if there is room. Otherwise it gets a row of the stage, or goes below the stage. */
     placeTodo(id) {
-      const inStage = this.level.top.includes(id) ? this.network : this.stage.lastElementChild;
-      const following = this.root.offsetWidth < NARROW_PIXELS ? inStage : this.tools;
-      if (this.todo.nextElementSibling !== following) following.before(this.todo);
+      const width = this.root.offsetWidth;
       const isAlone = this.level.top.length === 1 && this.level.top[0] === id;
+      const inStage = this.level.top.includes(id) ? this.network : this.stage.lastElementChild;
+      const following = width < NARROW_PIXELS || (width >= WIDE_PIXELS && !isAlone) ? inStage : this.tools;
+      if (this.todo.nextElementSibling !== following) following.before(this.todo);
       const isOnTheLeft = this.mail.box(this.cards.get(id).element).x < this.stage.offsetWidth / 2 - 1;
       Object.assign(this.todo.dataset, { hue: this.cast.hue(id), place: isAlone ? "top" : isOnTheLeft ? "left" : "right" });
     }
