@@ -208,6 +208,16 @@ def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(
     assert page.locator(".solved").count() == 1
 
 
+def test_a_retry_runs_without_a_to_do_list(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-deaf-bank]")
+    board.scroll_into_view_if_needed()
+    for action in ("deliver customer>coordinator", "all", "deliver coordinator>p1", "all", "timer p1"):
+        board.locator(f"[aria-busy=false] [data-do^='{action}']").click()
+    board.locator(".db-said", has_text="Time out: ask").wait_for()
+    assert not board.locator(".db-todo").is_visible()
+
+
 def test_wrongly_saying_that_nobody_can_break_it_keeps_the_moves_and_costs_a_star(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-file-moves]")

@@ -123,7 +123,8 @@ book.levels = {};
   };
   document.addEventListener("boardwon", ({ target, detail }) => {
     if (target.closest(".puzzle") && detail.isSolved) book.store.set(SOLVED + target.closest("section").id, true);
-    target.closest(".puzzle")?.closest("section").querySelector(".why")?.setAttribute("hidden", ""); // the board has just explained it
+    // The board has just given its explanation, so the page's own waits until the next visit.
+    target.closest(".puzzle")?.closest("section").querySelector(":scope:not(.solved) > .why")?.setAttribute("hidden", "");
     if (target.closest(".cover")) {
       book.store.set(SOLVED + target.dataset.shown, true);
       target.querySelector(".board-levels [aria-current=true]")?.classList.add("is-solved");
