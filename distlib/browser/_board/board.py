@@ -58,7 +58,7 @@ class Board(Game):
         self._followed: str | None = None
         self._known_steps: dict[int, list[Step]] = {}
         self.painter = Painter(self.display, self.space.names)
-        self._recovery = Recovery(self)
+        self._recovery = Recovery(self, self.display)
         self._learn()
 
     def _learn(self) -> None:

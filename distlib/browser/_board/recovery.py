@@ -4,12 +4,10 @@ from __future__ import annotations
 
 from collections import deque
 from functools import cache
-from typing import TYPE_CHECKING
 
+from distlib.browser._board.display import Display
+from distlib.browser.game import Game
 from distlib.runtimes.trace import Kind
-
-if TYPE_CHECKING:
-    from distlib.browser._board.board import Board
 
 MOST_STATES = 5_000
 
@@ -17,8 +15,8 @@ MOST_STATES = 5_000
 class Recovery:
     """Searches a board's states for the nearest good end."""
 
-    def __init__(self, board: Board) -> None:
-        self._board = board
+    def __init__(self, board: Game, display: Display) -> None:
+        self._board, self._display = board, display
         self._following = cache(self._without_faults)
         # A goal says what a good end is. Without one, the protocol should also have run out of things to do.
         ends = [self._looks_well, self._is_running]
@@ -57,7 +55,7 @@ class Recovery:
         """Return whether, in addition, neither a card nor the stake shows that something is pending."""
         if not self._is_running(state):
             return False
-        display, world = self._board.display, self._board.space.world(state)
+        display, world = self._display, self._board.space.world(state)
         stake = display.stake(world)
         is_waiting = any(display.status(name, world).tone == "wait" for name in world.nodes)
         return not is_waiting and (stake is None or stake.tone in ("good", "calm"))
