@@ -32,7 +32,8 @@ def echo_port() -> Iterator[int]:
 
     threading.Thread(target=accept, daemon=True).start()
     yield int(listener.getsockname()[1])
-    listener.shutdown(socket.SHUT_RDWR)
+    with contextlib.suppress(OSError):  # Linux needs this to wake the thread, and other systems refuse it.
+        listener.shutdown(socket.SHUT_RDWR)
     listener.close()
 
 
