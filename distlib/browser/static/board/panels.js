@@ -52,7 +52,7 @@
   const finalEnvelope = (game, message) => {
     const { run, view } = game;
     const about = view.cast.about(message, { inFull: true });
-    if (message.id !== run.now.finale.event.envelope.id) return el(".letter", { role: "img", "aria-label": text("inFlight", about) }, view.face(message));
+    if (message.id !== run.now.finale.event.envelope.id) return el(".letter.spent", { role: "img", "aria-label": text("inFlight", about) }, view.face(message));
     const attributes = { type: "button", "data-do": "finale", "aria-label": text("deliver", about) };
     return el("button.letter", { ...attributes, click: () => game.act(() => game.deliverFinale()) }, view.face(message));
   };

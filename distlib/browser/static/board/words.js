@@ -101,7 +101,7 @@ dsBoard.WORDS = {
 
   // Hints and verdicts
   pressAgain: "Press *Hint* again to see the best next move, if there is one.",
-  pressAgainAndPay: "For two stars, press *Hint* again to see the best next move, if there is one.",
+  pressAgainAndPay: "Another *Hint* costs two stars, and shows the best next move if there is one.",
   oneMove: "You can win in *one move*. Follow the gold ring.",
   moves: "You can win in *{count} moves*. Follow the gold ring.",
   hintIs: "Hint: {move}",
@@ -136,7 +136,7 @@ dsBoard.WORDS = {
   violated: "The claim “{name}” no longer holds.",
   stuck: "The goal “{name}” can never be reached now.",
   aftermath: "You’ve done enough. Now watch the consequences.",
-  finale: "Nothing can save it now. Deliver the last envelope, and see the damage.",
+  finale: "Nothing can save it now. Deliver the highlighted envelope, and see the damage.",
   settling: "You’re right. The faults stop here, so watch the protocol finish the job.",
   usedHint: "You used a hint. To solve the puzzle, start over and win without one.",
   replay: "Replay with diagram",
