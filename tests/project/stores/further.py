@@ -273,7 +273,7 @@ class Server(Node):
 
     def put(self, now, swap):
         serial, _ = now.swapped.get(swap.client, (0, ""))
-        if serial >= swap.serial:
+        if serial >= swap.serial or not self.has(now, swap.key):
             return now
         done = swap.serial, now.texts.get(swap.key, "")
         return replace(now, texts=now.texts | {swap.key: swap.text}, swapped=now.swapped | {swap.client: done})
@@ -292,7 +292,9 @@ class Server(Node):
             return self, ()
         if serial == swap.serial:
             return self, (Send(other, Swapped(swap, text)),)
-        return self.write_once("", "put", swap.key, swap)
+        if not self.has(self.now, swap.key):  # The key is locked, and a retransmission will try again.
+            return self, ()
+        return self.write("", Request(0, ("put", swap.key, swap)))
 
     def on_swapped(self, other, swap, text):
         if self.role != "leader" or self.now.held.get(swap.mine) != swap:
