@@ -47,7 +47,7 @@ class Busy(tpc.Coordinator):
 
     def go_on(self, node, effects):
         begin = tpc.Begin(f"t{len(node.log) + 1}", Map(p1=-1, p2=1))
-        return node, (*effects, Send("coordinator", begin)) if len(node.log) < 50 else effects
+        return node, (*effects, Send("coordinator", begin)) if len(node.log) < 100 else effects
 
 
 def test_transfers_stay_atomic_when_every_node_is_killed_repeatedly(start_method):
@@ -57,7 +57,7 @@ def test_transfers_stay_atomic_when_every_node_is_killed_repeatedly(start_method
     last_effects = [10 * number + dice.randrange(10) for number in range(1, 18)]
     faults = [CrashAfterEffect(name, number, restart_after_seconds=0.0) for name in nodes for number in last_effects]
     run = deploy(nodes, faults=faults, until_seconds=300)
-    ends = [{*tpc.ends(run, f"t{number}").values()} for number in range(1, 51)]
+    ends = [{*tpc.ends(run, f"t{number}").values()} for number in range(1, 101)]
     assert {"committed"} in ends
     assert {"aborted"} in ends
     crashes = run.trace.of(Kind.CRASH)
