@@ -33,7 +33,7 @@ SEARCHED_AS = {
         "Ricart-Agrawala", "Maekawa", "token ring",
     ),
     "consistency/voting": ("投票算法", "quorum", "R + W > N", "CRAQ", "weighted voting"),
-    "consistency/consensus": ("共识", "Raft"),
+    "consistency/consensus": ("共识", "Raft", "election restriction"),
     "consistency/paxos": (
         "Paxos", "Multi-Paxos", "Flexible Paxos", "synod", "proposal number", "dueling proposers", "LWT",
     ),
