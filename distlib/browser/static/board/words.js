@@ -101,7 +101,7 @@ dsBoard.WORDS = {
 
   // Hints and verdicts
   pressAgain: "Press *Hint* again to see the best next move, if there is one.",
-  pressAgainAndPay: "Another *Hint* costs two stars, and shows the best next move if there is one.",
+  pressAgainAndPay: "Press *Hint* again to see the best next move, if there is one. That costs two stars.",
   oneMove: "You can win in *one move*. Follow the gold ring.",
   moves: "You can win in *{count} moves*. Follow the gold ring.",
   hintIs: "Hint: {move}",
