@@ -83,7 +83,7 @@ class _Branches(Story):
             case snapshot.Marker() | "look" if node.recorded is None:
                 return f"{branch} notes ${node.balance}, and sends markers so that the others count too."
             case snapshot.Marker():
-                return f"{branch} ticks {sender} off, and won’t count any more money from there."
+                return f"{branch} checks {sender} off its list, and won’t count any more money from there."
             case (_, amount) if node.recorded is None:
                 return f"The ${amount} is now in an envelope, and in nobody’s balance."
             case (_, amount):

@@ -72,13 +72,13 @@ class _Chat(Story):
         if _dinner(new):
             return f"Both friends have been in touch, and pizza goes first, so {friend} leaves for the pizzeria."
         if _is_misled(new) and not _is_misled(old):
-            return "That overtook Bob’s “Pizza”! The phone ticks Bob off, and assumes that he suggested nothing."
+            return "That overtook Bob’s “Pizza”! The phone checks Bob off its list, as if he had no suggestion."
         if isinstance(step.subject, Post):
             missing = next(other for other in new.others if other not in new.heard).title()
             return f"The phone tells everyone that it got this, but holds it back until it hears from {missing}."
         if step.source in old.heard:
             return f"The phone had already heard from {sender}, so it keeps waiting."
-        return f"The phone ticks {sender} off, because any message will do."
+        return f"The phone checks {sender} off its list, because any message will do."
 
     def stake(self, world: World) -> Stake:
         pizza, sushi = _diners(world, "Pizza"), _diners(world, "Sushi")
