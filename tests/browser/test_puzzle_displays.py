@@ -96,6 +96,34 @@ def test_only_an_unbreakable_puzzle_asks_what_saves_it_and_one_of_three_answers_
     assert not display.unguarded or tour(display.unguarded).wins
 
 
+def completed_in(scene: Json) -> set[int]:
+    """Return the numbers of the experiments that some move of a scene completes."""
+    outcomes = [outcome for move in scene["moves"] for outcome in move["outcomes"]]
+    events = [*scene["moves"], *outcomes, *(cut for outcome in outcomes for cut in outcome["cuts"])]
+    return {number for event in events for number in event.get("experiments", ())}
+
+
+@pytest.mark.parametrize("name", [*PUZZLES][1:])
+def test_a_puzzle_has_three_experiments_that_can_all_be_done_before_the_game_is_over(name):
+    board, left = tour(name).board, {0, 1, 2}
+    assert len(board.display.experiments) == len(left)
+    states = [*board.space.initial()]
+    seen = set(states)
+    for state in states:
+        scene = board._scene(board._position(None, state), is_opening=False)
+        if not (left := left - completed_in(scene)):
+            break
+        new = {step.state for step in board._steps(state) if scene["moves"]} - seen
+        seen |= new
+        states += sorted(new)
+    assert not left
+
+
+@pytest.mark.parametrize("name", [*PUZZLES][1:])
+def test_the_results_of_the_experiments_do_not_reveal_whether_a_puzzle_can_be_broken(name):
+    assert {experiment.is_blocked for experiment in DISPLAYS[name].experiments} == {False, True}
+
+
 def test_the_cache_shows_who_holds_its_lock_and_who_is_refused_when_bob_is_locked_out():
     wins = tour("a page for two").wins
     assert wins

@@ -291,6 +291,7 @@ class Board(Game):
                 done = sum(place < move.reaction.applied for place in _listed(_script(move)))
                 disk = self.display.disk(step.name, move.reaction.local.saved)
                 cut = {"done": done, "step": step.letters, "disk": disk, "isBorrowed": own is None}
+                cut["experiments"] = self._completed(self._happening(state, move, step.state))
                 found[self._key(move), _script(move)].append(cut)
         return found
 
@@ -304,12 +305,7 @@ class Board(Game):
 
     def _told(self, state: int, step: Step) -> Json:
         """Return a step's effects and the display's explanation of it."""
-        move, script, space = step.move, _script(step.move), self.space
-        source, subject = self._message_of(move) if move.event in (Kind.DELIVER, Kind.LOSE) else (None, move.subject)
-        is_unchanged = space.local(move.node, state) == space.local(move.node, step.state)
-        is_ignored = move.event is Kind.DELIVER and is_unchanged and not script
-        worlds = space.world(state), space.world(step.state)
-        note = self.display.explain(Happening(move.event, step.name, subject, source, *worlds, is_ignored))
+        script, happening = _script(step.move), self._happening(state, step.move, step.state)
         effects: list[Json] = [
             {"kind": "other", "text": _branch(each)} if _is_branch(each) else self.painter.effect(step.name, each)
             for each in (script[place] for place in _listed(script))
@@ -318,9 +314,25 @@ class Board(Game):
         for earlier, later in pairwise(saves):
             later["isRepeat"] = earlier["disk"] == later["disk"]
         for effect in effects:
-            if effect["kind"] == "timer" and space.rules.timers == 0:
+            if effect["kind"] == "timer" and self.space.rules.timers == 0:
                 effect["isIdle"] = True
-        return {"effects": effects, "note": note, "isIgnored": is_ignored}
+        return {"effects": effects, "isIgnored": happening.is_ignored, **self._explained(happening)}
+
+    def _happening(self, before: int, move: Move, after: int) -> Happening:
+        """Return a move between two states in the form in which a display reads it."""
+        space = self.space
+        source, subject = self._message_of(move) if move.event in (Kind.DELIVER, Kind.LOSE) else (None, move.subject)
+        is_unchanged = space.local(move.node, before) == space.local(move.node, after)
+        is_ignored = move.event is Kind.DELIVER and is_unchanged and not _script(move)
+        worlds = space.world(before), space.world(after)
+        return Happening(move.event, space.names[move.node], subject, source, *worlds, is_ignored)
+
+    def _explained(self, happening: Happening) -> Json:
+        return {"note": self.display.explain(happening), "experiments": self._completed(happening)}
+
+    def _completed(self, happening: Happening) -> list[int]:
+        """Return the numbers of the experiments that a step completes."""
+        return [number for number, each in enumerate(self.display.experiments) if each.is_done_by(happening)]
 
     def _ignored(self, state: int) -> Iterator[Json]:
         """Yield the deliveries that change nothing. A search omits them if messages may arrive any number of times."""
@@ -331,8 +343,8 @@ class Board(Game):
         for source, target, message in (*world.in_flight, *self._lies()):
             key = f"deliver {source}>{target} {words(message)}"
             if key not in handled and world.nodes[target] is not None:
-                note = self.display.explain(Happening(Kind.DELIVER, target, message, source, world, world, True))
-                yield {"key": key, "kind": "deliver", "node": target, "outcomes": [], "note": note}
+                explained = self._explained(Happening(Kind.DELIVER, target, message, source, world, world, True))
+                yield {"key": key, "kind": "deliver", "node": target, "outcomes": [], **explained}
 
     # Runs that the board plays by itself ------------------------------------------------------------------------------
 

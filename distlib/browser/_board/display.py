@@ -11,7 +11,7 @@ Label(text='Vote', tone='calm', detail='transfer: t1, answer: yes')
 from __future__ import annotations
 
 import re
-from collections.abc import Hashable, Sequence
+from collections.abc import Callable, Hashable, Sequence
 from dataclasses import fields, is_dataclass
 from typing import Any, NamedTuple
 
@@ -19,7 +19,7 @@ from distlib.figures.wording import words
 from distlib.node import World, spaced
 from distlib.runtimes.trace import Kind
 
-__all__ = ["Display", "Entry", "Happening", "Label", "Reason", "Stake", "Token", "plain"]
+__all__ = ["Display", "Entry", "Experiment", "Happening", "Label", "Reason", "Stake", "Token", "plain"]
 
 _SYMBOLS = {
     **dict.fromkeys(("client", "customer", "reader", "writer", "producer", "ann", "bob", "cat"), "person"),
@@ -95,6 +95,19 @@ class Happening(NamedTuple):
     is_ignored: bool = False
 
 
+class Experiment(NamedTuple):
+    """Something for the player to try, and the `finding` that replaces it once a step has done it.
+
+    An experiment `is_blocked` if the protocol copes with it. Every puzzle has both kinds, so that the results
+    don't reveal whether it can be broken.
+    """
+
+    text: str
+    finding: str
+    is_done_by: Callable[[Happening], object]
+    is_blocked: bool = False
+
+
 def plain(value: object) -> str:
     """Format a value for a card, using its own `__str__` if that is free of Python's punctuation."""
     has_own_text = type(value).__str__ is not object.__str__ and not isinstance(value, bool | float)
@@ -119,6 +132,8 @@ class Display:
     """A caption for a run without faults. If there is one, the board offers to show that run first."""
     normal_timers: Sequence[tuple[str, Hashable]] = ()
     """The (node, timer) pairs that fire in that run, one each time that no message is in flight."""
+    experiments: Sequence[Experiment] = ()
+    """Three things to try, in an order that teaches the protocol's rules."""
     hint: str = ""
     """A nudge that is shown before the board gives away any moves."""
     why: str = ""
@@ -179,7 +194,7 @@ class Display:
         return Label(spaced(type(message).__name__).capitalize(), detail=detail)
 
     def timer(self, name: str, timer: Hashable) -> str:
-        """Return the label of the button that fires a timer."""
+        """Return the label of the button that fires a timer, or an empty string if the timer never does anything."""
         return f"Timer: {words(timer)}"
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -212,6 +227,10 @@ class Display:
         Override this if the shortest recovery, which the board plays by default, would rely on duplicate messages.
         """
         return None
+
+    def is_redundant(self, message: Any) -> bool:
+        """Return whether a message only prompts what a button does too, so that the board can leave it out of sight."""
+        return False
 
     def brings_bad_news(self, target: str, message: Any) -> bool:
         """Return whether this message tells the victim about the harm, so that the board delivers it after a win."""

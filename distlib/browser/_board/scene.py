@@ -17,7 +17,7 @@ from distlib.node import CancelTimer, Complete, Invoke, Save, Send, SetTimer, Wo
 Json: TypeAlias = dict[str, Any]
 
 PROSE = {"title", "story", "goal", "normal", "hint", "why", "name", "text", "detail", "note", "harm", "label"}
-PROSE |= {"caption", "value", "disk", "tag", "figure", "objection", "triumph"}
+PROSE |= {"caption", "value", "disk", "tag", "figure", "objection", "triumph", "finding"}
 """The keys whose values a reader sees, and which a translated edition therefore translates."""
 
 
@@ -46,7 +46,10 @@ class Painter:
         texts = {key: getattr(display, key) for key in ("title", "story", "goal", "normal", "hint", "why", "triumph")}
         top = [name for name in display.top if name in self.names] or self.names[: max(1, len(self.names) // 2)]
         question = {"reasons": [reason._asdict() for reason in display.reasons], "unguarded": display.unguarded}
-        return {**texts, **question, "top": [*top], "keySentence": display.key_sentence}
+        experiments = [
+            {"text": each.text, "finding": each.finding, "isBlocked": each.is_blocked} for each in display.experiments
+        ]
+        return {**texts, **question, "experiments": experiments, "top": [*top], "keySentence": display.key_sentence}
 
     def scene(self, world: World, timers: Mapping[str, Iterable[Any]]) -> Json:
         """Return the scene for a state, given each node's pending timers."""
@@ -59,7 +62,8 @@ class Painter:
     def envelope(self, source: str, target: str, message: Any) -> Json:
         """Return a message's envelope. Equal messages on the same link have the same `id`."""
         label = self.display.message(message)
-        return {"id": f"{source}>{target} {words(message)}", "from": source, "to": target, **label._asdict()}
+        envelope = {"id": f"{source}>{target} {words(message)}", "from": source, "to": target, **label._asdict()}
+        return {**envelope, "isRedundant": True} if self.display.is_redundant(message) else envelope
 
     def timer(self, name: str, timer: Any, world: World) -> Json:
         """Return a timer's button. One that the display has named may stand for a person's action."""

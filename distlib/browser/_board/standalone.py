@@ -13,7 +13,10 @@ from distlib._hooks import BOARD_FILE
 from distlib.browser._board.board import Board
 from distlib.browser._board.scene import Json, pack
 
-SCRIPTS = ("words", "dom", "cast", "cards", "mail", "diagram", "view", "watch", "run", "adviser", "panels", "play")
+SCRIPTS = (
+    *("words", "dom", "cast", "cards", "mail", "diagram", "view", "watch"),
+    *("run", "adviser", "experiments", "panels", "play"),
+)
 """The scripts in `static/board`, in the order in which they must run."""
 MOST_SCENES = 20_000
 

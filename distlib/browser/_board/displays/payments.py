@@ -2,15 +2,66 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Container, Hashable, Sequence
 from typing import Any
 
-from distlib.browser._board.display import Display, Happening, Reason
-from distlib.browser._board.displays.banks import OWNERS, Banks, HastyBanks, is_settled, state_of, tpc
+from distlib.browser._board.display import Display, Experiment, Happening, Reason
+from distlib.browser._board.displays.banks import OWNERS, TRANSFER, Banks, HastyBanks, is_settled, state_of, tpc
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
 _SETTING = "Alice is paying Bob $40. Both banks vote, and a coordinator tells them to commit (pay) or abort (cancel). "
+
+
+def _is_restart(step: Happening, names: Container[str], state: str) -> bool:
+    """Return whether one of the named nodes has restarted, and found the transfer in the given state."""
+    return step.kind is Kind.START and step.name in names and state_of(step.name, step.after) == state
+
+
+def _bank_states(world: World) -> set[str]:
+    return {state_of(bank, world) for bank in OWNERS}
+
+
+def _has_forgotten_an_abort(world: World) -> bool:
+    """Return whether the coordinator has announced an abort of which it has no record."""
+    announced = (message for source, _, message in world.in_flight if source == "coordinator")
+    return not state_of("coordinator", world) and tpc.Decision(TRANSFER, tpc.ABORTED) in announced
+
+
+def _forgotten_vote(world: World) -> str:
+    """Name a bank that has sent a yes of which it has no record."""
+    for source, _, message in world.in_flight:
+        if isinstance(message, tpc.Vote) and message.answer == "yes" and not state_of(source, world):
+            return f"{OWNERS[source]}’s bank said yes, and has forgotten it!"
+    return ""
+
+
+_TIME_OUT = Experiment(
+    "Make the coordinator time out, and let a bank hear about it.",
+    "After a timeout, the payment is cancelled and no money moves.",
+    lambda step: (
+        isinstance(step.subject, tpc.Decision)
+        and state_of("coordinator", step.after) == state_of(step.name, step.after) == tpc.ABORTED
+    ),
+    is_blocked=True,
+)
+_CRASH_AFTER_PROMISE = Experiment(
+    "Crash a bank that has saved its promise, and restart it.",
+    "A promise that is on disk survives a crash.",
+    lambda step: _is_restart(step, OWNERS, tpc.IN_DOUBT),
+    is_blocked=True,
+)
+_CRASH_AFTER_COMMIT = Experiment(
+    "Let the coordinator commit, then crash it and restart it.",
+    "The commit is on disk, so the coordinator sticks to it.",
+    lambda step: _is_restart(step, ["coordinator"], tpc.COMMITTED),
+    is_blocked=True,
+)
+_BREAK_A_PROMISE = Experiment(
+    "Get a bank to break its promise before the coordinator decides.",
+    "The bank has cancelled, but the coordinator doesn’t know that.",
+    lambda step: step.name in OWNERS and _broken_promise(step.after),
+)
 
 
 class _Payment(Banks):
@@ -40,6 +91,9 @@ class _Payment(Banks):
             super().explain(step)
         )
 
+    def is_redundant(self, message: Any) -> bool:
+        return isinstance(message, tpc.Recover)  # it only makes a bank ask, as the bank's timeout does
+
     def twist(self, step: Happening, before: str, after: str) -> str:
         """Explain a step that applies this puzzle's own rule, given the node's state before and after it."""
         return ""
@@ -67,6 +121,26 @@ class _OneYes(_Payment):
         "or abort (cancel). This coordinator is an optimist: it commits after a single yes."
     )
     verdict = "{moved} said yes, but {idle} had promised nothing."
+    experiments = (
+        Experiment(
+            "Let both banks vote, and then deliver one yes.",
+            "It commits too early, but gets away with it: both banks had promised.",
+            lambda step: (
+                isinstance(step.subject, tpc.Vote)
+                and state_of("coordinator", step.after) == tpc.COMMITTED
+                and _bank_states(step.after) == {tpc.IN_DOUBT}
+            ),
+            is_blocked=True,
+        ),
+        _TIME_OUT,
+        Experiment(
+            "Pull the plug on a bank before it has heard about the payment.",
+            "That bank has promised nothing. Will the coordinator notice?",
+            lambda step: (
+                step.name in OWNERS and not step.after.nodes[step.name] and not state_of(step.name, step.after)
+            ),
+        ),
+    )
     hint = "What if one bank is told to commit without ever getting “Prepare”?"
     why = (
         "The coordinator committed when only one bank had promised to do its half. The other bank had promised "
@@ -91,6 +165,15 @@ class _VoteThenSave(_Payment):
     story = _SETTING + "These banks send their yes first, and write their promise to disk afterwards."
     verdict = "{idle} forgot its yes, so only {moved} moved money."
     shows_bank_memory = True
+    experiments = (
+        _CRASH_AFTER_PROMISE,
+        _CRASH_AFTER_COMMIT,
+        Experiment(
+            "Get a bank to forget that it has voted yes.",
+            "The bank has forgotten its promise, but its yes still counts.",
+            lambda step: step.name in OWNERS and _forgotten_vote(step.after),
+        ),
+    )
     hint = "A crash erases memory, but not the disk. When has a bank said yes without having written it down?"
     why = (
         "A bank voted yes and crashed before its promise reached the disk. The coordinator counted the vote and "
@@ -103,15 +186,34 @@ class _VoteThenSave(_Payment):
         return ""
 
     def warning(self, world: World) -> str:
-        for source, _, message in world.in_flight:
-            if isinstance(message, tpc.Vote) and message.answer == "yes" and not state_of(source, world):
-                return f"{self.name(source)} said yes, and has forgotten it!"
-        return super().warning(world)
+        return _forgotten_vote(world) or super().warning(world)
 
 
 class _DeafBank(_Payment):
     title = "A deaf bank"
     story = _SETTING + "These banks ignore any decision that arrives before they have been asked to vote."
+    experiments = (
+        Experiment(
+            "Get “Abort” to a bank before its “Prepare”.",
+            "The bank ignores the abort, and has no idea that the payment is off.",
+            lambda step: isinstance(step.subject, tpc.Decision) and not state_of(step.name, step.after),
+        ),
+        Experiment(
+            "Get a bank to vote yes on a payment that is already cancelled.",
+            "The bank has promised to do its half of a cancelled payment.",
+            lambda step: (
+                isinstance(step.subject, tpc.Prepare)
+                and state_of(step.name, step.after) == tpc.IN_DOUBT
+                and state_of("coordinator", step.after) == tpc.ABORTED
+            ),
+        ),
+        Experiment(
+            "Deliver a yes to the coordinator after it has aborted.",
+            "The coordinator has already decided, so a late yes changes nothing.",
+            lambda step: isinstance(step.subject, tpc.Vote) and state_of("coordinator", step.before) == tpc.ABORTED,
+            is_blocked=True,
+        ),
+    )
     hint = "A yes moves no money: only “Commit” does. What would make the coordinator send that after an “Abort”?"
     why = (
         "A bank that missed the abort may vote yes, but a vote moves no money. The coordinator has the abort on disk "
@@ -146,6 +248,11 @@ class _ImpatientBank(_Payment):
     story = _SETTING + "These banks won’t wait forever: if the decision is late, they cancel their half."
     verdict = "{idle} cancelled, but its yes made {moved} commit."
     bank_timer = "Late? Cancel"
+    experiments = (
+        _TIME_OUT,
+        _CRASH_AFTER_PROMISE,
+        _BREAK_A_PROMISE,
+    )
     hint = "A yes is still on its way after the bank that sent it has timed out. What will the coordinator do with it?"
     why = (
         "A bank voted yes and then cancelled, but the coordinator counted that yes and committed. A yes is a promise, "
@@ -165,6 +272,22 @@ class _AgreeingBanks(_Payment):
     title = "Everybody in doubt"
     story = _SETTING + "A waiting bank cancels if it hears that the other bank is waiting too."
     verdict = "{idle} guessed “Abort”, but {moved} heard “Commit”."
+    experiments = (
+        Experiment(
+            "Let only one bank vote, and have it ask the other bank for news.",
+            "A bank that hasn’t voted may safely cancel, because nobody can commit without it.",
+            lambda step: (
+                step.name in OWNERS and isinstance(step.subject, tpc.Ask) and not state_of(step.name, step.before)
+            ),
+            is_blocked=True,
+        ),
+        Experiment(
+            "Get both banks waiting for the decision at the same time.",
+            "Both banks have promised, and neither knows the outcome.",
+            lambda step: _bank_states(step.after) == {tpc.IN_DOUBT},
+        ),
+        _BREAK_A_PROMISE,
+    )
     hint = "Neither bank has heard a decision. Does that mean that the coordinator hasn’t made one?"
     why = (
         "Both banks were waiting, but that said nothing about the coordinator, which had two yes votes and was free "
@@ -184,10 +307,24 @@ class _ShortLog(_Payment):
     title = "A short log"
     story = _SETTING + "This coordinator writes commits to disk, but keeps aborts only in memory."
     verdict = "The coordinator told {idle} “Abort”, forgot, and told {moved} “Commit”."
-    hint = "Make the coordinator abort and then forget. What happens if you now resend “Pay Bob” and the old votes?"
+    goal = "Get the same payment both aborted and committed."
+    experiments = (
+        _CRASH_AFTER_COMMIT,
+        Experiment(
+            "Get the coordinator to forget an abort that it has announced.",
+            "The coordinator has no record of the payment, so it would look new.",
+            lambda step: _is_restart(step, ["coordinator"], "") and _has_forgotten_an_abort(step.after),
+        ),
+        Experiment(
+            "Get it to call a second vote on the payment. “Resend” may help.",
+            "It is counting votes for a payment that it has already aborted.",
+            lambda step: isinstance(step.subject, tpc.Begin) and _has_forgotten_an_abort(step.before),
+        ),
+    )
+    hint = "A commit needs two yes votes, and one bank must hear “Abort”. Can a bank do both, and in which order?"
     why = (
         "The coordinator aborted and then forgot that in a crash. A duplicate of Alice’s request looked new, so it "
-        "counted the old votes and committed the same payment. An abort must be written to disk too."
+        "held a second vote and committed the same payment. An abort must be written to disk too."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:

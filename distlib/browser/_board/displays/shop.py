@@ -6,12 +6,23 @@ from collections.abc import Hashable
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Happening, Label, Reason, Stake, Token
+from distlib.browser._board.display import Display, Experiment, Happening, Label, Reason, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
 outbox: Any = import_module("distlib.transactions.log_based.outbox")
+
+
+def _is_on_its_way(world: World) -> bool:
+    """Return whether the shop has told the warehouse to ship."""
+    return any(isinstance(message, outbox.Deliver) for *_, message in world.in_flight)
+
+
+def _strands_the_order(step: Happening) -> bool:
+    """Return whether the shop has crashed between saving the order and telling the warehouse."""
+    orders, parcels = outbox.saved(step.after)
+    return step.after.nodes["shop"] is None and bool(orders) and not parcels and not _is_on_its_way(step.after)
 
 
 class _Shop(Story):
@@ -22,6 +33,25 @@ class _Shop(Story):
     )
     goal = "Get Mia a free bike: a second one, or one with no saved order."
     normal = "When nothing fails, the shop saves one order and the warehouse ships one bike."
+    experiments = (
+        Experiment(
+            "Get the same order to the shop twice.",
+            "The shop recognizes order #1, and doesn’t sell a second bike.",
+            lambda step: isinstance(step.subject, outbox.Order) and step.before.saved["shop"],
+            is_blocked=True,
+        ),
+        Experiment(
+            "Once the bike has shipped, resend “Ship #1” and deliver it.",
+            "The warehouse checks its disk, and keeps the second bike.",
+            lambda step: isinstance(step.subject, outbox.Deliver) and step.before.saved["warehouse"],
+            is_blocked=True,
+        ),
+        Experiment(
+            "Pull the plug on the shop just after it saves the order.",
+            "Mia has ordered, and gets no bike at all. That’s bad, but it isn’t a free bike.",
+            _strands_the_order,
+        ),
+    )
     hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
     why = (
         "The order is on disk before the warehouse hears of it, and the warehouse remembers what it has shipped. A "
@@ -40,7 +70,7 @@ class _Shop(Story):
     symbols: ClassVar = {"customer": "phone"}
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return "Time out: order again" if name == "customer" else "Any jobs?"
+        return "Time out: order again" if name == "customer" else ""
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -78,12 +108,10 @@ class _Shop(Story):
             case outbox.Deliver() if parcels:
                 return "Its disk says that #1 has shipped, so the second bike stays on the shelf."
             case outbox.Deliver():
-                return "Mia’s bike rolls out, and the warehouse writes down the order’s number."
+                return "The order is new to it, so it ships the bike and records the order’s number."
             case outbox.Taken():
                 return "Mia has her confirmation, so her phone stops retrying."
-            case "again" if step.name == "shop":
-                return "It keeps no list of bikes that still have to ship, so it finds nothing to do."
-            case "again":
+            case "again" if step.name == "customer":
                 return "It sends the order again, with the same number. Will the shop notice?"
         if step.kind is not Kind.START:
             return ""
@@ -103,7 +131,7 @@ class _Shop(Story):
             return Stake("One bike. Can you make it two?", "good", figures, bikes)
         if not orders:
             return Stake("No order, no bike. So far.", "good", figures, bikes)
-        if any(isinstance(message, outbox.Deliver) for *_, message in world.in_flight):
+        if _is_on_its_way(world):
             return Stake("Mia is waiting for her bike.", "wait", figures, bikes)
         return Stake("No bike for Mia. Sad, but not free.", "wait", figures, bikes)
 

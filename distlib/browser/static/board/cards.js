@@ -20,15 +20,16 @@
 
   dsBoard.Card = class {
     constructor(name, hue) {
-      this.parts = Object.fromEntries(["head", "controls", "entries", "memory", "disk"].map((part) => [part, el(`.${part}`)]));
-      const { head, controls, entries, memory, disk } = this.parts;
+      this.parts = Object.fromEntries(["head", "controls", "entries", "memory", "disk", "sticker"].map((part) => [part, el(`.${part}`)]));
+      const { head, controls, entries, memory, disk, sticker } = this.parts;
       const attributes = { role: "group", "aria-label": name, "data-hue": hue };
-      this.element = el(".card", attributes, head, controls, entries, el(".stores", {}, memory, disk));
+      this.element = el(".card", attributes, head, controls, entries, el(".stores", {}, memory, disk), sticker);
     }
 
-    /* Show a node with the given buttons. If `isLively`, draw attention to whatever has changed. */
-    draw(node, buttons, { isWorking, isLively }) {
-      const { head, controls, entries, memory, disk } = this.parts;
+    /* Show a node with its buttons and the `result` of an experiment. If `isLively`, draw attention to what has changed. */
+    draw(node, buttons, { isWorking, isLively, result }) {
+      const { head, controls, entries, memory, disk, sticker } = this.parts;
+      fill(sticker, result);
       const status = node.isUp ? node.status : { text: text("crashed"), tone: "bad" };
       this.element.classList.toggle("db-down", !node.isUp);
       this.element.classList.toggle("db-working", isWorking);

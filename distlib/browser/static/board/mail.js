@@ -146,6 +146,7 @@
       const area = this.box(network);
       for (const [envelope, slot] of slots ?? []) {
         envelope.slot = slot;
+        envelope.element.classList.toggle("db-rising", slot.side < 0);
         envelope.element.style.left = `${slot.x - area.x + (area.width - slot.width) / 2}px`;
         envelope.element.style.top = `${slot.y - area.y + (area.height - slot.height) / 2}px`;
       }

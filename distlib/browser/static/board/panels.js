@@ -20,12 +20,12 @@
   const cardButtons = (game, { id, name, timers }) => {
     const { run } = game;
     const move = (key, looks, ...content) =>
-      run.move(key) && offer(game, key, () => game.make(run.move(key)), { ...looks, isOff: Boolean(run.job) }, ...content);
+      run.move(key) && offer(game, key, () => game.press(key), { ...looks, isOff: run.isMidway }, ...content);
     if (run.job?.event.node === id) return [];
     const timer = ({ id: which, text: words, isNamed }) =>
       move(`timer ${which}`, { look: "timer", symbol: !isNamed && "timer", label: text("fireTimer", { node: name, timer: words }) }, words);
     return [
-      timers.map(timer),
+      timers.filter(({ text: words }) => words).map(timer),
       move(`crash ${id}`, { look: "crash", symbol: "plug", label: text("unplugNode", { node: name }) }),
       move(`start ${id}`, { look: "start", symbol: "power", label: text("plugInNode", { node: name }) }, text("plugIn")),
     ];
@@ -36,14 +36,14 @@
     const { id } = message;
     const about = view.cast.about(message, { inFull: true });
     const mayLose = run.keepsMessages || run.move(`lose ${id}`);
-    const isOff = run.job || !(mayLose || run.move(`deliver ${id}`));
+    const isOff = run.isMidway || !(mayLose || run.move(`deliver ${id}`));
     const isTargetUp = run.now.scene.nodes.find((node) => node.id === message.to).isUp;
     const attributes = { type: "button", "data-do": `deliver ${id}`, "aria-label": text("deliver", about), "aria-disabled": isOff ? true : null };
     const looks = { look: "lose", symbol: "cross", label: text("lose", about) };
-    const isCoached = run.frames.length === 1 && !isOff && run.now.flying[0].id === id;
+    const isCoached = run.frames.length === 1 && !run.job && !isOff && run.now.flying[0].id === id;
     return [
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
-      mayLose && isTargetUp && !run.job && offer(game, `lose ${id}`, () => game.lose(id), looks),
+      mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
       isCoached && el("span.coach", { "aria-hidden": true }, text("coach")),
     ];
   };
@@ -70,7 +70,7 @@
         offer(game, "all", () => game.advance(Infinity), {}, text("allLines")),
         offer(game, "plug", () => game.unplug(), { look: "danger", symbol: "plug", isOff: !cuts.length }, text("unplug")),
       ),
-      game.run.picture.flying.length > 0 && el(".aside", {}, text("othersWait")),
+      game.run.isMidway && game.run.picture.flying.length > 0 && el(".aside", {}, text("othersWait")),
     ];
   };
 
@@ -94,15 +94,16 @@
     const isWanted = ({ outcomes }) => !options.isPuzzle || !outcomes[0].missed || game.advice?.action === "more";
     const hasOthers = run.now.scene.moves?.some((move) => move.kind === "other" && isWanted(move));
     const hasClaims = level.claims.length > 0;
-    const isStuck = !game.wasNudged && (game.movesMade >= MOVES_BEFORE_HELP || game.advice?.verdict === "safe");
+    const isStuck = !game.wasNudged && (game.movesMade >= MOVES_BEFORE_HELP || (game.advice?.verdict === "safe" && !game.experiments.open.length));
     const price = level.hint && !game.wasNudged ? "freeHint" : "costlyHint";
     const hintWord = options.isPuzzle && !game.wasGuided ? price : "hint";
     // While it is too early for a verdict, the button looks disabled, but a press still explains why.
     const declare = offer(game, "declare", () => isOver || game.declare(), { symbol: "shield", isOff: isOver || game.needsAttempt }, text("nobodyCan"));
+    const mayResend = run.resendable(game.advice?.resent).length > 0;
     return [
       back,
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
-      run.keepsMessages && (!hasOthers || run.now.old.length > 0) && tool("resend", () => game.resend(), "send", "resend", isOver || !run.now.old.length),
+      run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend),
       hasClaims && tool("hint", () => game.hint(), "hint", hintWord, isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
       hasClaims && !options.showsDeadEnds && declare,
     ];
@@ -155,11 +156,18 @@
     ];
   };
 
+  /* Say that this run can't be won, without revealing whether another can, unless it still has an experiment to offer. */
+  const deadEnd = ({ run, experiments }) => {
+    if (!experiments.open.length) return el(".remark", {}, say("deadEndVerdict"));
+    if (!run.source.isAhead) return el(".remark", {}, say("deadEndMaybe"));
+    return !experiments.ahead(run.now).length && el(".remark", {}, say("deadEndNext"));
+  };
+
   const guidance = (game) => {
     const { advice, isGuided, run } = game;
     if (advice?.verdict === "safe" && (isGuided || !run.job)) {
       const isKnownBreakable = game.options.showsDeadEnds || game.hasGuessedWrongly;
-      if (!isGuided && !isKnownBreakable) return el(".remark", {}, el("b", {}, text("deadEnd")), " ", text("deadEndWhy"), " ", text("deadEndChoice"));
+      if (!isGuided && !isKnownBreakable) return deadEnd(game);
       if (advice.isHopeless) return el(".remark", {}, text("noWay"));
       const rewind = offer(game, "rewind", () => game.rewind(), { look: "primary", symbol: "undo" }, text("rewind"));
       return el(".actions", {}, el(".remark", {}, el("b", {}, text("deadEnd")), " ", text("deadEndWhy")), rewind);
@@ -189,7 +197,8 @@
     if (!now.event) {
       const normal = level.normalRun.length > 0 && button("normal", () => game.showNormalRun().play(), { symbol: "play" }, text("normalRun"));
       const prompt = el(".said", {}, el("b", {}, text(now.flying.length ? "begin" : "beginWithoutMail")));
-      return [prompt, guidance(game) || [key(game), el(".actions", {}, normal, options.notice && el(".facts", {}, options.notice))]];
+      const guided = guidance(game);
+      return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), key(game), options.notice && el(".facts", {}, options.notice)];
     }
     if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text("finale"))];
     const { effects, done } = now.event;
@@ -201,7 +210,7 @@
   };
 
   dsBoard.drawGame = (game, isLively) => {
-    const { run, view, won, proof, advice, hasEnded } = game;
+    const { run, view, won, proof, advice, hasEnded, experiments } = game;
     const { scene, flying } = run.picture;
     const isOver = Boolean(won || proof);
     const { finale } = run.now;
@@ -220,7 +229,10 @@
       note: hasEnded ? ending(game) : commentary(game),
       todo: run.job && todo(game),
       tools: tools(game, isOver),
+      experiments: !hasEnded && experiments.draw(run.now, () => game.draw()),
+      badge: !hasEnded && !run.job && experiments.badge(run.now),
     });
+    if (isLively && !run.job) experiments.flash(run.now, view.experiments);
 
     // With hints on, the focus follows the ring, so that pressing Enter repeatedly plays the shortest win.
     const pointed = view.point(!game.waiting && (finale ? "finale" : game.isGuided && advice?.action));
@@ -230,6 +242,7 @@
     const line = run.job && el("span", {}, view.cast.line(run.job.event.effects[run.job.done])).textContent;
     const hint = pointed && !finale && text("hintIs", { move: pointed.getAttribute("aria-label") ?? pointed.textContent });
     const sentences = [...view.note.querySelectorAll(".db-headline, .db-said, .db-facts, .db-remark")].map((part) => part.textContent);
-    view.announce(...sentences, line && text("upNext", { line }), scene.stake?.tone !== "good" && scene.stake?.note, hint);
+    const finding = !run.job && experiments.list[experiments.completedBy(run.now)]?.finding;
+    view.announce(...sentences, finding, line && text("upNext", { line }), scene.stake?.tone !== "good" && scene.stake?.note, hint);
   };
 })();

@@ -1,7 +1,7 @@
 /* The game: what happens when the player presses a button. panels.js decides what the board then shows. */
 "use strict";
 (() => {
-  const { say, text, sleep, isStill, View, Run, Adviser, playFrames } = dsBoard;
+  const { say, text, sleep, isStill, View, Run, Adviser, Experiments, playFrames } = dsBoard;
   const PATIENCE_MILLISECONDS = 900;
   const AFTERMATH_MILLISECONDS = 1700;
   const SETTLING_MILLISECONDS = 1500;
@@ -18,6 +18,7 @@
       this.adviser = new Adviser(this.run, (states) => {
         if (this.isGuided || this.waiting) this.tell(say("looking", { count: states.toLocaleString("en") }));
       });
+      this.experiments = new Experiments(options.isPuzzle ? level.experiments : [], this.run.source);
       this.queue = Promise.resolve();
       this.waiting = 0;
       this.message = null; // shown in place of the narration, until the next move
@@ -45,7 +46,7 @@
 
     /* Whether a puzzle still needs an attempt before it accepts a verdict. */
     get needsAttempt() {
-      return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT;
+      return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT && !this.experiments.areFinished;
     }
 
     draw(isLively = false) {
@@ -104,7 +105,7 @@
     get watchesForDeadEnds() {
       const { run, options } = this;
       const hasTried = run.length >= (run.now.flying.length ? STEPS_BEFORE_DEAD_END : MOVES_BEFORE_VERDICT);
-      return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || this.hasGuessedWrongly));
+      return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || this.hasGuessedWrongly || this.experiments.done.size > 0));
     }
 
     /* Look ahead, if the player has asked for hints or the level points out dead ends. */
@@ -154,10 +155,21 @@
 
     // Moves -----------------------------------------------------------------------------------------------------------
 
+    /* Return whether another move can be made. A to-do list that the player hasn't started is first run to its end. */
+    async finishList() {
+      if (this.run.isMidway) return this.nudge();
+      await this.advance(Infinity);
+      this.draw();
+      return !this.won;
+    }
+
+    async press(key) {
+      if (await this.finishList()) await this.make(this.run.move(key));
+    }
+
     /* Make a move. Its to-do list waits for the player if a crash partway through it would make a difference. */
     async make(move, chosen) {
       const { run } = this;
-      if (run.job) return this.nudge();
       const outcome = move && (chosen ?? (await this.pick(move.outcomes)));
       if (!outcome) return undefined;
       const event = run.eventOf(move, outcome);
@@ -171,11 +183,17 @@
 
     async commit(event, scene, step) {
       this.run.push(event, scene, step);
-      this.movesMade++;
+      this.count();
       this.hasRestarted ||= event.kind === "start";
       if (!scene.won) return;
       await this.playAftermath(isStill() ? 0 : AFTERMATH_MILLISECONDS, this.options.isPuzzle);
       if (this.hasEnded) this.report();
+    }
+
+    /* Record the move that the player has just made. */
+    count() {
+      this.movesMade++;
+      this.experiments.credit(this.run.now);
     }
 
     /* Continue a won run until the harm is visible. With `leavesFinale`, the last delivery is left to the player. */
@@ -229,12 +247,12 @@
 
     async deliver(id) {
       const { run } = this;
-      if (run.job) return this.nudge();
+      if (!(await this.finishList())) return undefined;
       const envelope = run.now.flying.find((message) => message.id === id);
       const move = run.move(`deliver ${id}`);
-      if (!envelope || this.won) return undefined;
+      if (!envelope) return undefined;
       if (move?.outcomes.length) return this.make(move);
-      if (move) return this.hide(run.eventOf(move, { note: move.note, isIgnored: true }));
+      if (move) return this.hide(run.eventOf(move, { ...move, isIgnored: true }));
       const isUp = run.now.scene.nodes.find((node) => node.id === envelope.to).isUp;
       if (!isUp && (run.keepsMessages || run.move(`lose ${id}`))) return this.lose(id);
       this.message = say(this.level.network === "fifo" ? "queued" : "outOfBounds");
@@ -243,8 +261,9 @@
 
     async lose(id) {
       const { run } = this;
+      if (!(await this.finishList())) return undefined;
       const envelope = run.now.flying.find((message) => message.id === id);
-      if (!envelope || run.job || !run.keepsMessages) return this.make(run.move(`lose ${id}`));
+      if (!envelope || !run.keepsMessages) return this.make(run.move(`lose ${id}`));
       return this.hide({ kind: "lose", node: envelope.to, envelope, effects: [] });
     }
 
@@ -252,21 +271,22 @@
     async hide(event) {
       await this.carry(event);
       this.run.push(event);
-      this.movesMade++;
+      this.count();
     }
 
     async resend() {
       const { run, view } = this;
-      if (run.job) return this.nudge();
+      if (!(await this.finishList())) return undefined;
       const option = (envelope) => {
         return { action: `option ${envelope.id}`, content: say("duplicate", view.cast.about(envelope, { inFull: true })), envelope };
       };
-      const options = run.now.scene.flying.filter(({ id }) => run.now.old.includes(id)).map(option);
-      const chosen = options.length && !this.won && (await view.choose(text("whichDuplicate"), options, this.isGuided && this.advice?.option));
+      const options = run.resendable(this.isGuided && this.advice?.resent).map(option);
+      const chosen = options.length && (await view.choose(text("whichDuplicate"), options, this.isGuided && this.advice?.option));
       return chosen && run.resend(chosen.envelope);
     }
 
     async more() {
+      if (!(await this.finishList())) return;
       const moves = this.run.now.scene.moves.filter(({ kind }) => kind === "other");
       const outcome = moves.length && (await this.pick(moves.flatMap(({ outcomes }) => outcomes), "whichOther"));
       if (outcome) await this.make(moves.find(({ outcomes }) => outcomes.includes(outcome)), outcome);
@@ -283,7 +303,7 @@
     async unplug() {
       const { job, cuts } = this.run;
       const cut = cuts.length && (await this.pick(cuts));
-      if (cut) await this.commit({ ...job.event, done: job.done }, await this.sceneAfter(cut.step), cut.step);
+      if (cut) await this.commit({ ...job.event, done: job.done, experiments: cut.experiments }, await this.sceneAfter(cut.step), cut.step);
     }
 
     // Tools -----------------------------------------------------------------------------------------------------------

@@ -14,7 +14,18 @@
       return new Map(steps.map((step, place) => [step, scenes[scene.next[place]]]));
     };
     const sceneAfter = (run) => stepsOf(run).reduce((scene, step) => exits(scene).get(step) ?? scene, scenes[0]);
+    const completes = ({ experiments, outcomes = [], cuts = [] }, number) =>
+      experiments?.includes(number) || [...outcomes, ...cuts].some((part) => completes(part, number));
     return {
+      /* Return whether an experiment can still be completed after a run. A source that can't tell omits this method. */
+      isAhead(run, number) {
+        const reachable = new Set([sceneAfter(run)]);
+        for (const { moves, next } of reachable) {
+          if (moves.some((move) => completes(move, number))) return true;
+          for (const following of next) reachable.add(scenes[following]);
+        }
+        return false;
+      },
       scene: async (run) => sceneAfter(run),
       async advice(run) {
         const scene = sceneAfter(run);
@@ -65,11 +76,11 @@
       return undefined;
     }
 
-    eventOf({ key, kind, node }, { effects = [], note, label, missed, isIgnored }) {
+    eventOf({ key, kind, node }, { effects = [], note, label, missed, isIgnored, experiments }) {
       const { flying, nodes } = this.now.scene;
       const envelope = flying.find(({ id }) => key === `${kind} ${id}`);
       const timer = nodes.flatMap(({ timers }) => timers).find(({ id }) => key === `timer ${id}`);
-      return { kind, node, envelope, timer, effects, note, label, missed, isIgnored };
+      return { kind, node, envelope, timer, effects, note, label, missed, isIgnored, experiments };
     }
 
     /* Return whether an event only repeats a request. A crash partway through it then achieves no more than losing
@@ -83,8 +94,9 @@
     oldAfter({ kind, envelope, effects, done }) {
       if (!this.keepsMessages) return [];
       if (kind === "duplicate") return this.now.old.filter((id) => id !== envelope.id);
-      const sent = effects.slice(0, done).map((effect) => effect.envelope?.id);
-      return [...this.now.old, ...(envelope ? [envelope.id] : [])].filter((id) => !sent.includes(id));
+      const sent = effects.slice(0, done).flatMap((effect) => effect.envelope ?? []);
+      const old = [...this.now.old, ...(envelope ? [envelope.id] : [])].filter((id) => !sent.some((one) => one.id === id));
+      return [...old, ...sent.filter(({ isRedundant }) => isRedundant).map(({ id }) => id)];
     }
 
     /* Add a frame. Without a `scene`, the event changes only which envelopes are shown. */
@@ -97,6 +109,11 @@
       if (!this.isOrdered) flying.sort((one, other) => place(one) - place(other));
       this.frames.push({ scene, flying, run: this.now.run + step, old, event, job: this.job, ...more });
       this.job = null;
+    }
+
+    /* Return the hidden envelopes that are worth sending again, which always include the one whose id is `wanted`. */
+    resendable(wanted) {
+      return this.now.scene.flying.filter(({ id, isRedundant }) => this.now.old.includes(id) && (!isRedundant || id === wanted));
     }
 
     resend(envelope) {
@@ -115,6 +132,11 @@
       }
     }
 
+    /* Whether the player has started on a to-do list, and must finish it or pull the plug before doing anything else. */
+    get isMidway() {
+      return this.job?.done > 0;
+    }
+
     /* Return the cuts that a crash at the current line of the to-do list could lead to. */
     get cuts() {
       return this.job?.outcome.cuts.filter(({ done }) => done === this.job.done) ?? [];
@@ -127,14 +149,17 @@
       const { event, after, done } = this.job;
       const past = event.effects.slice(0, done);
       const working = (node, place) => {
-        const { memory, status } = after.nodes[place];
-        const disk = past.findLast(({ kind }) => kind === "save")?.disk ?? node.disk;
-        return node.id === event.node ? { ...node, isUp: true, memory, status, disk } : node;
+        if (node.id !== event.node) return node;
+        const { memory, status, figure } = after.nodes[place];
+        const saved = past.findLast(({ kind }) => kind === "save");
+        // A card without a memory box describes the disk, so its status must wait for the write.
+        const isAhead = node.isUp && !memory && !saved && event.effects.some(({ kind }) => kind === "save");
+        return { ...node, isUp: true, memory, ...(!isAhead && { status }), ...(saved && { disk: saved.disk, figure }) };
       };
       const taken = flying.findIndex(({ id }) => id === event.envelope?.id);
       const shown = flying.filter((_, place) => place !== taken);
       for (const { envelope } of past) {
-        if (envelope && !(this.keepsMessages && shown.some(({ id }) => id === envelope.id))) shown.push(envelope);
+        if (envelope && !envelope.isRedundant && !(this.keepsMessages && shown.some(({ id }) => id === envelope.id))) shown.push(envelope);
       }
       return { scene: { ...scene, nodes: scene.nodes.map(working) }, flying: shown };
     }

@@ -17,7 +17,7 @@
         const ids = isTop ? level.top : this.cast.ids.filter((id) => !level.top.includes(id));
         return el(".row", { "data-count": ids.length }, ids.map((id) => this.cards.get(id).element));
       };
-      for (const part of ["brief", "stake", "stamp", "note", "tools"]) this[part] = el(`.${part}`);
+      for (const part of ["brief", "stake", "experiments", "stamp", "note", "tools"]) this[part] = el(`.${part}`);
       this.todo = el(".todo", { role: "group", hidden: "" });
       this.sheet = el(".sheet", {
         role: "dialog",
@@ -30,7 +30,7 @@
       this.network = el(".network", { role: "group", "aria-label": text("messages") }, this.stamp);
       this.stage = el(".stage", {}, row(true), this.network, row(false));
       const arena = el(".arena", {}, this.stage, this.diagram, this.sheet);
-      this.table = el(".table", {}, this.stake, arena, this.note, this.todo, this.tools);
+      this.table = el(".table", {}, el(".gauges", {}, this.stake, this.experiments), arena, this.note, this.todo, this.tools);
       this.root = el(".layout", {}, this.brief, this.table, this.reader);
       this.mail = new Mail(this.stage, this.network, this.cast, (id) => this.cards.get(id).element);
       this.padlock = new Padlock(this.cards);
@@ -111,7 +111,7 @@
     }
 
     /* Draw everything. The focus stays on the same button if that still exists, and otherwise moves to a likely one. */
-    draw({ mode, mood = "", scene, flying, working, isLively, buttons, envelope, goal, stamp, note, todo, tools, history }) {
+    draw({ mode, mood = "", scene, flying, working, isLively, buttons, envelope, goal, stamp, note, todo, tools, history, experiments, badge }) {
       const { root, level } = this;
       const focused = root.contains(document.activeElement) ? document.activeElement : null;
       if (focused) this.wanted = focused.dataset.do ?? "";
@@ -119,7 +119,11 @@
       fill(this.brief, level.title && el(".title", {}, level.title), this.story(), goal && el(".goal", {}, goal));
       if (mood === "fresh" || mood === "demo") this.table.style.minHeight = "";
       drawStake(this.stake, scene, level.claims ?? [], isLively);
-      for (const node of scene.nodes) this.cards.get(node.id).draw(node, buttons?.(node), { isWorking: node.id === working, isLively });
+      fill(this.experiments, experiments);
+      for (const node of scene.nodes) {
+        const result = badge?.node === node.id && badge.content;
+        this.cards.get(node.id).draw(node, buttons?.(node), { isWorking: node.id === working, isLively, result });
+      }
       this.padlock.draw(scene.nodes, isLively);
       fill(this.stamp, stamp);
       fill(this.note, note);

@@ -1,0 +1,90 @@
+/* A puzzle's experiments: three things to try, each of which is ticked off with its result when the player has done it.
+ * The ticks survive Undo and Start over, because one run seldom has room for all three. */
+"use strict";
+(() => {
+  const { el, icon, text, button, isStill } = dsBoard;
+
+  dsBoard.Experiments = class {
+    /* `list` is the `experiments` of a level, and `source` supplies its scenes; see run.js. */
+    constructor(list, source) {
+      Object.assign(this, { list, source });
+      this.done = new Set();
+      this.latest = null; // the experiment that was completed last: its number, and the frame that completed it
+      this.chosen = null; // the number of the experiment that the player has asked to see
+    }
+
+    /* The numbers of the experiments that are still to do. */
+    get open() {
+      return [...this.list.keys()].filter((number) => !this.done.has(number));
+    }
+
+    /* Return those of them for which it isn't known to be too late in a frame. */
+    ahead({ run, scene }) {
+      return this.open.filter((number) => scene.won || (this.source.isAhead?.(run, number) ?? true));
+    }
+
+    get areFinished() {
+      return this.list.length > 0 && !this.open.length;
+    }
+
+    /* Tick off the experiments that a frame's event completes. */
+    credit(frame) {
+      const fresh = this.open.filter((number) => frame.event.experiments?.includes(number));
+      for (const number of fresh) this.done.add(number);
+      if (!fresh.length) return;
+      this.latest = { number: fresh.at(-1), frame };
+      this.chosen = null;
+    }
+
+    /* Return the number of the experiment that a frame has just completed, or undefined. */
+    completedBy(frame) {
+      return this.latest?.frame === frame ? this.latest.number : undefined;
+    }
+
+    /* Return the badge for the card on which an experiment has just been completed, or nothing. */
+    badge(frame) {
+      const experiment = this.list[this.completedBy(frame)];
+      if (!experiment) return undefined;
+      const [look, symbol, word] = experiment.isBlocked ? ["blocked", "shield", "blocked"] : ["worked", "bolt", "worked"];
+      return { node: frame.event.node, content: el(`span.result.${look}`, {}, icon(symbol), text(word)) };
+    }
+
+    /* Return the list. A narrow board shows only the current line, with a button for each of the others. */
+    draw(frame, redraw) {
+      if (!this.list.length) return null;
+      const ahead = this.ahead(frame);
+      const current = this.chosen ?? this.completedBy(frame) ?? ahead[0] ?? this.open[0] ?? this.latest.number;
+      const mark = (number) => (this.done.has(number) ? icon("check") : String(number + 1));
+      const look = (number) => `${this.done.has(number) ? ".tried" : ""}${number === current ? ".current" : ""}`;
+      const lead = (number) => (ahead.includes(number) ? el("b.try", {}, text("try")) : el("b.late", {}, text("tryAgain")));
+      const line = ({ text: words, finding }, number) =>
+        el(
+          `.experiment${look(number)}`,
+          { role: "listitem" },
+          el("span.pip", { "aria-hidden": true }, mark(number)),
+          this.done.has(number) ? el("span", {}, finding) : el("span", {}, lead(number), " ", words),
+        );
+      const tab = (_, number) => {
+        const show = () => {
+          this.chosen = number;
+          redraw();
+        };
+        const label = text(this.done.has(number) ? "experimentDone" : "experiment", { number: number + 1 });
+        return button(`experiment ${number}`, show, { look: `pip${look(number)}`, label }, mark(number));
+      };
+      return [
+        el(".caption", {}, text("experiments", { done: this.done.size, count: this.list.length })),
+        el(".experiment-list", { role: "list" }, this.list.map(line)),
+        el(".pips", {}, this.list.map(tab)),
+      ];
+    }
+
+    /* Draw attention to the experiment that a frame has just completed, in a list that `draw` has filled. */
+    flash(frame, element) {
+      if (this.completedBy(frame) === undefined || isStill()) return;
+      for (const pip of element.querySelectorAll(".db-current.db-pip, .db-current > .db-pip")) {
+        pip.animate({ scale: [0, 1.7, 1], rotate: ["-90deg", "10deg", "0deg"] }, 600);
+      }
+    }
+  };
+})();
