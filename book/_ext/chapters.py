@@ -1,6 +1,7 @@
 """The role ``chapter``: a link to a chapter, ``{chapter}`Two-phase commit <transactions/two_phase_commit>```.
 
-This extension also adds search keywords for each chapter: common abbreviations and the terms of the source article.
+This extension also adds search keywords for each chapter: common abbreviations, the terms of the source article, and
+the terms that the glossary attributes to it.
 It supports link targets of the form `<a id="q-six"></a>`, which also work, invisibly, in JupyterLab and on code hosts.
 Finally, it prepends a cell to each downloadable notebook that explains how to run it.
 """
@@ -19,6 +20,8 @@ from sphinx.application import Sphinx
 from sphinx.util.docutils import ReferenceRole
 
 FOLDER = "chapters/"
+_GLOSSARY_ENTRY = re.compile(r"(?m)^(\S.*)\n(\S.*)\n  .*\{chapter\}`[^`]*<([^`>]+)>`")
+"""Matches a term in English and in Chinese, and the chapter that introduces it."""
 SEARCHED_AS = {
     "background": (
         "背景介绍", "p99", "idempotency key", "hedged request", "RPC", "marshalling", "at-most-once", "at-least-once",
@@ -111,10 +114,15 @@ def enter_search_words(app: Sphinx) -> Iterable[tuple[str, dict[str, Any], str]]
 
     An `index` directive would have the same effect, but Sphinx drops its entries when another page is rebuilt.
     """
+    keywords = {chapter: {*words} for chapter, words in SEARCHED_AS.items()}
+    if "book/glossary" in app.env.found_docs:
+        glossary = Path(app.env.doc2path("book/glossary")).read_text(encoding="utf-8")
+        for *terms, chapter in _GLOSSARY_ENTRY.findall(glossary):
+            keywords.setdefault(chapter, set()).update(terms)
     entries = app.builder.indexer._index_entries
-    for chapter, words in SEARCHED_AS.items():
+    for chapter, words in keywords.items():
         if (page := FOLDER + chapter) in app.env.found_docs:
-            entries[page] = [(word, "", "main") for word in words]
+            entries[page] = [(word, "", "main") for word in sorted(words)]
     return []
 
 
