@@ -68,9 +68,6 @@ class Reader:
         return self.page
 
 
-EVERY_ORIGIN_AND_THEME = pytest.mark.parametrize(
-    "reader", [(origin, theme, DESK) for origin, theme in zip(ORIGINS, THEMES, strict=True)], indirect=True, ids=ORIGINS
-)
 EVERY_ORIGIN = pytest.mark.parametrize(
     "reader", [(origin, "light", DESK) for origin in ORIGINS], indirect=True, ids=ORIGINS
 )
@@ -87,6 +84,25 @@ def barriers(page: Page, *rules: str) -> list[str]:
     options = {"resultTypes": ["violations"], "preload": False} | ({"runOnly": list(rules)} if rules else {})
     found = Axe().run(page, options=options).response["violations"]
     return [f"{one['id']}: {one['nodes'][0]['html'][:120]}" for one in found if one["impact"] in SERIOUS]
+
+
+COLLISIONS = """drawings => drawings.flatMap((drawing) => {
+  const edge = drawing.getBoundingClientRect();
+  const labels = [...drawing.querySelectorAll("text")].map((one) => [one.textContent, one.getBoundingClientRect()]);
+  const shared = (one, other, from, to) => Math.min(one[to], other[to]) - Math.max(one[from], other[from]);
+  // A label's box includes the space between lines, so the boxes of two neighbours may overlap a little.
+  const overlap = (one, other) => shared(one, other, "left", "right") > 1.5 && shared(one, other, "top", "bottom") > 5;
+  return labels.flatMap(([words, box], place) => [
+    ...(box.width && (box.left < edge.left - 2 || box.right > edge.right + 2) ? [`${words} is cut off`] : []),
+    ...labels.slice(place + 1).filter(([, other]) => overlap(box, other)).map(([next]) => `${words} overlaps ${next}`),
+  ]);
+})"""
+
+
+def collisions(page: Page) -> list[str]:
+    """Return the labels of a page's figures, including collapsed ones, that overlap or reach beyond the figure."""
+    page.locator("article details").evaluate_all("folds => folds.forEach(fold => { fold.open = true; })")
+    return [*page.locator("article svg:visible").evaluate_all(COLLISIONS)]
 
 
 VISIBLE_DRAWINGS = "drawings => drawings.filter(d => d.getClientRects().length).map(d => d.outerHTML).join('')"

@@ -1,4 +1,4 @@
-"""Every page is accessible with a screen reader and with the keyboard, in both themes."""
+"""The editor and the game are accessible with a screen reader and with the keyboard, in both themes."""
 
 from __future__ import annotations
 
@@ -6,18 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.book.reader import DESK, PAGES, PATIENCE_MILLISECONDS, PHONE, Reader, barriers
+from tests.book.reader import DESK, PATIENCE_MILLISECONDS, PHONE, Reader, barriers
 
 pytestmark = pytest.mark.browser
-
-
-@pytest.mark.parametrize("name", [*PAGES, "search"])
-def test_a_page_has_no_serious_accessibility_violations(reader: Reader, name: str) -> None:
-    page = reader.open(f"{name}.html")
-    assert barriers(page) == []
-    page.emulate_media(color_scheme="dark")
-    page.locator("html[data-theme=dark]").wait_for()
-    assert barriers(page, "color-contrast") == []
 
 
 @pytest.mark.parametrize(

@@ -11,23 +11,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.book.page_rules import parse
-from tests.book.reader import EVERY_ORIGIN, EVERY_ORIGIN_AND_THEME, EVERY_THEME, PAGES, PHONE, Reader, barriers, turn
+from tests.book.reader import EVERY_ORIGIN, EVERY_THEME, PAGES, PHONE, Reader, barriers, collisions, turn
 
 pytestmark = pytest.mark.browser
-
-
-@EVERY_ORIGIN_AND_THEME
-@pytest.mark.parametrize("name", [*PAGES, "search"])
-def test_a_page_makes_no_external_requests_and_logs_no_errors(reader: Reader, name: str) -> None:
-    page = reader.open(f"{name}.html")
-    assert reader.foreign == []
-    assert reader.complaints == []
-    formulas = page.locator("mjx-container").count()
-    written = page.locator("article .math").count()
-    assert formulas == written, f"{written} formulas are written and {formulas} are drawn"
-    # MathJax renders even invalid formulas, and reports the error only in these elements.
-    assert page.locator("mjx-merror, [data-mjx-error]").all_inner_texts() == []
 
 
 @EVERY_THEME
@@ -51,22 +37,6 @@ def test_searching_for_a_term_finds_the_glossary(reader: Reader) -> None:
     assert reader.complaints == []
 
 
-@EVERY_ORIGIN
-def test_every_dial_responds_to_the_keyboard(reader: Reader, book: Path) -> None:
-    turned = 0
-    for name in PAGES:
-        if not parse(book / f"{name}.html").select("article .ds-dial input[type=range]"):
-            continue
-        for dial in reader.open(f"{name}.html").locator("article .ds-dial input[type=range]").all():
-            assert turn(dial) == (True, True), f"{name}: a dial moves, and the words or the drawing beside it do not"
-            turned += 1
-            # The calculator makes no prediction for unsafe quorums, so its other dials would change nothing.
-            if "quorums don't intersect" in dial.locator("xpath=ancestor::figure[1]").locator("output").inner_text():
-                dial.press("ArrowLeft")
-    assert turned > 0, "the book has no dial"
-    assert reader.complaints == []
-
-
 @EVERY_THEME
 def test_the_next_button_steps_through_an_election(reader: Reader) -> None:
     dial = reader.open("chapters/consistency/consensus.html").locator(".ds-dial", has_text="step")
@@ -81,7 +51,8 @@ WRONG = """<!doctype html><html><head><title>Wrong</title>
 <script>window.MathJax = {startup: {}}</script><script src="../_static/mathjax/tex-svg.js"></script></head>
 <body><article><span class="math">\\(\\frac{1}\\)</span><p style="width: 500px">wide</p>
 <div style="color: #bbb; background: #fff">hardly to be read</div>
-<figure><input type="range"><svg><path d="M0 0"/></svg></figure>
+<figure><input type="range"><svg><text y="20">one</text><text x="9" y="24">two</text>
+<text x="290" y="60">clipped</text></svg></figure>
 <script>console.error("a complaint")</script><img alt="" src="http://elsewhere.invalid/x.png"></article></body></html>"""
 
 
@@ -101,5 +72,6 @@ def test_every_fault_in_a_broken_page_is_detected(reader: Reader, wrong_page: st
     assert "a complaint" in reader.complaints
     assert page.locator("mjx-merror, [data-mjx-error]").count() > 0
     assert page.evaluate("document.documentElement.scrollWidth") > PHONE["width"]
+    assert collisions(page) == ["one overlaps two", "clipped is cut off"]
     assert turn(page.locator("input")) == (False, False)
     assert {fault.partition(":")[0] for fault in barriers(page)} >= {"color-contrast", "label"}

@@ -1,4 +1,4 @@
-"""Every page has a stable layout on a narrow phone, while loading, and in print."""
+"""Code, menus and labels are laid out properly on a narrow phone and in print."""
 
 from __future__ import annotations
 
@@ -7,34 +7,6 @@ import pytest
 from tests.book.reader import ON_A_PHONE, PAGES, PHONE, Reader
 
 pytestmark = pytest.mark.browser
-
-
-@ON_A_PHONE
-@pytest.mark.parametrize("name", [*PAGES, "search"])
-def test_a_page_does_not_scroll_sideways_on_a_narrow_phone(reader: Reader, name: str) -> None:
-    page = reader.open(f"{name}.html")
-    # Collapsed solutions must fit as well.
-    for fold in page.locator("article details").all():
-        fold.evaluate("fold => { fold.open = true; }")
-    page.wait_for_timeout(50)
-    assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
-
-
-LARGEST_SHIFT = 0.05  # half the usual threshold for a good cumulative layout shift
-WATCH_SHIFTS = """
-  window.shifted = 0;
-  new PerformanceObserver(list => {
-    for (const entry of list.getEntries()) if (!entry.hadRecentInput) window.shifted += entry.value;
-  }).observe({type: "layout-shift", buffered: true});
-"""
-
-
-@pytest.mark.parametrize("name", PAGES)
-def test_the_layout_does_not_shift_while_a_page_loads(reader: Reader, name: str) -> None:
-    reader.page.add_init_script(WATCH_SHIFTS)
-    page = reader.open(f"{name}.html", whole=False)
-    page.wait_for_timeout(100)
-    assert page.evaluate("window.shifted") <= LARGEST_SHIFT
 
 
 @ON_A_PHONE

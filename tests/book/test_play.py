@@ -41,6 +41,12 @@ def page(browser: Browser, book: Path) -> Iterator[Page]:
         page.close()
 
 
+def press(board: Locator, *actions: str) -> None:
+    """Click the buttons whose actions start with the given words."""
+    for action in actions:
+        board.locator(f"[aria-busy=false] [data-do^='{action}']").click()
+
+
 def win_by_keyboard(board: Locator) -> str:
     """Turn on the hints, press Enter on whatever they focus until the game is won, and return the verdict."""
     board.locator("[data-do=hint]").press("Enter")
@@ -198,8 +204,7 @@ def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-page-for-two]")
     board.scroll_into_view_if_needed()
-    for action in ("timer r1 come", "deliver r1>cache", "timer r1 patience"):
-        board.locator(f"[aria-busy=false] [data-do^='{action}']").click()
+    press(board, "timer r1 come", "deliver r1>cache", "timer r1 patience")
     last = board.locator("[data-do=finale]")
     last.wait_for()
     assert not page.locator(".solved, .db-verdict").count()
@@ -208,12 +213,47 @@ def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(
     assert page.locator(".solved").count() == 1
 
 
+def test_an_experiment_is_ticked_off_with_its_finding_and_stays_so_after_starting_over(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
+    board.scroll_into_view_if_needed()
+    press(board, "deliver customer>shop")
+    expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("no order yet")  # until it is saved
+    press(board, "next", "plug")
+    expect(board.locator(".db-result")).to_have_text("It worked!")
+    expect(board.locator(".db-experiment").nth(1)).to_contain_text("Start over first")  # the bike can't ship now
+    press(board, "reset")
+    expect(board.locator(".db-result, .db-late")).to_have_count(0)
+    expect(board.locator(".db-experiment.db-tried")).to_have_text(
+        DISPLAYS["a shop and its warehouse"].experiments[2].finding
+    )
+
+
+def test_another_move_finishes_a_to_do_list_only_if_the_player_has_not_started_on_it(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=vote-then-save]")
+    board.scroll_into_view_if_needed()
+    press(board, "deliver customer>coordinator", "all", "deliver coordinator>p1", "deliver coordinator>p2", "next")
+    expect(board.get_by_role("group", name="Alice’s bank", exact=True).locator(".db-disk")).to_contain_text("will pay")
+    board.locator("[aria-busy=false] [data-do^='deliver p1>coordinator']").press("Enter")
+    board.locator(".db-note").get_by_text("Finish the to-do list first").wait_for()
+    expect(board.get_by_role("group", name="Bob’s bank", exact=True).locator(".db-disk")).to_contain_text("Empty")
+
+
+def test_a_restart_notice_does_not_crowd_the_payment_puzzles(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-short-log]")
+    board.scroll_into_view_if_needed()
+    press(board, "deliver customer>coordinator", "all", "crash coordinator", "start coordinator", "resend")
+    expect(board.locator(".db-letter b")).to_have_text(["Prepare", "Prepare"])
+    expect(board.locator(".db-options b")).to_have_text(["Pay Bob"])
+
+
 def test_a_retry_runs_without_a_to_do_list(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-deaf-bank]")
     board.scroll_into_view_if_needed()
-    for action in ("deliver customer>coordinator", "all", "deliver coordinator>p1", "all", "timer p1"):
-        board.locator(f"[aria-busy=false] [data-do^='{action}']").click()
+    press(board, "deliver customer>coordinator", "all", "deliver coordinator>p1", "all", "timer p1")
     board.locator(".db-said", has_text="Time out: ask").wait_for()
     assert not board.locator(".db-todo").is_visible()
 
