@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Happening, Label, Stake, Token
-from distlib.browser._board.displays.checklist import checklist
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.transactions.isolation import sharded as snapshots
@@ -16,39 +15,66 @@ _TOTAL = 2 * _OPENING
 _OWNERS = {"x": "Alice", "y": "Bob"}
 
 
+def _new_answer(step: Happening) -> int | None:
+    """Return the balance that a bank reports in this step, if any."""
+    return None if step.name in _answers(step.before) else _answers(step.after).get(step.name)
+
+
 class _Audit(Story):
+    """The timestamps are left to `why`, because every run dates the payment before the audit."""
+
     title = "An audit without locks"
     story = (
-        "Alice pays Bob $10 while an auditor asks both banks for their balance as of 3:00. The banks’ clocks are "
-        "slow, so the payment will be dated 2:00. A bank that has heard of the payment makes the auditor wait for it."
+        "Alice and Bob have $100 each, and she is paying him $10. Her app tells both banks to get ready, and then to "
+        "commit. Meanwhile, an auditor adds up their balances. A bank that is ready won’t answer until it has "
+        "committed."
     )
-    goal = "Make the auditor miscount the $200."
-    normal = "When the payment gets there first, the auditor waits for it, and finds $90 and $110."
-    hint = "Let one bank answer the auditor before it hears of the payment. What will the other bank say?"
+    goal = "Make the auditor end up with the wrong total."
+    normal = "When the payment reaches both banks first, the auditor waits for it, and counts $90 + $110."
+    experiments = (
+        Experiment(
+            "Deliver “Get ready” to a bank, and then “Balance?”.",
+            "The bank is in the middle of a payment, so the auditor has to wait.",
+            lambda step: isinstance(step.subject, snapshots.ReadAt) and _new_answer(step) is None,
+            is_blocked=True,
+        ),
+        Experiment(
+            "Get a bank to answer the auditor with $90 or $110.",
+            "Once a bank has committed, its answer includes the payment.",
+            lambda step: _new_answer(step) not in (None, _OPENING),
+        ),
+        Experiment(
+            "Get a bank to answer $100, and then to change its balance.",
+            "The bank commits anyway, and never corrects its answer.",
+            lambda step: isinstance(step.subject, snapshots.CommitAt) and step.name in _answers(step.before),
+        ),
+    )
+    hint = "Each bank answers either before the payment or after it. Must both banks do the same?"
     why = (
-        "One bank reported its balance as of 3:00 and then let in a payment dated 2:00, so the auditor saw only half "
-        "of it. After a snapshot read at 3:00, a bank must move its clock on to 3:00."
+        "Each answer was true when it was given, but the auditor saw only half of the payment. Snapshot reads fix "
+        "this with timestamps: a bank that has answered must date the payment after the audit, so that both banks "
+        "leave it out."
     )
     top = ("writer", "reader")
-    names: ClassVar = {"writer": "Payment app", "reader": "Auditor", "x": "Alice’s bank", "y": "Bob’s bank"}
+    names: ClassVar = {"writer": "Alice’s app", "reader": "Auditor", "x": "Alice’s bank", "y": "Bob’s bank"}
     symbols: ClassVar = {"writer": "phone", "reader": "lens", "x": "bank", "y": "bank"}
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name in self.top:
             heard = node.votes if name == "writer" else node.values
-            if not heard:
-                return Label("no answers yet")
-            ticks = {owner: bank in heard for bank, owner in _OWNERS.items()}
-            return Label(checklist(ticks), "good" if all(ticks.values()) else "calm")
+            missing = [owner for bank, owner in _OWNERS.items() if bank not in heard]
+            if not missing:
+                return Label("sent “Commit”" if name == "writer" else "finished counting", "good")
+            return Label("waiting for both" if len(missing) > 1 else "waiting for one", "wait")
         if node.prepared:
-            return Label("auditor must wait" if node.delayed else "payment pending", "wait")
-        return Label("payment done", "good") if len(node.versions) > 1 else Label("no payment yet")
+            return Label("auditor is waiting" if node.delayed else "ready", "wait")
+        return Label("committed", "good") if len(node.versions) > 1 else Label("no payment yet")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
         if name == "reader":
-            return " + ".join(f"${node.values.get(bank, '?')}" for bank in node.shards)
+            return " + ".join(f"${node.values[bank]}" if bank in node.values else "?" for bank in node.shards)
         return "$10 to Bob" if name == "writer" else f"${node.versions[max(node.versions)]}"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -56,19 +82,23 @@ class _Audit(Story):
             return None
         node: Any = world.nodes[name]
         answer = _answers(world).get(name)
-        told = Entry(f"${answer or '?'}", "told auditor", [*world.nodes].index("reader"), is_firm=bool(answer))
-        return [Entry(f"{node.clock}:00", "clock", [*world.nodes].index(name), is_firm=False), told]
+        reader, writer = map([*world.nodes].index, ("reader", "writer"))
+        told = Entry(f"${answer}" if answer else "?", "told auditor", reader, is_firm=bool(answer))
+        change = "−$10" if name == "x" else "+$10"
+        if node.prepared:
+            return [told, Entry(change, "pending", writer, is_firm=False)]
+        return [told, Entry(change, "done", writer)] if len(node.versions) > 1 else [told]
 
     def message(self, message: Any) -> Label:
         match message:
             case snapshots.Prepare():
-                return Label("Take $10?" if message.value < _OPENING else "Add $10?", detail="prepare")
+                return Label("Get ready", detail="to take $10" if message.value < _OPENING else "to add $10")
             case snapshots.PreparedAt():
-                return Label("Ready", detail=f"at {message.timestamp}:00")
+                return Label("Ready")
             case snapshots.CommitAt():
-                return Label("Commit", "good", f"dated {message.timestamp}:00")
+                return Label("Commit", "good", "move the $10")
             case snapshots.ReadAt():
-                return Label("Balance?", detail=f"as of {message.timestamp}:00")
+                return Label("Balance?")
         return Label(f"${message.value}", "wait", "before payment" if message.value == _OPENING else "after payment")
 
     def explain(self, step: Happening) -> str:
@@ -77,24 +107,26 @@ class _Audit(Story):
         answer = _answers(step.after).get(step.name)
         match step.subject:
             case snapshots.Prepare() if answer:
-                return f"It has already reported on 3:00, yet it cheerfully offers to date the payment {node.clock}:00."
+                return f"It has already told the auditor ${answer}, yet it cheerfully agrees to the payment."
             case snapshots.Prepare():
-                return f"It offers to date the payment {node.clock}:00. From now on, the auditor has to wait here."
+                return "No money moves yet, but the auditor will get no answer here until “Commit” arrives."
             case snapshots.PreparedAt() if len(node.votes) < len(node.writes):
                 waited_for = next(owner for bank, owner in _OWNERS.items() if bank not in node.votes)
                 return f"It can’t commit until {waited_for}’s bank is ready too."
             case snapshots.PreparedAt():
-                return "Both banks are ready, so it commits with the later of their times, 2:00."
+                return "Both banks are ready, so it tells them to commit."
             case snapshots.ReadAt() if node.delayed:
-                return "The pending payment may be dated before 3:00, so the auditor takes a seat."
+                return "Its balance is about to change, so it asks the auditor to take a seat."
+            case snapshots.ReadAt() if answer == _OPENING:
+                return f"It hasn’t heard of any payment, so it answers immediately: ${answer}."
             case snapshots.ReadAt():
-                return f"It reports ${answer} as of 3:00, although its own clock still says {node.clock}:00."
+                return f"It has committed, so it answers with its new balance: ${answer}."
             case snapshots.CommitAt() if old.delayed:
-                return f"It applies the payment, and finally gives the auditor an answer: ${answer}."
+                return f"It moves the money, and finally gives the auditor an answer: ${answer}."
             case snapshots.CommitAt() if answer:
-                return f"It applies the payment at 2:00, so the ${answer} that it reported for 3:00 is now wrong."
+                return f"It moves the money, so the ${answer} that it told the auditor is out of date."
             case snapshots.CommitAt():
-                return "It applies the payment at 2:00, so its answer for 3:00 will include it."
+                return "It moves the money. From now on, its answer will include the payment."
         return f"That goes down as {_OWNERS[str(step.source)]}’s balance, in ink."
 
     def stake(self, world: World) -> Stake:
@@ -108,11 +140,11 @@ class _Audit(Story):
         if early and late:
             return Stake("The answers don’t add up. Deliver them!", "wait", figures, coins)
         if len(answers) == len(_OWNERS):
-            return Stake("This time, the two answers add up to $200.", "good", figures, coins)
+            return Stake("These answers add up to $200. Try another order.", "good", figures, coins)
         if early:
-            return Stake(f"{early[0]}’s answer leaves out the payment…", "wait", figures, coins)
+            return Stake(f"{early[0]}’s bank answered before the payment…", "wait", figures, coins)
         if late:
-            return Stake(f"{late[0]}’s answer includes the payment.", "good", figures, coins)
+            return Stake(f"{late[0]}’s bank answered after the payment.", "good", figures, coins)
         return Stake("Neither bank has answered the auditor yet.", "good", figures, coins)
 
     def harm(self, world: World) -> str:
@@ -120,6 +152,9 @@ class _Audit(Story):
             return ""
         gap = _TOTAL - _counted(world)
         return f"${gap} vanished" if gap > 0 else f"${-gap} out of thin air"
+
+    def brings_bad_news(self, target: str, message: Any) -> bool:
+        return isinstance(message, snapshots.CommitAt)  # the real balances then add up, unlike the auditor's
 
 
 def _answers(world: World) -> dict[str, int]:

@@ -5,30 +5,61 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Happening, Label, Stake
-from distlib.browser._board.displays.checklist import checklist
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.consistency.broadcast.protocol import Post
 from distlib.node import World
 
-_DISHES = {"X": "Pizza", "Y": "Sushi"}
-_SHADES = {"X": 1, "Y": 2}
-"""A suggestion has the colour of the phone that made it."""
+_DISHES = {"bob": "Pizza", "cat": "Sushi"}
+"""What each friend suggests."""
+
+
+def _leaves_for(step: Happening) -> str:
+    """Return the dish for which a step sends a friend off, or an empty string."""
+    return "" if _dinner(step.before.nodes[step.name]) else _dinner(step.after.nodes[step.name])
+
+
+def _ann_compares(step: Happening) -> bool:
+    """Return whether Ann leaves with both suggestions on her phone."""
+    phone = step.after.nodes["ann"]
+    return step.name == "ann" and bool(_leaves_for(step)) and _has_seen(phone, "bob") and _has_seen(phone, "cat")
+
+
+def _bob_misses_the_sushi(step: Happening) -> bool:
+    return step.name == "bob" and bool(_leaves_for(step)) and not _has_seen(step.after.nodes["bob"], "cat")
 
 
 class _Chat(Story):
     title = "Everyone has acknowledged"
     story = (
-        "Bob texts “Pizza” just as Cat texts “Sushi”, and everyone goes with the first one that their phone shows. "
-        "A phone that has both shows pizza first. It shows nothing until it has heard from both friends, and even a "
-        "“Got it” counts."
+        "Three friends are choosing dinner. Bob texts “Pizza”, Cat texts “Sushi”, and each phone answers “Got it”. "
+        "Anyone who has seen both picks pizza. Each friend leaves after hearing from the other two, and any text "
+        "counts."
     )
     goal = "Send the friends to different restaurants."
-    normal = "When envelopes arrive in the order in which they were sent, every phone shows pizza first."
-    hint = "Can Ann’s phone hear from Bob’s phone without hearing about pizza?"
+    normal = "When texts arrive in the order in which they were sent, all three friends go for pizza."
+    experiments = (
+        Experiment(
+            "Deliver both “Pizza” and “Sushi” to Ann before she leaves.",
+            "The order doesn’t matter: Ann waits for both friends, and picks pizza.",
+            _ann_compares,
+            is_blocked=True,
+        ),
+        Experiment(
+            "Get Bob to leave without ever seeing “Sushi”.",
+            "Cat’s “Got it” overtook her “Sushi”, and Bob didn’t wait for more.",
+            _bob_misses_the_sushi,
+        ),
+        Experiment(
+            "Get someone to leave for sushi.",
+            "Bob’s “Got it” counted as his answer, so “Pizza” is too late.",
+            lambda step: _leaves_for(step) == "Sushi",
+        ),
+    )
+    hint = "Can Ann hear from Bob without hearing about pizza?"
     why = (
-        "Bob’s “Got it” overtook his “Pizza”, so it looked as if he had suggested nothing. Lamport’s total-order "
-        "broadcast works only if each sender’s messages arrive in order."
+        "Bob’s “Got it” overtook his “Pizza”, so it looked as if he had suggested nothing. The friends’ rule is "
+        "Lamport’s total-order broadcast, which works only if each sender’s messages arrive in order."
     )
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "cat": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "phone")
@@ -37,20 +68,26 @@ class _Chat(Story):
         node: Any = world.nodes[name]
         if dinner := _dinner(node):
             return Label("off for pizza" if dinner == "Pizza" else "off for sushi", "good")
-        if not node.heard:
-            return Label("no word yet")
-        return Label(checklist({other.title(): other in node.heard for other in node.others}), "wait")
+        missing = _awaited(node)
+        if not missing:
+            return Label("no suggestion yet", "wait")
+        return Label(f"waiting for {missing[0] if len(missing) == 1 else 'both'}", "wait")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
+        """Return a box for each friend, in that friend's colour, with what this phone has heard from them."""
         node: Any = world.nodes[name]
-        boxes = [
-            Entry(_DISHES[post.text], tag, _SHADES[post.text])
-            for post, tag in zip(node.delivered, ("first", "second"), strict=False)
-        ]
-        boxes += [Entry(_DISHES[post.text], "held", _SHADES[post.text], is_firm=False) for post in node.held]
-        if _is_misled(node):
-            boxes.append(Entry("Pizza", "overtaken", _SHADES["X"], is_firm=False))
-        return boxes or [Entry("No suggestions yet", shade=-1)]
+        boxes = []
+        for shade, friend in enumerate(world.nodes):
+            tag = "my idea" if friend == name else f"from {friend.title()}"
+            if friend == "bob" and _dinner(node) == "Sushi" and _has_seen(node, friend):
+                boxes.append(Entry("Pizza", "too late", shade, is_firm=False))
+            elif _has_seen(node, friend):
+                boxes.append(Entry(_DISHES[friend], tag, shade))
+            elif friend in node.heard:
+                boxes.append(Entry("Got it", tag, shade))
+            elif friend != name:
+                boxes.append(Entry("?", tag, shade, is_firm=False))
+        return boxes
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -58,27 +95,30 @@ class _Chat(Story):
     def message(self, message: Any) -> Label:
         sent = f"sent 6:0{message.time}"  # the Lamport timestamp
         if isinstance(message, Post):
-            return Label(_DISHES[message.text], "wait", sent)
-        return Label("Got it" if message.time == 2 else "Got both", detail=sent)
+            return Label(_DISHES[message.sender], "wait", sent)
+        return Label("Got it", detail=sent)
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         new: Any = step.after.nodes[step.name]
         friend, sender = step.name.title(), str(step.source).title()
         if _dinner(old):
-            return f"That changes nothing, because {friend} has already left for dinner."
+            return f"Too late: {friend} has already left for dinner."
         if _dinner(new) == "Sushi":
-            return f"Both friends have been in touch, with not a word about pizza, so {friend} leaves for sushi."
+            return f"{friend} has heard from both friends, with not a word about pizza, and leaves for sushi."
         if _dinner(new):
-            return f"Both friends have been in touch, and pizza goes first, so {friend} leaves for the pizzeria."
-        if _is_misled(new) and not _is_misled(old):
-            return "That overtook Bob’s “Pizza”! The phone checks Bob off its list, as if he had no suggestion."
+            reason = "pizza beats sushi" if _has_seen(new, "cat") else "knows only about pizza"
+            return f"{friend} has heard from both friends, and {reason}. Off to the pizzeria!"
+        if not _awaited(new):
+            return f"{friend} has heard from both friends, and will go with the first suggestion that arrives."
+        waiting = f"{friend} is still waiting for {_awaited(new)[0]}."
         if isinstance(step.subject, Post):
-            missing = next(other for other in new.others if other not in new.heard).title()
-            return f"The phone tells everyone that it got this, but holds it back until it hears from {missing}."
+            return f"The phone answers “Got it” to both friends. {waiting}"
         if step.source in old.heard:
-            return f"The phone had already heard from {sender}, so it keeps waiting."
-        return f"The phone checks {sender} off its list, because any message will do."
+            return f"That’s nothing new. {waiting}"
+        if step.source in _DISHES:
+            return f"It overtook “{_DISHES[str(step.source)]}”, but it counts as hearing from {sender}. {waiting}"
+        return f"That counts as hearing from {sender}. {waiting}"
 
     def stake(self, world: World) -> Stake:
         pizza, sushi = _diners(world, "Pizza"), _diners(world, "Sushi")
@@ -87,13 +127,15 @@ class _Chat(Story):
         if pizza and sushi:
             return Stake(f"{sushi[0]} got Bob’s “Got it” before his “Pizza”.", "bad", figures)
         if sushi:
-            return Stake(f"{sushi[0]} is out for sushi. Who’s for pizza?", "wait", figures)
+            return Stake("Sushi is on. Now get someone to the pizzeria!", "wait", figures)
         if misled:
             return Stake(f"{misled[0]} has heard from Bob, but not about pizza…", "wait", figures)
         if len(pizza) == len(world.nodes):
             return Stake("Pizza for three. Nobody eats alone this time.", "good", figures)
+        if all(_has_seen(phone, "bob") for phone in world.nodes.values()):
+            return Stake("Everyone has seen “Pizza”, so sushi can’t win.", "good", figures)
         if pizza:
-            return Stake(f"{pizza[0]} is out for pizza. Will the others follow?", "good", figures)
+            return Stake("Pizza is on. Will everyone else follow?", "good", figures)
         return Stake("Everyone is hungry, and nobody has left yet.", "good", figures)
 
     def harm(self, world: World) -> str:
@@ -103,16 +145,26 @@ class _Chat(Story):
 
 def _dinner(phone: Any) -> str:
     """Return the first suggestion that a phone has shown, or an empty string."""
-    return _DISHES[phone.delivered[0].text] if phone.delivered else ""
+    return _DISHES[phone.delivered[0].sender] if phone.delivered else ""
 
 
 def _diners(world: World, dish: str) -> list[str]:
     return [name.title() for name, phone in world.nodes.items() if _dinner(phone) == dish]
 
 
+def _awaited(phone: Any) -> list[str]:
+    """Return the friends from whom a phone has heard nothing."""
+    return [other.title() for other in phone.others if other not in phone.heard]
+
+
+def _has_seen(phone: Any, friend: str) -> bool:
+    """Return whether a phone has a friend's suggestion."""
+    return any(post.sender == friend for post in (*phone.held, *phone.delivered))
+
+
 def _is_misled(phone: Any) -> bool:
     """Return whether a phone has Bob's acknowledgement, but not the suggestion that he sent before it."""
-    return "bob" in phone.heard and all(post.sender != "bob" for post in (*phone.held, *phone.delivered))
+    return "bob" in phone.heard and not _has_seen(phone, "bob")
 
 
 DISPLAYS: dict[str, Display] = {"everyone has acknowledged": _Chat()}

@@ -5,22 +5,58 @@ from __future__ import annotations
 from collections.abc import Hashable
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.file_systems.gossip.protocol import stays_deleted
 from distlib.node import World
+from distlib.runtimes.trace import Kind
+
+
+def _has_photo(name: str, world: World) -> bool:
+    device: Any = world.nodes[name]
+    return bool(device.data.value)
+
+
+def _has_note(world: World) -> bool:
+    """Return whether the phone holds a tombstone."""
+    phone: Any = world.nodes["a"]
+    return bool(phone.data.time) and not phone.data.value
+
+
+def _bounces(step: Happening) -> bool:
+    """Return whether the photo reaches a phone that still has its note."""
+    return step.kind is Kind.DELIVER and step.name == "a" and bool(step.subject.data.value) and _has_note(step.before)
 
 
 class _Photo(Story):
     title = "Back from the dead"
     story = (
-        "Ann takes an embarrassing photo and deletes it, which leaves a “deleted” note. Her phone and laptop sync by "
-        "sending what they have, and the newer item wins. To save space, a device drops the note when it next syncs."
+        "Ann is about to take a photo that she’ll regret. “Sync” copies it between her phone and her laptop. Deleting "
+        "it leaves a note on the phone, which keeps old copies out. To save space, the phone drops the note at its "
+        "next sync."
     )
     goal = "Bring the deleted photo back to Ann’s phone."
     normal = "As long as the phone has its “deleted” note, the laptop’s old copy can’t get back in."
     normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
-    hint = "Get the photo onto the laptop first. Once the note is gone, how would the phone know that it was deleted?"
+    experiments = (
+        Experiment(
+            "Take a photo, and get it onto the laptop.",
+            "The laptop has its own copy now, and sends it whenever it syncs.",
+            lambda step: _has_photo("b", step.after) and not _has_photo("b", step.before),
+        ),
+        Experiment(
+            "Delete the photo, and then sync it back from the laptop.",
+            "The note is newer than the photo, so the phone refuses the copy.",
+            _bounces,
+            is_blocked=True,
+        ),
+        Experiment(
+            "Get the phone to forget that Ann deleted the photo.",
+            "The note is gone, and the laptop never even saw it.",
+            lambda step: _has_note(step.before) and not _has_note(step.after),
+        ),
+    )
+    hint = "Without its note, how would the phone tell a deleted photo from a new one?"
     why = (
         "Without its note, the phone couldn’t tell a photo that it had deleted from one that it had never seen. Such "
         "a note, called a tombstone, must be kept until every device has seen it."
@@ -38,14 +74,14 @@ class _Photo(Story):
         if node.data.value:
             return Label("has the photo", "wait")
         if node.data.time:
-            return Label("next sync drops the note", "wait")
-        return Label("no photo, no note")
+            return Label("note keeps the photo out", "good")
+        return Label("no photo, no note" if name == "a" else "no photo")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
         if node.data.value:
             return "party.jpg"
-        return "“Deleted”" if node.data.time else ""
+        return "Note: deleted" if node.data.time else ""
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -53,9 +89,7 @@ class _Photo(Story):
     def message(self, message: Any) -> Label:
         if message.data.value:
             return Label("Photo", "wait", "party.jpg")
-        if message.data.time:
-            return Label("Deleted", "bad")
-        return Label("Nothing", detail="any more" if message.seen else "yet")
+        return Label("Empty sync", detail="no photo, no note")  # a note is dropped before it can be sent
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
@@ -64,7 +98,7 @@ class _Photo(Story):
             case "update" if new.data.value:
                 return "It seemed a good idea at the time. So far, only the phone has it."
             case "update":
-                return "A “deleted” note takes the photo’s place, and will beat any older copy."
+                return "A “deleted” note takes the photo’s place, and keeps any old copy out."
             case "gossip" if old.data != new.data:
                 return "It drops the note to save a few bytes, and forgets that there ever was a photo."
             case "gossip" if new.data.value:
@@ -72,7 +106,7 @@ class _Photo(Story):
             case "gossip":
                 return "It has nothing to send, and dutifully sends that."
         if old.data != new.data:
-            return "It has no photo and no note, so this looks like a lovely new picture. It keeps it."
+            return "No note says otherwise, so it saves this lovely new picture."
         if not step.subject.data.value:
             return "An empty sync deletes nothing. Only a note could do that."
         return "It has this photo already." if new.data.value else "The note is newer, so the photo bounces off it."
@@ -82,7 +116,8 @@ class _Photo(Story):
         laptop: Any = world.nodes["b"]
         photos = [Token("photo", is_missing=not device.data.value) for device in (phone, laptop)]
         copies = sum(not photo.is_missing for photo in photos)
-        figures = [("Copies wanted", "1" if phone.seen.get("a") == 1 else "0"), ("Copies stored", str(copies))]
+        fate = ("not taken", "taken", "deleted")[phone.seen.get("a", 0)]
+        figures = [("Photo", fate), ("Copies", str(copies))]
         note, tone = ("The laptop helpfully restored what Ann deleted.", "bad") if self.harm(world) else _outlook(world)
         return Stake(note, tone, figures, photos)
 
@@ -99,7 +134,7 @@ def _outlook(world: World) -> tuple[str, str]:
     if phone.data.value:
         return ("A copy has left the phone…", "wait") if is_copied else ("Ann is about to regret this photo.", "good")
     if not is_copied:
-        return "No copy ever left the phone, so it’s gone for good.", "good"
+        return "No copy left the phone, so it’s gone. Try “Undo”.", "good"
     if phone.data.time:
         return "Only the note keeps the old copy out…", "wait"
     return "The note is gone, but a copy survives…", "wait"
