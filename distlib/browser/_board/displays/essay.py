@@ -6,13 +6,13 @@ from collections.abc import Hashable
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Happening, Label, Reason, Stake, Token
+from distlib.browser._board.display import Display, Experiment, Happening, Label, Reason, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
 sharding: Any = import_module("distlib.file_systems.sharding.protocol")
 
-_SETTING = "Ann is saving her essay. Just then, the directory decides to move her file to a new server. "
+_SETTING = "Ann is saving her essay in a file. A directory tracks that file, and wants it on a new server. "
 _PLACES = {(): "no disk", ("s1",): "old disk", ("s2",): "new disk", ("s1", "s2"): "both"}
 
 
@@ -25,8 +25,24 @@ def _was_sent(world: World, kind: type) -> bool:
     return any(isinstance(message, kind) for *_, message in world.in_flight)
 
 
+def _has_heard(world: World) -> bool:
+    """Return whether Ann has been told that her essay is saved."""
+    client: Any = world.nodes["client"]
+    return bool(client.written)
+
+
+def _is_save_at_old_server(step: Happening, state: str) -> bool:
+    """Return whether “Save essay” has reached the old server while its copy is in the given state."""
+    server: Any = step.before.nodes["s1"]
+    return step.name == "s1" and isinstance(step.subject, sharding.Write) and server.copy.state == state
+
+
+def _brings_blank_file(step: Happening) -> bool:
+    return isinstance(step.subject, sharding.Take) and not step.subject.text
+
+
 class _Essay(Story):
-    goal = "Let Ann hear “Saved”, and leave her essay on neither disk."
+    goal = "Make Ann see “Saved” while neither disk has her essay."
     normal = "When nothing fails, Ann saves her essay, and it moves to the new server with the file."
     top = ("client", "directory")
     names: ClassVar = {"client": "Ann’s laptop", "directory": "Directory", "s1": "Old server", "s2": "New server"}
@@ -36,8 +52,8 @@ class _Essay(Story):
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         if timer == "move" and world.saved[name]:
-            return "Check the move"
-        return "Repeat the order" if timer == "move" and _was_sent(world, sharding.Give) else self.timer(name, timer)
+            return ""
+        return "Time out: ask again" if timer == "move" and _was_sent(world, sharding.Give) else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -69,10 +85,10 @@ class _Essay(Story):
             case sharding.Answer():
                 return Label("Saved", "good", "your essay is safe") if message.text else Label("Blank file")
             case sharding.At():
-                return Label("Try the old" if message.server == "s1" else "Try the new", detail="server")
+                return Label("Use old server" if message.server == "s1" else "Use new server")
         texts = {
             sharding.Write: "Save essay",
-            sharding.Read: "Read essay",
+            sharding.Read: "Read it back",
             sharding.Where: "Which server?",
             sharding.Give: "Send the file",
             sharding.Taken: "Got the file",
@@ -93,10 +109,12 @@ class _Essay(Story):
                 return "With the essay on its disk, it tells Ann that her work is safe."
             case sharding.Read():
                 return "It looks on its disk and tells Ann what it finds."
+            case sharding.Answer() if _has_heard(step.before):
+                return "Ann has read her essay back, and closes her laptop."
             case sharding.Answer():
-                return "Ann believes it. From now on, the servers have her only copy."
+                return "Ann believes it, and asks to read her essay back."
             case sharding.Give() if node.copy.state == sharding.NONE:
-                return "It posts the file and wipes its own disk, with touching faith in the network."
+                return "It sends the file and wipes its own disk, with touching faith in the network."
             case sharding.Give():
                 return "It sends the file, and keeps a frozen copy that accepts no more changes."
             case sharding.Take() if step.before.saved[step.name]:
@@ -120,9 +138,8 @@ class _Essay(Story):
         return ""
 
     def stake(self, world: World) -> Stake:
-        client: Any = world.nodes["client"]
         holders = _holders(world)
-        figures = [("Ann heard", "Saved" if client.written else "nothing"), ("Essay on", _PLACES[holders])]
+        figures = [("Ann sees", "“Saved”" if _has_heard(world) else "saving…"), ("Essay on", _PLACES[holders])]
         pages = [Token("page")] * len(holders) or [Token("page", is_missing=True)]
         if self.harm(world):
             note = "The old server told Ann “Saved” and then wiped its disk. Lose one envelope, and her essay is gone."
@@ -143,7 +160,25 @@ class _Essay(Story):
 class _EagerMove(_Essay):
     title = "A file moves"
     story = _SETTING + "The old server sends the file, and deletes its own copy straight away."
-    hint = "Save the essay first, and then move the file. Where is the essay at each moment?"
+    experiments = (
+        Experiment(
+            "Move the file to the new server while it is still blank.",
+            "The file travels in an envelope, and the new server takes charge.",
+            lambda step: _brings_blank_file(step) and not step.before.saved["s2"],
+        ),
+        Experiment(
+            "Get “Save essay” to the old server after the file has left.",
+            "With no file to write in, the old server doesn’t say “Saved”.",
+            lambda step: _is_save_at_old_server(step, sharding.NONE),
+            is_blocked=True,
+        ),
+        Experiment(
+            "Get the essay wiped from a disk before Ann sees “Saved”.",
+            "Only an envelope has the essay now, but Ann is still waiting.",
+            lambda step: _holders(step.before) and not _holders(step.after) and not _has_heard(step.after),
+        ),
+    )
+    hint = "Watch both disks during a move. Is the file always on one of them?"
     why = (
         "The only copy of the essay was in an envelope, and a network may lose any envelope. The old server must keep "
         "its copy until the new server has the file on disk."
@@ -153,7 +188,26 @@ class _EagerMove(_Essay):
 class _SlowMove(_Essay):
     title = "A file moves slowly"
     story = _SETTING + "The old server sends the file, and keeps a frozen copy until told to delete it."
-    hint = "You need the old server to say “Saved” after it has sent a blank file, or to delete too early. Will it?"
+    experiments = (
+        Experiment(
+            "Get the essay onto both disks at the same time.",
+            "The new server has the essay before the old server lets go of it.",
+            lambda step: len(_holders(step.before)) < len(_holders(step.after)) == 2,
+        ),
+        Experiment(
+            "Sneak “Save essay” into the old server while it is frozen.",
+            "A frozen server accepts no changes, and makes no promises.",
+            lambda step: _is_save_at_old_server(step, sharding.STOPPED),
+            is_blocked=True,
+        ),
+        Experiment(
+            "Save the essay on the new server, then resend it a blank file.",
+            "The new server spots the duplicate, and keeps the essay.",
+            lambda step: _brings_blank_file(step) and "s2" in _holders(step.before),
+            is_blocked=True,
+        ),
+    )
+    hint = "Only “Delete the file” wipes a disk. What must happen before the directory sends it?"
     why = (
         "The old server keeps its copy until the file is on the new server’s disk. It accepts no changes while it is "
         "frozen, so the file that it sends has everything that Ann was told was saved."

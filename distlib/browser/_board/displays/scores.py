@@ -6,15 +6,15 @@ from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Happening, Label, Reason, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Reason, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
 site: Any = import_module("distlib.caching.fault_tolerance.protocol")
 
 _SETTING = (
-    "Ann and Bob want the football score. The cache doesn’t have it, so it sends one fan to the database and locks "
-    "the other out. "
+    "Ann and Bob want the football score, but the cache is empty. The first fan to ask gets a lock and goes to the "
+    "database, while the other waits. "
 )
 _STATES = {
     "away": Label("not here yet"),
@@ -30,10 +30,28 @@ def _told(world: World, answer: type) -> list[str]:
     return sorted({_FANS[target] for _, target, message in world.in_flight if isinstance(message, answer)})
 
 
+def _node(name: str, world: World) -> Any:
+    return world.nodes[name]
+
+
+def _is_refusal(step: Happening) -> bool:
+    """Return whether the cache has answered a request with “Wait”."""
+    return isinstance(step.subject, site.Get) and bool(_node("cache", step.before).leases)
+
+
+def _has_ann_queried(world: World) -> bool:
+    return any(source == "r1" and isinstance(message, site.Fetch) for source, _, message in world.in_flight)
+
+
+def _is_bob_stranded(world: World) -> bool:
+    """Return whether Ann has left with the lock, and the cache has told Bob to wait."""
+    has_lock = bool(_node("cache", world).leases) and _told(world, site.Miss) == ["Ann"]
+    return has_lock and _node("r1", world).state == "gone" and "Bob" in _told(world, site.Wait)
+
+
 class _Scores(Story):
-    goal = "Reach a state where Bob can never get the score, even if he keeps asking."
+    goal = "Lock Bob out for good, so that asking again can never help him."
     normal = "When nothing fails, Ann fetches the score and fills the cache, where Bob finds it."
-    hint = "Ann may leave, but Bob keeps asking. What if it is her turn to fetch the score when she leaves?"
     top = ("r1", "r2")
     names: ClassVar = {**_FANS, "cache": "Cache", "database": "Database"}
     symbols: ClassVar = dict.fromkeys(_FANS, "person")
@@ -50,6 +68,11 @@ class _Scores(Story):
     def timer(self, name: str, timer: Hashable) -> str:
         return self.lock_button if name == "cache" else super().timer(name, timer)
 
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        node = _node(name, world)
+        is_useful = node.leases if name == "cache" else node.running if name == "database" else node.state != "served"
+        return self.timer(name, timer) if is_useful else ""
+
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "cache" and node.leases:
@@ -59,13 +82,15 @@ class _Scores(Story):
         if name == "cache":
             return Label("filled" if node.pages else "unlocked")
         if name == "database":
-            return Label(f"busy for {_FANS[node.running[0].reader]}", "wait") if node.running else Label("idle")
+            fans = [_FANS[query.reader] for query in node.running]
+            return Label(f"busy for {'both' if fans[1:] else fans[0]}", "wait") if fans else Label("idle")
         return _STATES[node.state]
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
-        has_score = node.pages if name == "cache" else name == "database" or node.state == "served"
-        return "2–1" if has_score else "?–?"
+        if name in _FANS:
+            return {"served": "2–1", "gone": ""}.get(node.state, "?–?")
+        return "2–1" if name == "database" or node.pages else "empty"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         node: Any = world.nodes[name]
@@ -109,6 +134,8 @@ class _Scores(Story):
                 return f"It starts on {fan}’s query, and will answer when the query finishes."
             case site.Cancel():
                 return f"It drops any query of {fan}’s. The cache hears nothing about this."
+            case site.Row() if node.state == "gone":
+                return "Ann left her browser open, and it passes the score on to the cache."
             case site.Row():
                 return f"{fan}’s browser passes the score on to the cache."
             case site.Fill():
@@ -151,8 +178,12 @@ class _Scores(Story):
             return "Ann has left, but the cache doesn’t know that."
         if not cache.leases:
             return "The lock is free for the next fan who asks."
-        if _told(world, site.Miss) != ["Ann"]:
+        if len(_told(world, site.Miss)) == 2:
+            return "Each fan has had a turn with the lock."
+        if _told(world, site.Miss) == ["Bob"]:
             return "Bob has been sent to fetch the score himself."
+        if ann.state == "gone" and _has_ann_queried(world):
+            return "Ann has left, but her query could still fill the cache."
         return (
             "Ann has left, and she still has the lock!" if ann.state == "gone" else "Ann has the lock. Bob needs her."
         )
@@ -160,7 +191,31 @@ class _Scores(Story):
 
 class _Locked(_Scores):
     title = "A page for two"
-    story = _SETTING + "It stays locked until the score comes back."
+    story = _SETTING + "Only storing the score unlocks the cache."
+    experiments = (
+        Experiment(
+            "Let one fan get the lock, and then have the other ask the cache.",
+            "The cache says “Wait”, which spares the database a second query.",
+            lambda step: _is_refusal(step) and _FANS[step.source or ""] not in _told(step.before, site.Miss),
+            is_blocked=True,
+        ),
+        Experiment(
+            "Get the score from the database into the cache.",
+            "The cache unlocks, because the fan with the lock did the job.",
+            lambda step: isinstance(step.subject, site.Fill) and _node("cache", step.before).leases,
+        ),
+        Experiment(
+            "Make Ann give up while Bob has the lock.",
+            "Bob doesn’t need Ann, because this time the lock is his.",
+            lambda step: (
+                step.subject == "patience"
+                and _node("cache", step.after).leases
+                and _told(step.after, site.Miss) == ["Bob"]
+            ),
+            is_blocked=True,
+        ),
+    )
+    hint = "The cache is counting on the fan with the lock. Which fan could let it down, and how early?"
     why = (
         "The cache gave its lock to Ann, who left without fetching the score. Nothing else can unlock it, so Bob will "
         "hear “Wait” forever. A lock needs a time limit, because its holder may disappear."
@@ -181,10 +236,28 @@ class _Locked(_Scores):
 
 class _Leased(_Scores):
     title = "A page for two, for a while"
-    story = _SETTING + "This lock is a lease, which means that it has a time limit."
+    story = _SETTING + "This lock is a lease: it has a time limit."
+    experiments = (
+        Experiment(
+            "Give a fan the lock, and stall until the lease ends.",
+            "A slow fan can’t hog the lock, because the cache takes it back.",
+            lambda step: step.subject == "page 1" and _node("cache", step.before).leases,
+            is_blocked=True,
+        ),
+        Experiment(
+            "Beat the lock: get the database busy for both fans.",
+            "A fan whose lease has ended carries on, so the work is done twice.",
+            lambda step: step.name == "database" and len(_node("database", step.after).running) == 2,
+        ),
+        Experiment(
+            "Start over, make Ann leave with the lock, and have Bob ask.",
+            "Bob must wait for a fan who has left. Is he stuck forever?",
+            lambda step: _is_bob_stranded(step.after) and not _is_bob_stranded(step.before),
+        ),
+    )
     hint = "Bob is stuck only if no button can ever help him again. Once Ann has left, which buttons remain?"
     why = (
-        "If the fan with the lease disappears, the lease runs out, and Bob gets his turn the next time that he asks. "
+        "If the fan with the lease disappears, the lease ends, and Bob gets his turn the next time that he asks. "
         "You can delay him for as long as you like, but there is always a way forward."
     )
     reasons = (
@@ -197,7 +270,7 @@ class _Leased(_Scores):
     )
     triumph = "Saved by the lease"
     unguarded = "a page for two"
-    lock_button = "Lease runs out"
+    lock_button = "Lease ends"
     when_time_passes = "Time’s up. The cache takes its lock back, and will give it to the next fan who asks."
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -213,7 +286,12 @@ class _Leased(_Scores):
             return "r2", "come"
         if nodes["cache"].leases:
             return "cache", "page 1"
-        return None if nodes["r2"].state == "served" else ("r2", "again")
+        if nodes["r2"].state == "waiting":
+            return "r2", "again"
+        if nodes["r1"].state == "waiting":
+            # Ann retries only after a “Wait”, and gives up if she has had no answer at all.
+            return "r1", "again" if "Ann" in _told(world, site.Wait) else "patience"
+        return ("r1", "come") if nodes["r1"].state == "away" else None
 
 
 DISPLAYS: dict[str, Display] = {"a page for two": _Locked(), "a page for two, for a while": _Leased()}
