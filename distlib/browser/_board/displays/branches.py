@@ -6,8 +6,7 @@ from collections.abc import Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Happening, Label, Reason, Stake, Token
-from distlib.browser._board.displays.checklist import checklist
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Reason, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -16,16 +15,47 @@ snapshot: Any = import_module("distlib.fault_tolerance.checkpointing.protocol")
 _TOTAL = 300
 
 
+def _uncounted(world: World) -> list[str]:
+    """Return the branches that haven't noted their balances."""
+    return [name for name, node in world.nodes.items() if getattr(node, "recorded", None) is None]
+
+
+def _is_late_money(step: Happening, *, is_caught: bool) -> bool:
+    """Return whether money reaches a branch that has counted, ahead of the payer's marker or else behind it."""
+    node: Any = step.before.nodes[step.name]
+    is_late = isinstance(step.subject, snapshot.Money) and node.recorded is not None
+    return is_late and (step.source in node.awaiting_marker) == is_caught
+
+
 class _Branches(Story):
     title = "Money in flight"
     story = (
-        "Three bank branches count their $300 without closing. Each notes its balance, sends the others a marker, and "
-        "adds any money that arrives ahead of its sender’s marker. Envelopes on the same route stay in order."
+        "Three bank branches count their $300 without closing. Each notes its balance and sends the others a marker. "
+        "It then adds any money that arrives ahead of the payer’s marker. Envelopes on the same route stay in order."
     )
     key_sentence = -2
-    goal = "Make the branches miscount their $300."
+    goal = "Get a final count that isn’t $300."
     normal = "When no money is moving, each branch notes $100, and the count comes to $300."
-    hint = "Money is missed if it leaves before its sender’s marker and arrives after it. Can you arrange that?"
+    experiments = (
+        Experiment(
+            "Start the count, and get all three branches to note their balances.",
+            "A branch notes its balance as soon as its first marker arrives.",
+            lambda step: _uncounted(step.before) and not _uncounted(step.after),
+        ),
+        Experiment(
+            "Hide $20: pay Hull before York counts, and deliver it after Hull counts.",
+            "Neither noted balance includes the $20, but Hull catches it in flight.",
+            lambda step: step.name == "c" and _is_late_money(step, is_caught=True),
+            is_blocked=True,
+        ),
+        Experiment(
+            "Count money twice: have a branch count and then pay. Deliver the money.",
+            "The marker arrived first, so only the payer counts that money.",
+            lambda step: _is_late_money(step, is_caught=False),
+            is_blocked=True,
+        ),
+    )
+    hint = "Money is missed if it leaves before the payer’s marker and arrives after it. Can you arrange that?"
     why = (
         "Money can’t overtake a marker or fall behind one, so every dollar is counted once: in a noted balance, or "
         "as it arrives. This is the Chandy–Lamport snapshot."
@@ -49,9 +79,10 @@ class _Branches(Story):
         if node.recorded is None:
             return Label("not counting yet")
         if len(node.awaiting_marker) == len(node.others):
-            return Label("no markers yet", "wait")
-        ticks = {self.name(other): other not in node.awaiting_marker for other in node.others}
-        return Label(checklist(ticks), "wait" if node.awaiting_marker else "good")
+            return Label("needs 2 markers", "wait")
+        if node.awaiting_marker:
+            return Label(f"needs {self.name(min(node.awaiting_marker))}’s marker", "wait")
+        return Label("has both markers", "good")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
@@ -83,7 +114,7 @@ class _Branches(Story):
             case snapshot.Marker() | "look" if node.recorded is None:
                 return f"{branch} notes ${node.balance}, and sends markers so that the others count too."
             case snapshot.Marker():
-                return f"{branch} checks {sender} off its list, and won’t count any more money from there."
+                return f"{branch} won’t count any more money from {sender}."
             case (_, amount) if node.recorded is None:
                 return f"The ${amount} is now in an envelope, and in nobody’s balance."
             case (_, amount):
@@ -94,16 +125,18 @@ class _Branches(Story):
         figures = [("Real total", f"${_TOTAL}"), ("Counted", f"${snapshot.adds_up(world)}")]
         coins = [Token("$", is_missing=dollars >= snapshot.adds_up(world)) for dollars in range(0, _TOTAL, 20)]
         moving = sum(message.amount for _, _, message in world.in_flight if isinstance(message, snapshot.Money))
-        waiting = [self.name(name) for name, node in world.nodes.items() if getattr(node, "recorded", None) is None]
+        waiting = [self.name(name) for name in _uncounted(world)]
         if harm := self.harm(world):
             return Stake(harm, "bad", figures, coins)
         if snapshot.complete(world):
-            return Stake("This time, the count came to exactly $300.", "good", figures, coins)
+            return Stake("The final count is exactly $300, this time.", "good", figures, coins)
         if moving:
             return Stake(f"${moving} is in flight. Will it be counted once?", "wait", figures, coins)
         if len(waiting) == len(self.names):
             return Stake("The count hasn’t started yet.", "good", figures, coins)
-        note = f"{waiting[0]} hasn’t noted its balance yet." if waiting else "The count ends with the last marker."
+        markers = sum(isinstance(message, snapshot.Marker) for _, _, message in world.in_flight)
+        last = "The count is final after " + ("one more marker." if markers == 1 else f"{markers} more markers.")
+        note = f"{waiting[0]} hasn’t noted its balance yet." if waiting else last
         return Stake(note, "wait", figures, coins)
 
     def harm(self, world: World) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.fault_tolerance.byzantine.protocol import Voter, same_decision
 from distlib.node import World
@@ -15,17 +15,55 @@ _VOTERS = {"a": "Ann", "b": "Bob", "liar": "Mal"}
 _HONEST_VOTER = {"x": "a", "y": "b"}
 
 
+def _payees(world: World) -> list[str]:
+    """Return the person whom each server has paid, leaving out a server that is undecided."""
+    return [_OWNERS[server.decided] for server in world.of(Voter) if server.decided]
+
+
+def _repeats_bobs_vote(step: Happening) -> bool:
+    server: Any = step.before.nodes["a"]
+    return step.source == "b" and step.is_ignored and not server.decided
+
+
+def _outvotes_the_owner(step: Happening) -> bool:
+    before: Any = step.before.nodes[step.name]
+    after: Any = step.after.nodes[step.name]
+    return isinstance(after, Voter) and not before.decided and after.decided not in ("", after.value)
+
+
+def _brings_agreement(step: Happening) -> bool:
+    return len(_payees(step.before)) < len(_payees(step.after)) == len(_OWNERS) and same_decision(step.after)
+
+
 class _Liar(Story):
     title = "A majority with a liar"
     story = (
-        "Mal has promised his only coin to both Ann and Bob, so three servers vote on who gets it. Ann and Bob "
-        "vote for themselves, and Mal will say anything. A server pays out as soon as it has two matching votes."
+        "Mal owes his only coin to both Ann and Bob, so the three vote on who gets it. Ann and Bob each run a server "
+        "and vote for themselves, but Mal will say anything. A server pays out as soon as it has two matching votes."
     )
     goal = "Get Mal’s one coin paid to both Ann and Bob."
-    hint = "Does Mal have to tell both servers the same thing?"
+    experiments = (
+        Experiment(
+            "Deliver the vote from Bob’s server, then resend it and deliver it again.",
+            "No ballot stuffing: Bob counts once, however often he repeats himself.",
+            _repeats_bobs_vote,
+            is_blocked=True,
+        ),
+        Experiment(
+            "Get Ann’s server to pay Bob, or Bob’s server to pay Ann.",
+            "Two votes beat one: an honest server pays even its owner’s rival.",
+            _outvotes_the_owner,
+        ),
+        Experiment(
+            "Get both servers to pay the same person.",
+            "They agree, but each needed Mal’s vote, and they never compared notes.",
+            _brings_agreement,
+        ),
+    )
+    hint = "Each server starts one vote short of a majority. What does it know about the votes that the other one gets?"
     why = (
-        "Each honest server saw a majority, but the two majorities had only the liar in common. Surviving one such "
-        "Byzantine fault takes four servers, and three matching votes."
+        "Each server saw two votes out of three, but the two majorities had only the liar in common. To survive one "
+        "liar (a Byzantine fault), use four voters and require three votes: any two such groups share an honest voter."
     )
     top = ("liar",)
     names: ClassVar = {"a": "Ann’s server", "b": "Bob’s server", "liar": "Mal"}
@@ -34,7 +72,7 @@ class _Liar(Story):
         node = world.nodes[name]
         if not isinstance(node, Voter):
             return Label("not even blushing" if self.harm(world) else "will say anything", "bad")
-        return Label("decided for good", "good") if node.decided else Label("needs a majority", "wait")
+        return Label("has a majority", "good") if node.decided else Label("needs 1 more vote", "wait")
 
     def figure(self, name: str, world: World) -> str:
         node = world.nodes[name]
@@ -48,9 +86,10 @@ class _Liar(Story):
         node: Any = world.nodes[name]
         # A server discards its votes when it decides, but only one pair of voters can agree on each value.
         votes = [(_HONEST_VOTER[node.decided], node.decided), ("liar", node.decided)] if node.decided else node.votes
-        return [
+        boxes = [
             Entry(_OWNERS[value], f"{_VOTERS[voter]} says", [*_OWNERS].index(value)) for voter, value in sorted(votes)
         ]
+        return boxes if len(boxes) > 1 else [*boxes, Entry("?", "next vote", is_firm=False)]
 
     def message(self, message: Any) -> Label:
         return Label(f"Pay {_OWNERS[message.value]}")
@@ -61,6 +100,8 @@ class _Liar(Story):
         owner = _OWNERS[step.subject.value]
         if before.decided:
             return f"It has already paid {_OWNERS[before.decided]}, and never changes its mind."
+        if after.decided and step.source == "liar" and any(voter == "liar" for voter, _ in before.votes):
+            return f"Mal has now voted both ways, and it doesn’t even notice. With two votes for {owner}, it pays."
         if after.decided:
             return f"Two votes out of three are a majority, so it pays {owner}. What could go wrong?"
         if step.is_ignored:
@@ -68,14 +109,14 @@ class _Liar(Story):
         return f"That is one vote for each of them. A second vote for {owner} would settle it."
 
     def stake(self, world: World) -> Stake:
-        paid = [_OWNERS[server.decided] for server in world.of(Voter) if server.decided]
+        paid = _payees(world)
         figures = [("Real coins", "1"), ("Coins paid out", str(len({*paid})))]
         coins = [Token("$", group) for group in range(len({*paid}))] or [Token("$", is_missing=True)]
         if self.harm(world):
             return Stake(f"Mal told Ann “Pay {paid[0]}”, and told Bob “Pay {paid[1]}”.", "bad", figures, coins)
         if len(paid) == 1:
             return Stake(f"{paid[0]} is paid. One server is still undecided…", "wait", figures, coins)
-        note = f"Both servers paid {paid[0]}. Mal was too honest." if paid else "The coin has no owner yet."
+        note = f"Both servers paid {paid[0]}. The coin was spent once." if paid else "The coin has no owner yet."
         return Stake(note, "good", figures, coins)
 
     def harm(self, world: World) -> str:

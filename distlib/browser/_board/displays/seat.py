@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.consistency.paxos import protocol as paxos
 from distlib.node import World
@@ -15,15 +15,45 @@ _OWNERS = {"x": "Ann", "y": "Bob"}
 _BIDDERS = {1: "Ann", 2: "Bob"}
 
 
+def _ignores_the_lower_bid(step: Happening) -> bool:
+    office: Any = step.before.nodes["a1"]
+    return bool(step.subject == paxos.Prepare(1) and office.promised > 1)
+
+
+def _starts_a_race(step: Happening) -> bool:
+    """Return whether the second app has just heard that the seat is free."""
+    bookings = {paxos.Accept(1, "x"), paxos.Accept(2, "y")}
+    return bookings <= {*_sent(step.after)} and not bookings <= {*_sent(step.before)}
+
+
 class _Seat(Story):
     title = "A promise in memory"
     story = (
-        "Ann bids 1 and Bob bids 2 for the last concert seat. Each app first gets the box office to promise to "
-        "refuse lower bids, and then books. Bookings go on disk, but promises stay in memory."
+        "Ann bids 1 and Bob bids 2 for the last concert seat. The box office answers a bid with a promise to ignore "
+        "lower ones. An app that hears “Seat is free” then books it. Bookings go on disk, but promises stay in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
     normal = "When nothing fails, Bob’s higher bid wins, and Ann’s booking is ignored."
-    hint = "Get a promise for each app before either books. How could the box office forget the higher one?"
+    experiments = (
+        Experiment(
+            "Deliver Bob’s bid, and then Ann’s.",
+            "The box office keeps its promise to Bob, and ignores the lower bid.",
+            _ignores_the_lower_bid,
+            is_blocked=True,
+        ),
+        Experiment(
+            "Get both apps to hear “Seat is free”.",
+            "Both apps have now sent a booking, and there is only one seat.",
+            _starts_a_race,
+        ),
+        Experiment(
+            "Get the seat booked, and then pull the plug on the box office.",
+            "The booking survives, because it is on disk. Does everything survive?",
+            lambda step: step.name == "a1" and step.after.nodes["a1"] is None and step.after.saved["a1"],
+            is_blocked=True,
+        ),
+    )
+    hint = "Suppose that both apps have heard “Seat is free”. What keeps Ann’s booking out, and how long will it last?"
     why = (
         "The crash erased the promise to Bob, so Ann’s lower bid got in after Bob had been told that the seat was "
         "free. In Paxos, where a bid is called a ballot, a promise must be on disk before it is sent."
@@ -39,7 +69,7 @@ class _Seat(Story):
             return Label(f"booked for {_OWNERS[node.accepted[1]]}" if node.accepted[0] else "seat is free")
         if node.chosen:
             return Label(f"{_OWNERS[node.chosen]}’s seat", "good")
-        return Label("has a promise", "wait") if node.promises else Label("wants a promise")
+        return Label("booking", "wait") if node.promises else Label("bidding")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
@@ -59,12 +89,12 @@ class _Seat(Story):
         bid = f"bid {message.ballot}"
         match message:
             case paxos.Promise(accepted=(_, owner)):
-                return Label(f"Promised {bid}", detail=f"{_OWNERS[owner]}’s seat" if owner else "seat is free")
+                return Label(f"{_OWNERS[owner]}’s seat" if owner else "Seat is free", detail=f"promise for {bid}")
             case paxos.Accept():
                 return Label(f"Book for {_OWNERS[message.value]}", "wait", bid)
             case paxos.Accepted():
                 return Label("Booked", "good", bid)
-        return Label(f"{_BIDDERS[message.ballot]} bids {message.ballot}", detail="promise?")
+        return Label(f"{_BIDDERS[message.ballot]} bids {message.ballot}", detail="is the seat free?")
 
     def explain(self, step: Happening) -> str:
         if step.kind in (Kind.CRASH, Kind.START):
@@ -115,19 +145,21 @@ def _warning(world: World) -> str:
     if booked == [1, 2] and paxos.Accept(2, "y") in sent:
         return "Both bookings got in…"
     if booked == [1] and 2 in told_free:
-        return "Ann’s in, unknown to Bob…"
+        return "Bob missed Ann’s booking…"
     if forgotten := _forgotten(world):
-        return f"{_BIDDERS[forgotten]}’s promise is forgotten…"
-    return "Both heard “seat is free”…" if told_free == [1, 2] and not booked else ""
+        return f"Promise to {_BIDDERS[forgotten]} forgotten…"
+    return "Two offers, one seat…" if told_free == [1, 2] and not booked else ""
 
 
 def _explain_office(step: Happening) -> str:
     office: Any = step.before.nodes["a1"]
     bid = step.subject.ballot
+    if step.is_ignored and bid == office.promised:
+        return f"It has already answered bid {bid}."
     if step.is_ignored:
         return f"It remembers its promise to {_BIDDERS[office.promised]}, so bid {bid} gets no answer."
     if isinstance(step.subject, paxos.Prepare):
-        return f"It promises {_BIDDERS[bid]} to refuse any bid below {bid}. Why write down what you can remember?"
+        return f"It promises {_BIDDERS[bid]} to ignore any bid below {bid}. Why write down what you can remember?"
     if bid < _forgotten(step.before):
         return "Promise to Bob? What promise? It books the seat for Ann."
     if office.accepted[0] and office.accepted[1] != step.subject.value:

@@ -6,7 +6,7 @@ from collections.abc import Hashable
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -15,19 +15,43 @@ office: Any = import_module("distlib.consistency.leader_election.protocol")
 _OTHER = {"ann": "bob", "bob": "ann"}
 
 
+def _is_refused(step: Happening) -> bool:
+    tally: Any = step.before.nodes["disk"]
+    return isinstance(step.subject, office.Write) and step.subject.token < tally.newest
+
+
 class _Tickets(Story):
     title = "A lock with fencing tokens"
     story = (
-        "To record a ticket sale, Ann and Bob each take the lock, read the tally and write back one more. A turn "
-        "expires sooner or later, and the next one gets a higher token. The tally refuses a write whose token is "
-        "older than the last write’s."
+        "Ann and Bob each add one ticket sale to a tally: take the lock, read the tally, write back one more. A turn "
+        "with the lock can expire, so each turn gets a higher number, its token. The tally refuses a write if a higher "
+        "token has already written."
     )
-    goal = "Get both sales written while the tally shows only 1."
+    goal = "Get the tally to accept both sales, but count them as one."
     normal = "When nothing fails, Ann and Bob take turns, and the tally reaches 2."
-    hint = "Let the lock expire, so that Ann and Bob both read 0. In which order will the tally accept both writes?"
+    experiments = (
+        Experiment(
+            "Give Ann or Bob the lock, then deliver the other’s “Lock, please”.",
+            "One at a time: the other must press “Retry” once the lock is free.",
+            lambda step: isinstance(step.subject, office.Acquire) and step.is_ignored,
+            is_blocked=True,
+        ),
+        Experiment(
+            "Get Ann and Bob to hold a token each at the same time.",
+            "Both think they have the lock, because a turn expires without warning.",
+            lambda step: _both_have_tokens(step.after) and not _both_have_tokens(step.before),
+        ),
+        Experiment(
+            "Get the tally to refuse a write.",
+            "The write is refused, but only because a higher token wrote first.",
+            _is_refused,
+            is_blocked=True,
+        ),
+    )
+    hint = "Ann and Bob must both read the same number. When does the tally start to refuse the older token?"
     why = (
-        "The expired token still worked, because the newer one had only been used to read, which the tally doesn’t "
-        "record. Fencing must remember the tokens of reads as well as writes."
+        "Reading with the new token didn’t shut out the old one, so a late write slipped in and was overwritten. To "
+        "fence off an expired token, the tally must remember the tokens of reads as well as writes."
     )
     top = ("ann", "bob")
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Tally"}
@@ -60,10 +84,10 @@ class _Tickets(Story):
         node: Any = world.nodes[name]
         if name in _OTHER:
             value = _value_read(name, world)
-            return "" if value is None else f"Saw {value}"
+            return "" if value is None else f"Saw {value} sold"
         if name == "lock":
-            return f"Token {node.token}" if node.token else ""
-        return str(node.count)
+            return f"Token {node.token}" if node.holder else ""
+        return f"{node.count} sold"
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -91,23 +115,28 @@ class _Tickets(Story):
 
     def stake(self, world: World) -> Stake:
         tally: Any = world.nodes["disk"]
-        figures = [("Sales written", str(tally.writes)), ("Tally shows", str(tally.count))]
+        figures = [("Sales accepted", str(tally.writes)), ("Tally shows", str(tally.count))]
         tickets = [Token("ticket", is_missing=sale >= tally.count) for sale in range(2)]
         if self.harm(world):
-            last = _last_writer(world)
-            first, value = _OTHER[last].title(), tally.count - 1
-            note = f"{last.title()} read {value}, {first}’s late write got in, and {last.title()} overwrote it."
+            first = _OTHER[_last_writer(world)].title()
+            note = f"Both read {tally.count - 1} and wrote {tally.count}, so {first}’s sale vanished."
             return Stake(note, "bad", figures, tickets)
         if warning := _warning(world):
             return Stake(warning, "wait", figures, tickets)
+        if tally.count > len(_OTHER):
+            return Stake("A retry added a sale twice, but none was lost.", "wait", figures, tickets)
         return Stake("The tally is right so far.", "good", figures, tickets)
 
     def harm(self, world: World) -> str:
-        return "" if office.nothing_lost(world) else f"{_OTHER[_last_writer(world)].title()}’s sale vanished"
+        return "" if office.nothing_lost(world) else "Two sales, counted as one"
 
 
 def _has_token(desk: Any) -> bool:
     return not desk.done and not (desk.asks and isinstance(desk.asks[1], office.Acquire))
+
+
+def _both_have_tokens(world: World) -> bool:
+    return all(_has_token(world.nodes[name]) for name in _OTHER)
 
 
 def _has_expired(name: str, world: World) -> bool:
@@ -147,7 +176,7 @@ def _warning(world: World) -> str:
     if len(writing) == len(desks):
         return "Ann and Bob both think they have the lock."
     expired = [name for name in writing if _has_expired(name, world)]
-    return f"{expired[0].title()}’s turn is over, and nobody has said so." if expired else ""
+    return f"Nobody has told {expired[0].title()} that the turn has expired." if expired else ""
 
 
 def _explain_lock(step: Happening) -> str:
@@ -176,7 +205,7 @@ def _explain_desk(step: Happening) -> str:
         case office.Written():
             return f"{clerk} is done, and sends the lock back."
         case office.Refused():
-            return f"{clerk}’s token was too old, so it’s back to the queue."
+            return f"{clerk}’s token was too old, so {clerk} asks for the lock again."
         case "again":
             return f"{clerk} is tired of waiting, and sends the same request again."
     if _has_expired(step.name, step.before):
@@ -189,14 +218,14 @@ def _explain_tally(step: Happening) -> str:
     request, clerk = step.subject, str(step.source).title()
     if isinstance(request, office.Read):
         return f"It answers {tally.count}, and makes no note of {clerk}’s token."
-    if request.token < tally.newest:
+    if _is_refused(step):
         return f"Token {tally.newest} has already written, so token {request.token} is refused. The fence works."
     if request.token == tally.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= tally.count:
-        return f"The token is the newest, so it replaces {tally.count} with… {request.count}."
+        return f"The token is the highest, so it replaces {tally.count} with… {request.count}."
     if _has_expired(str(step.source), step.before):
-        return f"{clerk}’s token has expired, but no newer one has written yet, so the write gets in."
+        return f"{clerk}’s token has expired, but no higher one has written yet, so the write gets in."
     return f"The token is good, so {clerk}’s sale is counted."
 
 
