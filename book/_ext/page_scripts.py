@@ -39,7 +39,7 @@ SCRIPTS = (
 
 DRAWN_CLASS = "draws_a_run"
 COVER = {"cover-hasty": cover.hasty, "cover-careful": cover.careful}
-MOST_SCENES = 2_600
+MOST_SCENES = 5_000
 """A puzzle with more states than this would slow the build down, so the reader's browser computes its scenes."""
 STATIC = "distlib/browser/static"
 

@@ -221,7 +221,7 @@ def test_an_experiment_is_ticked_off_with_its_finding_and_stays_so_after_startin
     expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("no order yet")  # until it is saved
     press(board, "next", "plug")
     expect(board.locator(".db-result")).to_have_text("It worked!")
-    expect(board.locator(".db-experiment").nth(1)).to_contain_text("Start over first")  # the bike can't ship now
+    expect(board.locator(".db-experiment").nth(1)).to_contain_text("Start over:")  # the bike can't ship now
     press(board, "reset")
     expect(board.locator(".db-result, .db-late")).to_have_count(0)
     expect(board.locator(".db-experiment.db-tried")).to_have_text(
@@ -247,6 +247,16 @@ def test_a_restart_notice_does_not_crowd_the_payment_puzzles(page: Page) -> None
     press(board, "deliver customer>coordinator", "all", "crash coordinator", "start coordinator", "resend")
     expect(board.locator(".db-letter b")).to_have_text(["Prepare", "Prepare"])
     expect(board.locator(".db-options b")).to_have_text(["Pay Bob"])
+
+
+def test_the_player_loses_the_envelope_that_holds_the_only_copy_of_the_essay(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-file-moves]")
+    board.scroll_into_view_if_needed()
+    press(board, "deliver client>s1", "timer directory", "deliver directory>s1", "deliver s1>client")
+    expect(board.locator("[data-do=finale]")).to_have_accessible_name(re.compile("^Lose “The file"))
+    press(board, "finale")
+    expect(board.locator(".db-verdict")).to_have_text("Ann’s essay is gone")
 
 
 def test_a_retry_runs_without_a_to_do_list(page: Page) -> None:

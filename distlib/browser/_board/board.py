@@ -180,11 +180,13 @@ class Board(Game):
         return scenes
 
     def _fits(self, most: int) -> bool:
-        """Return whether at most `most` states are reachable."""
+        """Return whether at most `most` states are reachable without playing on after a claim is violated."""
         seen = set(self.space.initial())
         waiting = deque(seen)
         while waiting and len(seen) <= most:
-            ordinary, faulty = self.space.successors(waiting.popleft())
+            if Ahead(self, [state := waiting.popleft()]).broken_after(None):
+                continue
+            ordinary, faulty = self.space.successors(state)
             new = {*ordinary, *faulty} - seen
             seen |= new
             waiting += [state for state in new if self.within is None or self.within(self.space.world(state))]
@@ -218,9 +220,10 @@ class Board(Game):
         scene = {**self._picture_of(state), "crashes": self._crashes_left(state), "moves": [], "won": None}
         if broken or lost:
             aftermath = self._way_to_harm(state)
-            harm = self.display.harm(self.space.world(aftermath[-1].state if aftermath else state))
-            won = {"claims": [*broken, *lost], "harm": harm, "aftermath": self._frames(state, aftermath)}
-            return {**scene, "won": won}
+            last = aftermath[-1].state if aftermath else state
+            frames = [*self._frames(state, aftermath), *self._fatal_losses(last)]
+            harm = self.display.harm(self.space.world(last))
+            return {**scene, "won": {"claims": [*broken, *lost], "harm": harm, "aftermath": frames}}
         if type(self.display).recovery_timer is not Display.recovery_timer:
             timer = self.display.recovery_timer(self.space.world(state))
             scene["recoveryMove"] = f"timer {timer[0]} {words(timer[1])}" if timer else ""
@@ -401,6 +404,14 @@ class Board(Game):
                     ways[step.state] = [*ways[state], step]
                     waiting.append(step.state)
         return []
+
+    def _fatal_losses(self, state: int) -> Iterator[Json]:
+        """Yield a frame in which the network loses the last copy of what is at stake, if that copy is in flight."""
+        for source, target, message in self.space.in_flight(state):
+            if self.display.is_last_copy(message):
+                envelope = self.painter.envelope(source, target, message)
+                event = {"kind": "lose", "node": target, "envelope": envelope, "effects": []}
+                yield {"scene": self._picture_of(state), "event": event}
 
     def _bad_news(self, state: int) -> list[Step]:
         """Return the delivery that tells the victim about the harm, if there is one."""

@@ -232,6 +232,10 @@ class Display:
         """Return whether a message only prompts what a button does too, so that the board can leave it out of sight."""
         return False
 
+    def is_last_copy(self, message: Any) -> bool:
+        """Return whether a win leaves what is at stake only in this message, so that the player can then lose it."""
+        return False
+
     def brings_bad_news(self, target: str, message: Any) -> bool:
         """Return whether this message tells the victim about the harm, so that the board delivers it after a win."""
         return False

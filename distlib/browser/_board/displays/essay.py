@@ -142,7 +142,7 @@ class _Essay(Story):
         figures = [("Ann sees", "“Saved”" if _has_heard(world) else "saving…"), ("Essay on", _PLACES[holders])]
         pages = [Token("page")] * len(holders) or [Token("page", is_missing=True)]
         if self.harm(world):
-            note = "The old server told Ann “Saved” and then wiped its disk. Lose one envelope, and her essay is gone."
+            note = "The old server told Ann “Saved” and then wiped its disk, so one lost envelope is fatal."
             return Stake(note, "bad", figures, pages)
         if not holders and _was_sent(world, sharding.Answer):
             return Stake("No disk has the essay, yet “Saved” is on its way!", "wait", figures, pages)
@@ -153,8 +153,11 @@ class _Essay(Story):
         note = "Two disks have the essay, for now." if holders[1:] else "One disk has the essay, and only one."
         return Stake(note, "good", figures, pages)
 
+    def is_last_copy(self, message: Any) -> bool:
+        return isinstance(message, sharding.Take) and bool(message.text)
+
     def harm(self, world: World) -> str:
-        return "" if sharding.nothing_lost(world) else "“Saved”, but on no disk"
+        return "" if sharding.nothing_lost(world) else "Ann’s essay is gone"
 
 
 class _EagerMove(_Essay):

@@ -40,7 +40,7 @@
     const isTargetUp = run.now.scene.nodes.find((node) => node.id === message.to).isUp;
     const attributes = { type: "button", "data-do": `deliver ${id}`, "aria-label": text("deliver", about), "aria-disabled": isOff ? true : null };
     const looks = { look: "lose", symbol: "cross", label: text("lose", about) };
-    const isCoached = run.frames.length === 1 && !run.job && !isOff && run.now.flying[0].id === id;
+    const isCoached = run.frames.length === 1 && !run.job && !isOff && run.now.flying[0].id === id && (run.now.flying.length === 1 || !game.experiments.list.length);
     return [
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
       mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
@@ -48,12 +48,12 @@
     ];
   };
 
-  /* Return an envelope of a game that is already won, in which only the last delivery is left to make. */
+  /* Return an envelope of a game that is already won, in which only the last move is left to make. */
   const finalEnvelope = (game, message) => {
     const { run, view } = game;
     const about = view.cast.about(message, { inFull: true });
     if (message.id !== run.now.finale.event.envelope.id) return el(".letter.spent", { role: "img", "aria-label": text("inFlight", about) }, view.face(message));
-    const attributes = { type: "button", "data-do": "finale", "aria-label": text("deliver", about) };
+    const attributes = { type: "button", "data-do": "finale", "aria-label": text(run.now.finale.event.kind, about) };
     return el("button.letter", { ...attributes, click: () => game.act(() => game.deliverFinale()) }, view.face(message));
   };
 
@@ -109,9 +109,13 @@
     ];
   };
 
+  /* Return whether a win is longer than it needs to be, which is forgiven if the player has done all the experiments. */
+  const isDetour = ({ won, run, shortest, experiments }) => Boolean(won) && run.length !== shortest && !experiments.areFinished;
+
   /* Return three stars, less two for the gold ring, one for each wrong answer and one for a detour. A win keeps one. */
-  const stars = ({ won, wasGuided, hasGuessedWrongly, wrongReasons, run, shortest }) => {
-    const count = Math.max(1, 3 - 2 * wasGuided - hasGuessedWrongly - wrongReasons.size - Boolean(won && run.length !== shortest));
+  const stars = (game) => {
+    const { wasGuided, hasGuessedWrongly, wrongReasons } = game;
+    const count = Math.max(1, 3 - 2 * wasGuided - hasGuessedWrongly - wrongReasons.size - isDetour(game));
     const star = (place) => el(place < count ? "span.star.earned" : "span.star", {}, icon("star"));
     return el("span.stars", { role: "img", "aria-label": text("stars", { count }) }, [0, 1, 2].map(star));
   };
@@ -146,18 +150,20 @@
     const remark = game.message ?? (options.isPuzzle && game.wasGuided && !options.run && text("usedHint"));
     const { shortest } = game;
     const isScored = options.isPuzzle && !options.run && (proof || shortest);
-    const record = won && isScored && text(run.length === shortest ? "shortest" : "shorter", { count: shortest });
+    const record = won && isScored && text(run.length === shortest ? "shortest" : isDetour(game) ? "thirdStar" : "shorter", { count: shortest });
+    const untried = isScored && !isDetour(game) && game.experiments.open.length > 0 && text("untried", { count: game.experiments.open.length });
     return [
       el(".headline", {}, text(won ? "won" : isNamed ? "foundSafeguard" : "right"), isScored && !isNamed && stars(game)),
       level.why && el(".said", {}, level.why),
-      el(".facts", {}, [...facts, record, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
+      el(".facts", {}, [...facts, record, untried, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
       remark && el(".remark", {}, remark),
       el(".actions", {}, unguarded, onward, options.reading && button("reading", options.reading.go, {}, options.reading.label)),
     ];
   };
 
   /* Say that this run can't be won, without revealing whether another can, unless it still has an experiment to offer. */
-  const deadEnd = ({ run, experiments }) => {
+  const deadEnd = ({ run, experiments, message }) => {
+    if (message) return null;
     if (!experiments.open.length) return el(".remark", {}, say("deadEndVerdict"));
     if (!run.source.isAhead) return el(".remark", {}, say("deadEndMaybe"));
     return !experiments.ahead(run.now).length && el(".remark", {}, say("deadEndNext"));
@@ -200,7 +206,7 @@
       const guided = guidance(game);
       return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), key(game), options.notice && el(".facts", {}, options.notice)];
     }
-    if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text("finale"))];
+    if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale"))];
     const { effects, done } = now.event;
     return [
       el(".said", {}, view.cast.narrate(now)),
@@ -229,7 +235,7 @@
       note: hasEnded ? ending(game) : commentary(game),
       todo: run.job && todo(game),
       tools: tools(game, isOver),
-      experiments: !hasEnded && experiments.draw(run.now, () => game.draw()),
+      experiments: !isOver && experiments.draw(run.now, () => game.draw()),
       badge: !hasEnded && !run.job && experiments.badge(run.now),
     });
     if (isLively && !run.job) experiments.flash(run.now, view.experiments);

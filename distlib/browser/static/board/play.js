@@ -196,16 +196,17 @@
       this.experiments.credit(this.run.now);
     }
 
-    /* Continue a won run until the harm is visible. With `leavesFinale`, the last delivery is left to the player. */
+    /* Continue a won run until the harm is visible. With `leavesFinale`, the last envelope is left to the player. */
     async playAftermath(milliseconds, leavesFinale = false) {
       const { run, won } = this;
       const frames = run.now.scene.won?.aftermath ?? [];
       this.isInAftermath = true;
       for (const frame of frames) {
         const { event } = frame;
+        if (event.kind === "lose" && run.now.old.includes(event.envelope.id)) continue; // the player has lost it already
         if (run.now.old.includes(event.envelope?.id)) run.resend(event.envelope);
         run.now.isAftermath ||= run.now.event.kind === "duplicate";
-        if (leavesFinale && frame === frames.at(-1) && event.kind === "deliver") {
+        if (leavesFinale && frame === frames.at(-1) && event.envelope) {
           run.now.finale = frame;
           break;
         }

@@ -111,9 +111,11 @@
       this.job = null;
     }
 
-    /* Return the hidden envelopes that are worth sending again, which always include the one whose id is `wanted`. */
+    /* Return the hidden envelopes that are worth sending again, newest first. `wanted` is the id of one to include anyway. */
     resendable(wanted) {
-      return this.now.scene.flying.filter(({ id, isRedundant }) => this.now.old.includes(id) && (!isRedundant || id === wanted));
+      const { old, scene } = this.now;
+      const hidden = scene.flying.filter(({ id, isRedundant }) => old.includes(id) && (!isRedundant || id === wanted));
+      return hidden.sort((one, other) => old.lastIndexOf(other.id) - old.lastIndexOf(one.id));
     }
 
     resend(envelope) {
