@@ -19,6 +19,12 @@ def test_no_write_is_lost_whichever_node_crashes():
     explore(le.office(), **RULES, crashes=1, sometimes={"done": le.all_done}).require_holds()
 
 
+def test_a_worker_that_is_fenced_off_after_its_write_has_succeeded_repeats_the_job():
+    once = {"once": lambda world: world.nodes["disk"].count <= 2}
+    trace = explore(le.office(), timers={"lock": 1}, always=once, stop_at_violation=True).violations["once"]
+    assert any(isinstance(event.value, le.Refused) for event in trace if event.kind is Kind.DELIVER)
+
+
 @pytest.mark.parametrize(("worker", "is_right"), [(le.Worker, True), (le.EagerWorker, False)])
 def test_a_recovered_worker_ignores_a_grant_for_an_earlier_job(worker, is_right):
     found = explore(ALONE | {"ann": worker(jobs=2)}, **RULES, **GOES_ON, crashes={"ann": 1}, repair=True)
