@@ -13,7 +13,7 @@ import yaml
 import make
 from tests.repository import NOTEBOOKS, ROOT, short
 
-PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md"]
+PAGES = [ROOT / "README.md", ROOT / "README.zh.md", ROOT / "CONTRIBUTING.md"]
 
 
 def snippets(page: Path) -> list[doctest.DocTest]:
