@@ -7,6 +7,7 @@ from distlib import explore
 from distlib.analysis.mutation_testing import leave_out
 from distlib.consistency import leader_election as le
 from distlib.consistency.leader_election.mutual_exclusion import Request
+from distlib.consistency.leader_election.protocol import Refused
 from distlib.runtimes.trace import Kind
 from tests.exercises import exercise_cases
 
@@ -22,7 +23,7 @@ def test_no_write_is_lost_whichever_node_crashes():
 def test_a_worker_that_is_fenced_off_after_its_write_has_succeeded_repeats_the_job():
     once = {"once": lambda world: world.nodes["disk"].count <= 2}
     trace = explore(le.office(), timers={"lock": 1}, always=once, stop_at_violation=True).violations["once"]
-    assert any(isinstance(event.value, le.Refused) for event in trace if event.kind is Kind.DELIVER)
+    assert any(isinstance(event.value, Refused) for event in trace if event.kind is Kind.DELIVER)
 
 
 @pytest.mark.parametrize(("worker", "is_right"), [(le.Worker, True), (le.EagerWorker, False)])
