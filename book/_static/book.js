@@ -51,3 +51,6 @@ window.addEventListener("DOMContentLoaded", () => {
     dial.parentNode.append(next);
   }
 });
+
+/* On a phone, the table of contents is a drawer, which would stay open over the section that the reader has chosen. */
+document.addEventListener("click", ({ target }) => target.closest("dialog a[href^='#']")?.closest("dialog").close());

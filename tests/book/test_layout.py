@@ -50,6 +50,15 @@ def test_the_menu_buttons_open_the_sidebars_on_a_phone(reader: Reader) -> None:
         page.keyboard.press("Escape")
 
 
+@ON_A_PHONE
+def test_the_table_of_contents_closes_when_a_section_is_chosen_on_a_phone(reader: Reader) -> None:
+    page = reader.open("book/how_to_read.html")
+    page.locator(".bd-header-article .secondary-toggle").click()
+    drawer = page.locator("#pst-secondary-sidebar-modal")
+    drawer.locator("a[href^='#']").last.click()
+    assert not drawer.evaluate("drawer => drawer.open")
+
+
 def test_only_editable_cells_are_labelled_as_such(reader: Reader) -> None:
     page = reader.open("chapters/transactions/two_phase_commit.html")
     labels = "all => [...new Set(all.map(input => getComputedStyle(input, '::before').content))]"

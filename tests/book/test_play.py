@@ -158,7 +158,7 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
             make_an_attempt(board)
             board.get_by_role("button", name="Nobody can break it").press("Enter")
             choose_reason(board, right_reason(name))
-            expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3", timeout=PATIENCE_SECONDS * 1000)
+            board.locator(".db-held").wait_for()
 
 
 def test_a_puzzle_that_nobody_can_break_is_solved_by_trying_and_then_saying_so(page: Page) -> None:
@@ -195,7 +195,7 @@ def test_a_wrong_safeguard_costs_a_star_and_the_right_one_leads_to_the_protocol_
     assert "You have solved 0 of " in str(page.locator(".solved-count").text_content())
     board.get_by_role("button", name="Nobody can break it").click()
     choose_reason(board, right_reason("a file moves slowly"))
-    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")  # the experiments are worth the other
     board.get_by_role("button", name="without the safeguard").press("Enter")
     expect(page.locator("[data-boards=a-file-moves] :focus")).to_be_in_viewport()
 
@@ -213,20 +213,57 @@ def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(
     assert page.locator(".solved").count() == 1
 
 
-def test_an_experiment_is_ticked_off_with_its_finding_and_stays_so_after_starting_over(page: Page) -> None:
+def test_an_experiment_is_ticked_off_with_its_finding_and_stays_so_after_a_reload(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-shop-and-its-warehouse]")
     board.scroll_into_view_if_needed()
     press(board, "deliver customer>shop")
     expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("no order yet")  # until it is saved
     press(board, "next", "plug")
-    expect(board.locator(".db-result")).to_have_text("It worked!")
-    expect(board.locator(".db-experiment").nth(1)).to_contain_text("Start over:")  # the bike can't ship now
+    expect(board.locator(".db-result")).to_have_text("Done!")
+    expect(board.locator(".db-experiment").nth(1)).to_contain_text("In another run")  # the bike can't ship now
     press(board, "reset")
     expect(board.locator(".db-result, .db-late")).to_have_count(0)
+    page.reload()
+    board.scroll_into_view_if_needed()
     expect(board.locator(".db-experiment.db-tried")).to_have_text(
         DISPLAYS["a shop and its warehouse"].experiments[2].finding
     )
+
+
+def test_a_retry_adds_a_second_envelope_and_three_experiments_earn_the_third_star(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
+    board.scroll_into_view_if_needed()
+    press(board, "timer customer")
+    expect(board.locator(".db-count")).to_have_text("×2")
+    press(board, "deliver customer", "next", "plug", "start shop", "deliver customer", "reset")
+    press(board, "deliver customer", "all", "deliver shop>warehouse", "all", "resend", "option shop>warehouse")
+    press(board, "deliver shop>warehouse", "declare")
+    choose_reason(board, right_reason("a shop and its warehouse"))
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")
+
+
+def test_the_recovery_can_be_skipped(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=money-in-flight]")
+    board.scroll_into_view_if_needed()
+    make_an_attempt(board)
+    page.emulate_media(reduced_motion="no-preference")
+    press(board, "timer a look", "declare")
+    choose_reason(board, right_reason("money in flight"))
+    # From now on, the pause that is under way is the last that can end.
+    board.locator("[data-do=skip]").evaluate("skip => { skip.click(); window.setTimeout = () => {}; }")
+    board.locator(".db-held").wait_for()
+
+
+def test_a_message_that_must_wait_for_an_earlier_one_says_so(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=money-in-flight]")
+    board.scroll_into_view_if_needed()
+    press(board, "timer a b", "timer a look")
+    waiting = board.locator(".db-envelope", has_text="Waits its turn")
+    expect(waiting.locator(".db-letter")).to_have_attribute("data-do", re.compile("^deliver a>b Marker"))
 
 
 def test_another_move_finishes_a_to_do_list_only_if_the_player_has_not_started_on_it(page: Page) -> None:
@@ -278,6 +315,8 @@ def test_wrongly_saying_that_nobody_can_break_it_keeps_the_moves_and_costs_a_sta
     stage = board.locator(".db-stage").text_content()
     board.get_by_role("button", name="Nobody can break it").click()
     board.locator(".db-note").get_by_text("That guess costs one star").wait_for()
+    page.evaluate("new Promise((wake) => setTimeout(wake))")  # the board looks ahead, and then draws the message again
+    expect(board.locator(".db-said")).to_contain_text("it can be broken")
     assert board.locator(".db-stage").text_content() == stage
     assert "You have solved 0 of " in str(page.locator(".solved-count").text_content())
 

@@ -141,6 +141,16 @@ def test_bob_hears_that_he_must_wait_before_the_win_is_stamped():
     assert (last["kind"], last["node"], last["envelope"]["text"]) == ("deliver", "r2", "Wait")
 
 
+def test_of_two_equally_short_endings_the_board_shows_the_one_that_gets_the_total_wrong():
+    board, run = Board(display=DISPLAYS["a short log"], **puzzle("a short log")), ""
+    begin, timeout = "deliver customer>coordinator", "timer coordinator"
+    prepare = ["deliver coordinator>p1 Prepare", "deliver coordinator>p2 Prepare"]
+    forget = [timeout, "crash coordinator", "start coordinator", "deliver coordinator>p1 Decision"]
+    for key in (begin, *prepare, *forget, begin, "deliver p1>coordinator", "deliver p2>coordinator"):
+        run += next(move for move in board.scene(run)["moves"] if move["key"].startswith(key))["outcomes"][0]["step"]
+    assert board.scene(run)["won"]["harm"] == "$40 out of thin air"
+
+
 def test_the_photo_button_says_what_it_will_do_next():
     phones = [scene["nodes"][0] for scene in tour("back from the dead").scenes]
     labels = {(phone["figure"], timer["text"]) for phone in phones for timer in phone["timers"]}

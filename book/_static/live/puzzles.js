@@ -1,11 +1,11 @@
-/* Show the boards of the cover and the puzzles, and remember in this browser which ones are solved.
+/* Show the boards of the cover and the puzzles, and remember in this browser what has been solved and tried.
  *
  * Their scenes are computed when the book is built (book/_ext/page_scripts.py), and loaded as they come into view. A
  * puzzle that is too large for that has only its opening scene, and starts Python at the reader's first move. */
 "use strict";
 book.levels = {};
 {
-  const SOLVED = "solved ";
+  const [SOLVED, TRIED] = ["solved ", "tried "];
   const folder = new URL("../boards/", document.currentScript.src);
   const places = [...document.querySelectorAll(".board-place")];
   const namesOf = (place) => place.dataset.boards.split(" ");
@@ -73,7 +73,7 @@ book.levels = {};
     if (place.dataset.shown !== name) return undefined;
     const cell = place.closest(".cell");
     const number = book.cells.all.indexOf(cell);
-    const options = { run, link: (steps) => book.link.write("d", { board: name, run: steps }) };
+    const options = { run, ticks: [book.store.get(TRIED + name) ?? []].flat(), link: (steps) => book.link.write("d", { board: name, run: steps }) };
     if (!level.scenes) {
       options.source = book.game.source({ code: book.cells.originals[number], number });
       options.notice = "Your first move starts Python, which is a download of 16 MB the first time.";
@@ -117,7 +117,10 @@ book.levels = {};
   const mark = () => {
     const anchors = (section) => [section, ...section.querySelectorAll(":scope > span[id]")].map(({ id }) => id);
     const solved = sections.filter((section) => anchors(section).some((id) => book.store.get(SOLVED + id)));
-    for (const section of solved) section.classList.add("solved");
+    for (const section of solved) {
+      section.classList.add("solved");
+      section.append(...section.querySelectorAll(":scope > .why")); // above the board, it would push the buttons off the screen
+    }
     const [count] = document.getElementsByClassName("solved-count");
     if (count) count.textContent = `You have solved ${solved.length} of ${sections.length}.`;
   };
@@ -131,5 +134,6 @@ book.levels = {};
     }
     mark();
   });
+  document.addEventListener("boardticked", ({ target, detail }) => target.dataset.shown && book.store.set(TRIED + target.dataset.shown, detail));
   mark();
 }

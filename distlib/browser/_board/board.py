@@ -398,7 +398,14 @@ class Board(Game):
         while waiting and len(ways) < MOST_STATES_AT_ONCE:
             state = waiting.popleft()
             if self.display.harm(self.space.world(state)):
-                return [*ways[state], *self._bad_news(state)]
+                rivals = {
+                    other: self.space.world(other)
+                    for other in (state, *waiting)
+                    if len(ways[other]) == len(ways[state])
+                }
+                harmful = [other for other, world in rivals.items() if self.display.harm(world)]
+                worst = max(harmful, key=lambda other: self.display.damage(rivals[other]))
+                return [*ways[worst], *self._bad_news(worst)]
             for step in self._steps(state):
                 if step.state not in ways and not (step.move.reaction and step.move.reaction.crashed):
                     ways[step.state] = [*ways[state], step]

@@ -11,8 +11,10 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.board import Board
-from distlib.browser._board.displays.banks import OPENING, OWNERS, TRANSFER, Banks, HastyBanks, tpc
+from distlib.browser._board.display import Experiment
+from distlib.browser._board.displays.banks import OPENING, OWNERS, TRANSFER, Banks, HastyBanks, state_of, tpc
 from distlib.node import Map, Save
+from distlib.runtimes.trace import Kind
 
 mistakes: Any = import_module("distlib.transactions.two_phase_commit.mistakes")
 
@@ -29,7 +31,34 @@ class CarefulBanks(Banks):
     )
     key_sentence = 0
     goal = "Make $40 vanish again, or decide that nobody can."
-    hint = "Try the same trick: pull the plug as soon as one bank has been told, and then restart the coordinator."
+    experiments = (
+        Experiment(
+            "Crash the coordinator once it has committed, and restart it.",
+            "This time it finds “commit” on its disk, and will say so to any bank.",
+            lambda step: (
+                step.kind is Kind.START
+                and step.name == "coordinator"
+                and state_of(step.name, step.after) == tpc.COMMITTED
+            ),
+            is_blocked=True,
+        ),
+        Experiment(
+            "Crash a bank after it has voted yes, and restart it.",
+            "The bank finds its promise on its disk, and asks what was decided.",
+            lambda step: step.kind is Kind.START and state_of(step.name, step.after) == tpc.IN_DOUBT,
+            is_blocked=True,
+        ),
+        Experiment(
+            "Let both banks vote, and crash the coordinator before it decides.",
+            "No money vanishes, but both banks are stuck until it comes back.",
+            lambda step: (
+                step.after.nodes["coordinator"] is None
+                and [state_of(name, step.after) for name in ("coordinator", *OWNERS)]
+                == ["", tpc.IN_DOUBT, tpc.IN_DOUBT]
+            ),
+        ),
+    )
+    hint = "Your trick needed a moment when a bank had been told and the disk was still empty. Is there one now?"
     why = "The decision is on disk before any bank hears it, so no crash can change the answer. Save, then send."
 
 

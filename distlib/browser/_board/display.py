@@ -221,6 +221,10 @@ class Display:
         """
         return ""
 
+    def damage(self, world: World) -> float:
+        """Return the size of the harm. Of two equally short ways to end a won game, the board shows the worse."""
+        return 0
+
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
         """Return the (node, timer) pair that fires next in a recovery once nothing is in flight, or None at its end.
 

@@ -191,6 +191,10 @@ class Banks(Display):
         (moved,) = OWNERS.keys() - idle
         return self.verdict.format(idle=self.name(idle[0]), moved=self.name(moved))
 
+    def damage(self, world: World) -> float:
+        """Return the number of dollars by which the total is wrong."""
+        return abs(2 * OPENING - sum(self.balance(bank, world) for bank in OWNERS))
+
     def harm(self, world: World) -> str:
         """Return how much money has vanished or appeared, once both banks have settled the payment."""
         gap = 2 * OPENING - sum(self.balance(bank, world) for bank in OWNERS)

@@ -324,7 +324,7 @@ class _ShortLog(_Payment):
     hint = "A commit needs two yes votes, and one bank must hear “Abort”. Can a bank do both, and in which order?"
     why = (
         "The coordinator aborted and then forgot that in a crash. A duplicate of Alice’s request looked new, so it "
-        "held a second vote and committed the same payment. An abort must be written to disk too."
+        "held a second vote, in which a yes from the first one still counted. An abort must be written to disk too."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:

@@ -3,7 +3,6 @@
 (() => {
   const { el, icon, isIcon, text, fill, isStill } = dsBoard;
   const SHADES = 6;
-  const CLOCK = "◔"; // an entry that starts with this stands for something that is running out
   const FEW_TOKENS = 3; // this many fit between the two figures of a stake
 
   const flash = (element, scale = 1.1) => {
@@ -45,7 +44,6 @@
       if (isLively && this.figure !== node.figure && node.figure) flash(controls.firstChild);
       this.figure = node.figure;
 
-      entries.classList.toggle("db-draining", Boolean(node.entries?.some((box) => box.text.startsWith(CLOCK))));
       const known = node.memory?.length ? node.memory.map(field) : blank(node.isUp ? "empty" : "erased");
       const boxes = node.entries?.length ? node.entries.map(entry) : blank("empty");
       const log = node.isLogOnDisk && el(".entries", {}, boxes);

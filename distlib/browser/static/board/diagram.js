@@ -117,7 +117,7 @@
       [lanes, arrows, marks, placed(labels, lines, width)],
     );
     const names = el(".lane-names", {}, cast.ids.map((id) => el("span", hue(id), cast.name(id))));
-    element.replaceChildren(names, picture, el(".legend", {}, text("timeRunsDown"), " ", text("square")));
+    element.replaceChildren(names, picture, el(".legend", {}, text("timeRunsDown"), " ", picture.querySelector("rect.db-event") && text("square")));
     element.scrollTop = element.scrollHeight;
   };
 })();

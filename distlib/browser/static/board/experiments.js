@@ -5,10 +5,10 @@
   const { el, icon, text, button, isStill } = dsBoard;
 
   dsBoard.Experiments = class {
-    /* `list` is the `experiments` of a level, and `source` supplies its scenes; see run.js. */
-    constructor(list, source) {
+    /* `list` is the `experiments` of a level, `source` supplies its scenes (see run.js), and `done` lists earlier ticks. */
+    constructor(list, source, done = []) {
       Object.assign(this, { list, source });
-      this.done = new Set();
+      this.done = new Set(done.filter((number) => list[number]));
       this.latest = null; // the experiment that was completed last: its number, and the frame that completed it
       this.chosen = null; // the number of the experiment that the player has asked to see
     }
@@ -27,13 +27,14 @@
       return this.list.length > 0 && !this.open.length;
     }
 
-    /* Tick off the experiments that a frame's event completes. */
+    /* Tick off the experiments that a frame's event completes, and return whether there were any. */
     credit(frame) {
       const fresh = this.open.filter((number) => frame.event.experiments?.includes(number));
       for (const number of fresh) this.done.add(number);
-      if (!fresh.length) return;
+      if (!fresh.length) return false;
       this.latest = { number: fresh.at(-1), frame };
       this.chosen = null;
+      return true;
     }
 
     /* Return the number of the experiment that a frame has just completed, or undefined. */
@@ -45,7 +46,7 @@
     badge(frame) {
       const experiment = this.list[this.completedBy(frame)];
       if (!experiment) return undefined;
-      const [look, symbol, word] = experiment.isBlocked ? ["blocked", "shield", "blocked"] : ["worked", "bolt", "worked"];
+      const [look, symbol, word] = experiment.isBlocked ? ["blocked", "shield", "blocked"] : ["worked", "check", "worked"];
       return { node: frame.event.node, content: el(`span.result.${look}`, {}, icon(symbol), text(word)) };
     }
 
@@ -53,7 +54,7 @@
     draw(frame, redraw) {
       if (!this.list.length) return null;
       const ahead = this.ahead(frame);
-      const current = this.chosen ?? this.completedBy(frame) ?? ahead[0] ?? this.open[0] ?? this.latest.number;
+      const current = this.chosen ?? this.completedBy(frame) ?? ahead[0];
       const mark = (number) => (this.done.has(number) ? icon("check") : String(number + 1));
       const look = (number) => `${this.done.has(number) ? ".tried" : ""}${number === current ? ".current" : ""}`;
       const lead = (number) => (ahead.includes(number) ? el("b.try", {}, text("try")) : el("b.late", {}, text("tryAgain")));
@@ -75,6 +76,7 @@
       return [
         el(".caption", {}, text("experiments", { done: this.done.size, count: this.list.length })),
         el(".experiment-list", { role: "list" }, this.list.map(line)),
+        current === undefined && el(".summary", {}, text(this.areFinished ? "allTried" : "restLater")),
         el(".pips", {}, this.list.map(tab)),
       ];
     }

@@ -6,7 +6,6 @@
   const FLIGHT_MILLISECONDS = 420;
   const GAP = 10; // between two envelopes
   const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
-  const FEW = 2; // this many envelopes get another chance at their full size
   const MOST_ABREAST = 3;
 
   const overlap = (one, other, margin) =>
@@ -98,13 +97,14 @@
         const places = this.places(queue, keeps);
         const { width } = queue[0].size;
         const height = Math.max(...queue.map(({ size }) => size.height));
-        const columns = Math.max(1, Math.min(abreast, places.length, Math.floor(room / (width + GAP))));
+        const kept = Math.max(...queue.map(({ slot }) => (keeps && slot?.columns) || 1));
+        const columns = Math.max(1, Math.min(Math.max(kept, Math.min(abreast, places.length)), Math.floor(room / (width + GAP))));
         for (const envelope of queue) {
           const place = places.indexOf(envelope);
           const depth = lead + Math.floor(place / columns) * (height + GAP) + height / 2;
           const across = ((place % columns) - (columns - 1) / 2) * (width + GAP);
           const ahead = places.findLast((other, before) => other && before < place && (place - before) % columns === 0);
-          const slot = { x: x + across, y: area.y + side * (area.height / 2 - depth), ...envelope.size, place, side, ahead };
+          const slot = { x: x + across, y: area.y + side * (area.height / 2 - depth), ...envelope.size, place, columns, side, ahead };
           if (depth + height / 2 > area.height - 6 || [...taken, ...slots.values()].some((other) => overlap(slot, other, 3))) return undefined;
           slots.set(envelope, slot);
         }
@@ -112,16 +112,16 @@
       return slots;
     }
 
-    /* Return the roomiest layout that fits the network as it is, or undefined if none does. */
+    /* Return a layout that fits the network as it is, moving as few envelopes as possible, or undefined if none fits. */
     plan(obstacle) {
       const area = this.box(this.network);
       const lanes = this.lanes(area);
       for (const { room, queue } of lanes) for (const { element } of queue) element.style.maxWidth = `${room - GAP}px`;
       for (const envelope of this.envelopes.values()) envelope.size = { width: envelope.element.offsetWidth, height: envelope.element.offsetHeight };
       const taken = obstacle.hidden ? [] : [this.box(obstacle)];
-      for (let abreast = 1; abreast <= MOST_ABREAST; abreast++) {
-        for (const keeps of [true, false]) {
-          for (let lead = MOST_LEAD; lead >= LEAST_LEAD; lead -= GAP) {
+      for (const keeps of [true, false]) {
+        for (let abreast = 1; abreast <= MOST_ABREAST; abreast++) {
+          for (let lead = this.network.matches(".db-crowded") ? LEAST_LEAD : MOST_LEAD; lead >= LEAST_LEAD; lead -= GAP) {
             const slots = this.layOut(area, lanes, taken, { abreast, keeps, lead });
             if (slots) return slots;
           }
@@ -130,10 +130,15 @@
       return undefined;
     }
 
+    /* Give the envelopes their full size again. Otherwise they stay flat, so that they don't keep changing shape. */
+    loosen() {
+      this.network.classList.remove("db-crowded");
+    }
+
     /* Give each envelope a slot. If they don't fit, flatten the envelopes, and then make the network taller. */
     arrange(obstacle) {
       const { network, envelopes } = this;
-      if (this.width !== network.offsetWidth || envelopes.size <= FEW) network.classList.remove("db-crowded");
+      if (this.width !== network.offsetWidth) this.loosen();
       this.width = network.offsetWidth;
       network.style.minHeight = "";
       if (!envelopes.size || !network.offsetWidth) return this.wires.replaceChildren();
@@ -164,8 +169,8 @@
       );
     }
 
-    /* Return the wire of an envelope, and keep its two halves for the envelope to fly along. Its arrow stops at whatever
-     * comes first: the next envelope in the lane, the obstacle or the receiver. */
+    /* Return the wire of an envelope, and keep its two halves for the envelope to fly along. Only the first in a lane has
+     * an arrow, since more would suggest an order. It stops at the obstacle or the receiver. */
     wire(envelope, obstacle) {
       const { message, slot } = envelope;
       const { x, y, side } = slot;
@@ -178,12 +183,12 @@
       envelope.ahead = svg("path.flight", { d: `M${x},${y}L${within(to, x)},${to.y - (side * to.height) / 2}` });
 
       const isInTheWay = obstacle && Math.abs(obstacle.x - x) < obstacle.width / 2 && (obstacle.y - y) * (to.y - obstacle.y) > 0;
-      const stop = slot.ahead?.slot ?? (isInTheWay ? obstacle : to);
+      const stop = isInTheWay ? obstacle : to;
       const end = { x: within(stop, x), y: stop.y - side * (stop.height / 2 + 1) };
       const shaft = svg("path.wire", { d: `M${x},${y}L${end.x},${end.y - 8 * side}` });
       const tip = svg("path.tip", { d: `M${end.x},${end.y}l-7,${-10 * side}h14z`, "data-hue": this.cast.hue(message.to) });
       shaft.dataset.hue = tip.dataset.hue;
-      return svg("g", { "data-hue": this.cast.hue(message.from) }, envelope.behind, envelope.ahead, shaft, tip);
+      return svg("g", { "data-hue": this.cast.hue(message.from) }, envelope.behind, envelope.ahead, !slot.ahead && [shaft, tip]);
     }
 
     fly({ element, slot, behind, ahead }, { isLeaving, delay = 0 }) {

@@ -3,6 +3,7 @@
 (() => {
   const { el, icon, button, say, text } = dsBoard;
   const LESSONS = 2; // how many to-do lists come with an explanation
+  const STEPS_OF_SUSPENSE = 12;
   const MOVES_BEFORE_HELP = 25; // then the Hint button draws attention to itself, or sooner in a dead end
 
   /* Return a button that queues one of the game's actions. */
@@ -44,6 +45,7 @@
     return [
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
       mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
+      isOff && !run.isMidway && run.isOrdered && el("span.queued", { "aria-hidden": true }, text("inLine")),
       isCoached && el("span.coach", { "aria-hidden": true }, text("coach")),
     ];
   };
@@ -109,13 +111,10 @@
     ];
   };
 
-  /* Return whether a win is longer than it needs to be, which is forgiven if the player has done all the experiments. */
-  const isDetour = ({ won, run, shortest, experiments }) => Boolean(won) && run.length !== shortest && !experiments.areFinished;
-
-  /* Return three stars, less two for the gold ring, one for each wrong answer and one for a detour. A win keeps one. */
+  /* Return three stars, less two for the gold ring, one for each wrong answer and one for untried experiments. A win keeps one. */
   const stars = (game) => {
-    const { wasGuided, hasGuessedWrongly, wrongReasons } = game;
-    const count = Math.max(1, 3 - 2 * wasGuided - hasGuessedWrongly - wrongReasons.size - isDetour(game));
+    const { wasGuided, hasGuessedWrongly, wrongReasons, experiments } = game;
+    const count = Math.max(1, 3 - 2 * wasGuided - hasGuessedWrongly - wrongReasons.size - (experiments.open.length > 0));
     const star = (place) => el(place < count ? "span.star.earned" : "span.star", {}, icon("star"));
     return el("span.stars", { role: "img", "aria-label": text("stars", { count }) }, [0, 1, 2].map(star));
   };
@@ -150,23 +149,25 @@
     const remark = game.message ?? (options.isPuzzle && game.wasGuided && !options.run && text("usedHint"));
     const { shortest } = game;
     const isScored = options.isPuzzle && !options.run && (proof || shortest);
-    const record = won && isScored && text(run.length === shortest ? "shortest" : isDetour(game) ? "thirdStar" : "shorter", { count: shortest });
-    const untried = isScored && !isDetour(game) && game.experiments.open.length > 0 && text("untried", { count: game.experiments.open.length });
+    const record = won && isScored && text(run.length === shortest ? "shortest" : "shorter", { count: shortest });
+    const hasUntried = isScored && !game.wasGuided && game.experiments.open.length > 0;
+    const untried = hasUntried && offer(game, "untried", () => game.startOver(), { symbol: "star" }, text("untried"));
     return [
       el(".headline", {}, text(won ? "won" : isNamed ? "foundSafeguard" : "right"), isScored && !isNamed && stars(game)),
       level.why && el(".said", {}, level.why),
-      el(".facts", {}, [...facts, record, untried, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
+      el(".facts", {}, [...facts, record, hasUntried && text("anotherStar"), isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
       remark && el(".remark", {}, remark),
-      el(".actions", {}, unguarded, onward, options.reading && button("reading", options.reading.go, {}, options.reading.label)),
+      el(".actions", {}, untried, unguarded, onward, options.reading && button("reading", options.reading.go, {}, options.reading.label)),
     ];
   };
 
-  /* Say that this run can't be won, without revealing whether another can, unless it still has an experiment to offer. */
+  /* Say that this run can't be won, without revealing whether another can. While the run still has an experiment to
+   * offer or some suspense left, say nothing. */
   const deadEnd = ({ run, experiments, message }) => {
-    if (message) return null;
-    if (!experiments.open.length) return el(".remark", {}, say("deadEndVerdict"));
-    if (!run.source.isAhead) return el(".remark", {}, say("deadEndMaybe"));
-    return !experiments.ahead(run.now).length && el(".remark", {}, say("deadEndNext"));
+    const { now } = run;
+    const isTense = now.flying.length > 0 && now.scene.stake?.tone === "wait" && run.length < STEPS_OF_SUSPENSE;
+    if (message || isTense || experiments.ahead(now).length > 0 || experiments.completedBy(now) !== undefined) return null;
+    return el(".remark", {}, say(experiments.open.length ? "deadEndNext" : "deadEndVerdict"));
   };
 
   const guidance = (game) => {
@@ -194,9 +195,10 @@
   const commentary = (game) => {
     const { run, level, view, options } = game;
     const { now, job } = run;
-    if (game.message) return [el(".said", {}, game.message), guidance(game)];
+    const copy = (part) => part?.cloneNode?.(true) ?? part; // a redraw would take the original out of the page
+    if (game.message) return [el(".said", {}, [game.message].flat(Infinity).map(copy)), guidance(game)];
     if (job) {
-      const isLesson = run.frames.filter((frame) => frame.job).length < LESSONS;
+      const isLesson = !run.isMidway && run.frames.filter((frame) => frame.job).length < LESSONS;
       const said = el(".said", {}, view.cast.narrate({ event: job.event, scene: now.scene }));
       return [said, isLesson && el(".facts.lesson", {}, say("lineByLine")), guidance(game)];
     }
@@ -208,10 +210,12 @@
     }
     if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale"))];
     const { effects, done } = now.event;
+    const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
+    const closing = el(".opening", {}, el(".remark", {}, text(game.proof ? "settling" : "aftermath")), skip);
     return [
       el(".said", {}, view.cast.narrate(now)),
       effects.length > 0 && view.cast.list(effects, done ?? Infinity),
-      game.isInAftermath ? el(".remark", {}, text(game.proof ? "settling" : "aftermath")) : guidance(game) || (!now.flying.length && el(".facts", {}, text("quiet"))),
+      game.isInAftermath ? closing : guidance(game) || (!now.flying.length && el(".facts", {}, text("quiet"))),
     ];
   };
 

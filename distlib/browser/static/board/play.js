@@ -5,6 +5,7 @@
   const PATIENCE_MILLISECONDS = 900;
   const AFTERMATH_MILLISECONDS = 1700;
   const SETTLING_MILLISECONDS = 1500;
+  const SPEED_UP = 0.8; // each step of a recovery is shorter than the last, so that a long one doesn't drag
   const MOST_SETTLING_STEPS = 40;
   const MOVES_BEFORE_VERDICT = 4;
   const STEPS_BEFORE_DEAD_END = 6;
@@ -18,14 +19,14 @@
       this.adviser = new Adviser(this.run, (states) => {
         if (this.isGuided || this.waiting) this.tell(say("looking", { count: states.toLocaleString("en") }));
       });
-      this.experiments = new Experiments(options.isPuzzle ? level.experiments : [], this.run.source);
+      this.experiments = new Experiments(level.experiments, this.run.source, options.ticks);
       this.queue = Promise.resolve();
       this.waiting = 0;
       this.message = null; // shown in place of the narration, until the next move
       this.advice = null;
       this.proof = null; // the search's result, once the player has rightly said that nobody can break it
       this.shortest = null; // the length of the shortest win, which is looked up after a puzzle's first win
-      this.isGuided = this.wasGuided = this.wasNudged = this.hasRestarted = this.hasReported = this.hasGuessedWrongly = false;
+      this.isGuided = this.wasGuided = this.wasNudged = this.hasRestarted = this.awaitsApplause = this.hasGuessedWrongly = false;
       this.movesMade = 0; // including those that have been undone
       this.wrongReasons = new Set(); // the wrong answers to "What saves it?" that the player has chosen
     }
@@ -44,8 +45,9 @@
       return Boolean(this.won || this.proof) && !this.isInAftermath && !this.run.now.finale;
     }
 
-    /* Whether a puzzle still needs an attempt before it accepts a verdict. */
+    /* Whether the game still needs an attempt before it accepts a verdict. */
     get needsAttempt() {
+      if (this.options.demandsTest) return !this.hasRestarted;
       return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT && !this.experiments.areFinished;
     }
 
@@ -67,7 +69,6 @@
       this.waiting++;
       this.queue = this.queue.then(async () => {
         this.message = null;
-        const { hasEnded } = this;
         try {
           await action();
         } catch (error) {
@@ -78,7 +79,8 @@
         this.draw(!this.waiting);
         if (this.waiting) return;
         this.view.keepInView();
-        if (!hasEnded && this.hasEnded && this.hasReported) this.applaud();
+        if (this.hasEnded && this.awaitsApplause) this.applaud();
+        this.awaitsApplause = false;
         this.consult();
       });
       return this.queue;
@@ -86,7 +88,7 @@
 
     /* Mark the end of a game that the player has just finished, and find out whether a shorter win exists. */
     async applaud() {
-      this.view.bringIntoView();
+      if (this.view.isInSight) this.view.bringIntoView();
       this.view.celebrate();
       for (const [place, star] of this.view.stamp.querySelectorAll(".db-earned").entries()) {
         const pop = { scale: [0, 1.6, 1], rotate: ["-90deg", "10deg", "0deg"] };
@@ -193,7 +195,8 @@
     /* Record the move that the player has just made. */
     count() {
       this.movesMade++;
-      this.experiments.credit(this.run.now);
+      if (!this.experiments.credit(this.run.now)) return;
+      this.place.dispatchEvent(new CustomEvent("boardticked", { bubbles: true, detail: [...this.experiments.done] }));
     }
 
     /* Continue a won run until the harm is visible. With `leavesFinale`, the last envelope is left to the player. */
@@ -236,7 +239,7 @@
     }
 
     report() {
-      this.hasReported = true;
+      this.awaitsApplause = true;
       const detail = { isSolved: !this.wasGuided, run: this.steps };
       this.place.dispatchEvent(new CustomEvent("boardwon", { bubbles: true, detail }));
     }
@@ -342,9 +345,11 @@
 
     /* Judge the claim that nobody can break the protocol. The player's moves stay on the board either way. */
     async declare() {
-      if (this.options.demandsTest && !this.hasRestarted) return void (this.message = say("testFirst"));
       const { isPuzzle } = this.options;
-      if (this.needsAttempt) return void (this.message = say("tryFirst", { count: MOVES_BEFORE_VERDICT }));
+      if (this.needsAttempt) {
+        this.message = dsBoard.el("b.remark", {}, text(isPuzzle ? "tryFirst" : "testFirst", { count: MOVES_BEFORE_VERDICT }));
+        return undefined;
+      }
       const advice = await this.adviser.search("");
       this.message = null;
       if (advice.verdict === "breakable") {
@@ -399,10 +404,12 @@
     /* Continue without further faults to a good end, so that the player sees the protocol recover. */
     async settle() {
       const { run } = this;
+      let milliseconds = SETTLING_MILLISECONDS;
       const linger = async () => {
         if (isStill() || this.waiting > 1) return;
         this.draw(true);
-        await sleep(SETTLING_MILLISECONDS);
+        await sleep(milliseconds);
+        milliseconds *= SPEED_UP;
       };
       this.isInAftermath = true;
       try {
@@ -494,6 +501,7 @@
    * demandsTest    whether the player must restart a crashed node before saying that nobody can break it, after
    *                which the board plays the run to its end
    * isPuzzle       whether the game is scored, and a verdict needs an attempt first
+   * ticks          the numbers of the experiments that have been done before
    * notice         a sentence to show before the first move
    * link           takes a run, and returns a promise of an address that shares it
    * onward         a button {label, go} to offer after a win
@@ -501,7 +509,7 @@
    * unguarded      a function that opens the puzzle with the same protocol but no safeguard
    *
    * Once its consequences have been shown, a win dispatches the event "boardwon", whose detail says whether
-   * it `isSolved` without hints. */
+   * it `isSolved` without hints. An experiment dispatches "boardticked", with the new `ticks`. */
   dsBoard.play = (place, level, options = {}) => {
     const game = new Game(place, level, options);
     game.draw();

@@ -40,10 +40,11 @@
     constructor(level, source) {
       this.source = source;
       /* If messages may arrive any number of times, they never leave the scene. A frame's `old` lists those that have
-       * been delivered or lost, which the board hides until they are sent again. */
+       * been delivered or lost, which the board hides until they are sent again. Those that are `doubled` have
+       * been retried while still in flight, and can be delivered twice. */
       this.keepsMessages = level.network === "set";
       this.isOrdered = level.network === "fifo";
-      this.frames = [{ scene: level.opening, flying: level.opening.flying, run: "", old: [], event: null }];
+      this.frames = [{ scene: level.opening, flying: level.opening.flying, run: "", old: [], doubled: [], event: null }];
       /* The handler in progress: its event, its outcome, the scene after it, and how many effects are `done`. */
       this.job = null;
     }
@@ -95,19 +96,25 @@
       if (!this.keepsMessages) return [];
       if (kind === "duplicate") return this.now.old.filter((id) => id !== envelope.id);
       const sent = effects.slice(0, done).flatMap((effect) => effect.envelope ?? []);
-      const old = [...this.now.old, ...(envelope ? [envelope.id] : [])].filter((id) => !sent.some((one) => one.id === id));
+      const old = [...this.now.old, ...(envelope && !this.now.doubled.includes(envelope.id) ? [envelope.id] : [])].filter((id) => !sent.some((one) => one.id === id));
       return [...old, ...sent.filter(({ isRedundant }) => isRedundant).map(({ id }) => id)];
+    }
+
+    doubledAfter({ kind, envelope, effects, done }) {
+      const sent = this.keepsMessages && kind === "timer" ? effects.slice(0, done).map((effect) => effect.envelope?.id) : [];
+      const retried = sent.filter((id) => this.now.flying.some((other) => other.id === id));
+      return [...this.now.doubled.filter((id) => id !== envelope?.id), ...retried];
     }
 
     /* Add a frame. Without a `scene`, the event changes only which envelopes are shown. */
     push(event, scene = this.now.scene, step = "", more = {}) {
-      const old = this.oldAfter(event);
-      const flying = scene.flying.filter(({ id }) => !old.includes(id));
+      const [old, doubled] = [this.oldAfter(event), this.doubledAfter(event)];
+      const flying = scene.flying.filter(({ id }) => !old.includes(id)).flatMap((one) => (doubled.includes(one.id) ? [one, one] : [one]));
       // The board shows which message was sent first, which a scene records only if the network preserves order.
       const sent = [...this.now.flying, ...event.effects.map((effect) => effect.envelope), event.envelope].map((one) => one?.id);
       const place = ({ id }) => (sent.includes(id) ? sent.indexOf(id) : sent.length);
       if (!this.isOrdered) flying.sort((one, other) => place(one) - place(other));
-      this.frames.push({ scene, flying, run: this.now.run + step, old, event, job: this.job, ...more });
+      this.frames.push({ scene, flying, run: this.now.run + step, old, doubled, event, job: this.job, ...more });
       this.job = null;
     }
 

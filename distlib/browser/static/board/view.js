@@ -4,6 +4,8 @@
   const { el, text, fill, Cast, Card, Padlock, Mail, drawStake, drawDiagram, isStill } = dsBoard;
 
   const [NARROW_PIXELS, WIDE_PIXELS] = [640, 960]; // as in board.css
+  const TALLEST_PIXELS = 760; // the most that a narrow board's table is stretched to
+  const LONGEST_ROUTE = 18;
   const CONFETTI = 36;
   const [HEADER_PIXELS, FOOT_PIXELS] = [54, 6]; // the parts of the window that the board keeps clear of
 
@@ -11,6 +13,7 @@
     /* Build an empty board in `place`. `level` has the texts and the upper row, and `scene` names the nodes. */
     constructor(place, level, scene) {
       this.level = level;
+      this.skipped = 0; // how many of the `starts` have scrolled out of sight
       this.cast = new Cast(scene.nodes);
       this.cards = new Map(this.cast.ids.map((id) => [id, new Card(this.cast.name(id), this.cast.hue(id))]));
       const row = (isTop) => {
@@ -49,10 +52,19 @@
       this.root.addEventListener("click", follow, true);
     }
 
+    /* The parts with which the visible portion of the board may begin, from the top down. */
+    get starts() {
+      return [this.root, ...this.brief.querySelectorAll(".db-rule, .db-goal"), this.table].filter((part) => part.offsetHeight);
+    }
+
+    get isInSight() {
+      const { top, bottom } = this.stage.getBoundingClientRect();
+      return top < innerHeight && bottom > 0;
+    }
+
     /* Bring the board into view if the player has just pressed a button and hasn't scrolled away since. */
     keepInView() {
-      const { top, bottom } = this.stage.getBoundingClientRect();
-      if (this.isPressed && top < innerHeight && bottom > 0) this.bringIntoView();
+      if (this.isPressed && this.isInSight) this.bringIntoView();
       this.isPressed = false;
     }
 
@@ -60,10 +72,11 @@
      * story doesn't fit, the first part that does goes right under the header, so that no line is cut in half. */
     bringIntoView() {
       const { bottom } = this.root.getBoundingClientRect();
-      const starts = [this.root, ...this.brief.querySelectorAll(".db-rule, .db-goal"), this.table].filter((part) => part.offsetHeight);
+      const { starts } = this;
       const fits = (part) => bottom - part.getBoundingClientRect().top <= innerHeight - HEADER_PIXELS - FOOT_PIXELS;
-      const start = starts.find(fits);
+      const start = starts.slice(this.skipped).find(fits);
       if (!start) return;
+      if (this.root.offsetWidth < NARROW_PIXELS) this.skipped = starts.indexOf(start); // never scroll back and forth in one game
       const isAbove = start.getBoundingClientRect().top < HEADER_PIXELS - 1;
       const behavior = isStill() ? "instant" : "smooth";
       if (isAbove || start !== this.root) start.scrollIntoView({ block: "start", behavior });
@@ -78,8 +91,9 @@
     face({ text: words, detail, from, to }) {
       const sender = el("span.sender", {}, text("sender", { from: this.cast.name(from) }));
       const addressee = el("span.addressee", { "data-hue": this.cast.hue(to) }, text("addressee", { to: this.cast.name(to) }));
-      const ends = [from, to].map((id) => el("span", { "data-hue": this.cast.hue(id), "data-name": this.cast.name(id) }));
-      const route = el("span.route", { "aria-hidden": true }, ends); // replaces those two lines on a flattened envelope
+      // On a flat envelope, one line replaces those two. The receiver may be left out, because the lane shows it too.
+      const both = text("route", this.cast.about({ from, to }));
+      const route = el("span.route", { "aria-hidden": true }, both.length > LONGEST_ROUTE ? sender.textContent : both);
       return [el("b", {}, words), detail && el("span.detail", { title: detail }, detail), sender, addressee, route];
     }
 
@@ -117,7 +131,11 @@
       if (focused) this.wanted = focused.dataset.do ?? "";
       Object.assign(root.dataset, { mode, mood, diagram: history ? (history.isInFront ? "front" : "beside") : "" });
       fill(this.brief, level.title && el(".title", {}, level.title), this.story(), goal && el(".goal", {}, goal));
-      if (mood === "fresh" || mood === "demo") this.table.style.minHeight = "";
+      if (mood === "fresh" || mood === "demo") {
+        this.table.style.minHeight = "";
+        this.skipped = 0;
+        this.mail.loosen();
+      }
       drawStake(this.stake, scene, level.claims ?? [], isLively);
       fill(this.experiments, experiments);
       for (const node of scene.nodes) {
@@ -141,11 +159,12 @@
       this.wanted = undefined;
     }
 
-    /* Once the table has grown, keep it from shrinking, so that the buttons below it stay where they are. */
+    /* Once the table has grown, keep it from shrinking, so that the buttons below it stay where they are. On a phone, it
+     * takes the whole screen from the first move on, so that the page needn't scroll again. */
     holdHeight() {
-      const above = [...this.brief.querySelectorAll(".db-rule, .db-goal")].reduce((sum, part) => sum + part.offsetHeight + FOOT_PIXELS, 0);
+      const above = this.starts.slice(Math.max(1, this.skipped), -1).reduce((sum, part) => sum + part.offsetHeight + FOOT_PIXELS, 0);
       const room = innerHeight - HEADER_PIXELS - 2 * FOOT_PIXELS - above;
-      this.table.style.minHeight = `${Math.min(room, this.table.offsetHeight)}px`;
+      this.table.style.minHeight = `${Math.min(room, this.root.offsetWidth < NARROW_PIXELS ? TALLEST_PIXELS : this.table.offsetHeight)}px`;
     }
 
     /* Note that the board has the focus, before an animation removes the button that holds it. */
