@@ -32,16 +32,16 @@ def _bob_misses_the_sushi(step: Happening) -> bool:
 class _Chat(Story):
     title = "Everyone has acknowledged"
     story = (
-        "Three friends are choosing dinner. Bob texts “Pizza”, Cat texts “Sushi”, and each phone answers “Got it”. "
-        "Anyone who has seen both picks pizza. Each friend leaves after hearing from the other two, and any text "
-        "counts."
+        "Ann, Bob and Cat are choosing dinner. Bob texts “Pizza”, Cat texts “Sushi”, and phones answer “Got it”. The "
+        "earliest idea wins, and a tie goes alphabetically, to Bob. Each friend leaves after hearing anything at "
+        "all from the other two."
     )
     goal = "Send the friends to different restaurants."
     normal = "When texts arrive in the order in which they were sent, all three friends go for pizza."
     experiments = (
         Experiment(
             "Deliver both “Pizza” and “Sushi” to Ann before she leaves.",
-            "The order doesn’t matter: Ann waits for both friends, and picks pizza.",
+            "Both say 6:01, so Bob wins the tie, whichever text arrives first.",
             _ann_compares,
             is_blocked=True,
         ),
@@ -58,8 +58,9 @@ class _Chat(Story):
     )
     hint = "Can Ann hear from Bob without hearing about pizza?"
     why = (
-        "Bob’s “Got it” overtook his “Pizza”, so it looked as if he had suggested nothing. The friends’ rule is "
-        "Lamport’s total-order broadcast, which works only if each sender’s messages arrive in order."
+        "Bob’s “Got it” overtook his “Pizza”, so it looked as if he had suggested nothing. Sorting by timestamp, "
+        "breaking ties by name and waiting to hear from everyone is Lamport’s total-order broadcast. It works only "
+        "if each sender’s messages arrive in order."
     )
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "cat": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "phone")
@@ -107,8 +108,9 @@ class _Chat(Story):
         if _dinner(new) == "Sushi":
             return f"{friend} has heard from both friends, with not a word about pizza, and leaves for sushi."
         if _dinner(new):
-            reason = "pizza beats sushi" if _has_seen(new, "cat") else "knows only about pizza"
-            return f"{friend} has heard from both friends, and {reason}. Off to the pizzeria!"
+            if _has_seen(new, "cat"):
+                return f"Both ideas say 6:01, and Bob comes before Cat, so {friend} leaves for pizza."
+            return f"{friend} has heard from both friends, and knows only about pizza. Off to the pizzeria!"
         if not _awaited(new):
             return f"{friend} has heard from both friends, and will go with the first suggestion that arrives."
         waiting = f"{friend} is still waiting for {_awaited(new)[0]}."
@@ -140,7 +142,10 @@ class _Chat(Story):
 
     def harm(self, world: World) -> str:
         pizza, sushi = _diners(world, "Pizza"), _diners(world, "Sushi")
-        return f"{min(sushi, pizza, key=len)[0]} eats alone" if pizza and sushi else ""
+        if not (pizza and sushi):
+            return ""
+        have_all_left = len(pizza) + len(sushi) == len(world.nodes)
+        return f"{min(sushi, pizza, key=len)[0]} eats alone" if have_all_left else "The friends split up"
 
 
 def _dinner(phone: Any) -> str:

@@ -12,7 +12,7 @@ from distlib.node import World
 
 sharding: Any = import_module("distlib.file_systems.sharding.protocol")
 
-_SETTING = "Ann is saving her essay in a file. A directory tracks that file, and wants it on a new server. "
+_SETTING = "Ann is saving her essay in a file, and will read it back. A directory wants that file on a new server. "
 _PLACES = {(): "no disk", ("s1",): "old disk", ("s2",): "new disk", ("s1", "s2"): "both"}
 
 
@@ -79,16 +79,14 @@ class _Essay(Story):
     def message(self, message: Any) -> Label:
         match message:
             case sharding.Take():
-                return (
-                    Label("The file", "good", "with the essay") if message.text else Label("The file", detail="blank")
-                )
+                return Label("File with essay", "good") if message.text else Label("Blank file")
             case sharding.Answer():
-                return Label("Saved", "good", "your essay is safe") if message.text else Label("Blank file")
+                return Label("Saved", "good", "your essay is safe") if message.text else Label("Nothing found")
             case sharding.At():
                 return Label("Use old server" if message.server == "s1" else "Use new server")
         texts = {
             sharding.Write: "Save essay",
-            sharding.Read: "Read it back",
+            sharding.Read: "Read essay",
             sharding.Where: "Which server?",
             sharding.Give: "Send the file",
             sharding.Taken: "Got the file",
@@ -190,7 +188,7 @@ class _EagerMove(_Essay):
 
 class _SlowMove(_Essay):
     title = "A file moves slowly"
-    story = _SETTING + "The old server sends the file, and keeps a frozen copy until told to delete it."
+    story = _SETTING + "The old server sends the file, and later wipes its disk on the directory’s word alone."
     experiments = (
         Experiment(
             "Get the essay onto both disks at the same time.",
@@ -198,32 +196,32 @@ class _SlowMove(_Essay):
             lambda step: len(_holders(step.before)) < len(_holders(step.after)) == 2,
         ),
         Experiment(
-            "Sneak “Save essay” into the old server while it is frozen.",
-            "A frozen server accepts no changes, and makes no promises.",
+            "Get “Save essay” to the old server just after it sends the file.",
+            "Its copy is frozen, so it saves nothing and promises nothing.",
             lambda step: _is_save_at_old_server(step, sharding.STOPPED),
             is_blocked=True,
         ),
         Experiment(
-            "Save the essay on the new server, then resend it a blank file.",
+            "Move a blank file, save the essay in it, and then resend “Blank file”.",
             "The new server spots the duplicate, and keeps the essay.",
             lambda step: _brings_blank_file(step) and "s2" in _holders(step.before),
             is_blocked=True,
         ),
     )
-    hint = "Only “Delete the file” wipes a disk. What must happen before the directory sends it?"
+    hint = "The essay could be left behind, overwritten or deleted too early. Does anything stop each of those?"
     why = (
-        "The old server keeps its copy until the file is on the new server’s disk. It accepts no changes while it is "
-        "frozen, so the file that it sends has everything that Ann was told was saved."
+        "The old server keeps its copy until the file is on the new server’s disk. That copy is frozen, so Ann "
+        "can’t save anything that would be left behind."
     )
     reasons = (
-        Reason("The old server freezes its copy until the new server has the file."),
+        Reason("The old server refuses late saves, and keeps its copy until the move ends."),
         Reason(
-            "The directory waits for Ann to finish before it moves the file.",
-            "The directory can start the move at any moment.",
+            "The old server accepts late saves, and forwards them to the new server.",
+            "Once it has sent the file, it ignores “Save essay”, and Ann has to retry.",
         ),
         Reason(
-            "Ann’s laptop keeps retrying until a server has her essay.",
-            "It stops at “Saved”, so it can’t repair a later loss.",
+            "The directory delays the wipe until Ann has read her essay back.",
+            "It sends “Delete the file” as soon as it hears “Got the file”, whatever Ann is doing.",
         ),
     )
     triumph = "The essay survives"

@@ -12,7 +12,7 @@ from distlib.node import World
 
 _OWNERS = {"x": "Ann", "y": "Bob"}
 _VOTERS = {"a": "Ann", "b": "Bob", "liar": "Mal"}
-_HONEST_VOTER = {"x": "a", "y": "b"}
+_HONEST_VOTES = {"a": "x", "b": "y"}
 
 
 def _payees(world: World) -> list[str]:
@@ -81,15 +81,22 @@ class _Liar(Story):
         return f"Pays {_OWNERS[node.decided]}" if node.decided else "Pays …"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if name == "liar":
+        """Return a slot for each voter, with ticks on the two votes that have made a majority."""
+        node = world.nodes[name]
+        if not isinstance(node, Voter):
             return None
-        node: Any = world.nodes[name]
-        # A server discards its votes when it decides, but only one pair of voters can agree on each value.
-        votes = [(_HONEST_VOTER[node.decided], node.decided), ("liar", node.decided)] if node.decided else node.votes
-        boxes = [
-            Entry(_OWNERS[value], f"{_VOTERS[voter]} says", [*_OWNERS].index(value)) for voter, value in sorted(votes)
-        ]
-        return boxes if len(boxes) > 1 else [*boxes, Entry("?", "next vote", is_firm=False)]
+        # A server discards its votes when it decides, but an honest voter's vote is always the same.
+        votes = {**_HONEST_VOTES, "liar": node.decided} if node.decided else dict(node.votes)
+        slots = []
+        for voter, person in _VOTERS.items():
+            value, tag = str(votes.get(voter, "")), f"{person} says"
+            if not value:
+                slots.append(Entry("?", tag, 2, is_firm=False))
+            elif value == node.decided:
+                slots.append(Entry(f"✓{_OWNERS[value]}", tag, [*_OWNERS].index(value)))
+            else:
+                slots.append(Entry(_OWNERS[value], tag, [*_OWNERS].index(value), is_firm=not node.decided))
+        return slots
 
     def message(self, message: Any) -> Label:
         return Label(f"Pay {_OWNERS[message.value]}")
@@ -102,6 +109,8 @@ class _Liar(Story):
             return f"It has already paid {_OWNERS[before.decided]}, and never changes its mind."
         if after.decided and step.source == "liar" and any(voter == "liar" for voter, _ in before.votes):
             return f"Mal has now voted both ways, and it doesn’t even notice. With two votes for {owner}, it pays."
+        if _brings_agreement(step):
+            return f"With two votes out of three, it pays {owner} too. This time, the servers agree."
         if after.decided:
             return f"Two votes out of three are a majority, so it pays {owner}. What could go wrong?"
         if step.is_ignored:
@@ -113,7 +122,8 @@ class _Liar(Story):
         figures = [("Real coins", "1"), ("Coins paid out", str(len({*paid})))]
         coins = [Token("$", group) for group in range(len({*paid}))] or [Token("$", is_missing=True)]
         if self.harm(world):
-            return Stake(f"Mal told Ann “Pay {paid[0]}”, and told Bob “Pay {paid[1]}”.", "bad", figures, coins)
+            majorities = [("For Ann", "Ann + Mal"), ("For Bob", "Mal + Bob")]
+            return Stake("Two majorities, and they overlap only in the liar.", "bad", majorities)
         if len(paid) == 1:
             return Stake(f"{paid[0]} is paid. One server is still undecided…", "wait", figures, coins)
         note = f"Both servers paid {paid[0]}. The coin was spent once." if paid else "The coin has no owner yet."

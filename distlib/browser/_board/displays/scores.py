@@ -34,9 +34,28 @@ def _node(name: str, world: World) -> Any:
     return world.nodes[name]
 
 
+def _holder(world: World) -> str:
+    """Return the fan who has the lock, or an empty string if it is free or the state doesn't tell.
+
+    The cache doesn't record the holder. If both fans have had the lock, the second is the one who had to wait for it,
+    unless the player has resent a request.
+    """
+    fans = _told(world, site.Miss)
+    if len(fans) > 1:
+        fans = _told(world, site.Wait)
+    return fans[0] if len(fans) == 1 and _node("cache", world).leases else ""
+
+
+def _has_expired(fan: str, world: World) -> bool:
+    """Return whether a fan who has had the lock is known to have lost it."""
+    is_lost = not _node("cache", world).leases or _holder(world) not in ("", fan)
+    return is_lost and fan in _told(world, site.Miss)
+
+
 def _is_refusal(step: Happening) -> bool:
-    """Return whether the cache has answered a request with “Wait”."""
-    return isinstance(step.subject, site.Get) and bool(_node("cache", step.before).leases)
+    """Return whether the cache has said “Wait” to a fan who has never had the lock."""
+    is_refused = isinstance(step.subject, site.Get) and bool(_node("cache", step.before).leases)
+    return is_refused and _FANS[step.source or ""] not in _told(step.before, site.Miss)
 
 
 def _has_ann_queried(world: World) -> bool:
@@ -76,9 +95,7 @@ class _Scores(Story):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "cache" and node.leases:
-            # The cache doesn't record the holder, who is known only if just one fan has been sent to the database.
-            holders = _told(world, site.Miss)
-            return Label(f"locked for {holders[0]}" if len(holders) == 1 else "locked", "wait")
+            return Label(f"locked for {_holder(world)}" if _holder(world) else "locked again", "wait")
         if name == "cache":
             return Label("filled" if node.pages else "unlocked")
         if name == "database":
@@ -101,14 +118,14 @@ class _Scores(Story):
 
     def message(self, message: Any) -> Label:
         labels = {
-            site.Get: Label("Score?"),
-            site.Hit: Label("It’s 2–1", "good"),
-            site.Miss: Label("You fetch it", detail="the lock is yours"),
+            site.Get: Label("Score request"),
+            site.Hit: Label("The score", "good", "2–1"),
+            site.Miss: Label("Lock granted", detail="fetch the score"),
             site.Wait: Label("Wait", "bad", "it’s locked"),
-            site.Fetch: Label("Look it up", detail="the score"),
-            site.Cancel: Label("Never mind", detail="drop my query"),
-            site.Row: Label("Found: 2–1", "good"),
-            site.Fill: Label("Store 2–1", "good", "and unlock"),
+            site.Fetch: Label("Query", detail="for the score"),
+            site.Cancel: Label("Cancellation", detail="of my query"),
+            site.Row: Label("Query result", "good", "2–1"),
+            site.Fill: Label("Fresh score", "good", "store it, and unlock"),
         }
         return labels[type(message)]
 
@@ -157,8 +174,7 @@ class _Scores(Story):
     def stake(self, world: World) -> Stake:
         cache: Any = world.nodes["cache"]
         bob: Any = world.nodes["r2"]
-        holders = _told(world, site.Miss)
-        lock = "free" if not cache.leases else f"{holders[0]}’s" if len(holders) == 1 else "taken"
+        lock = "free" if not cache.leases else f"{_holder(world)}’s" if _holder(world) else "passed on"
         figures = [
             ("The lock is", lock),
             ("Bob sees", {"served": "2–1", "waiting": "a spinner"}.get(bob.state, "nothing")),
@@ -179,7 +195,11 @@ class _Scores(Story):
         if not cache.leases:
             return "The lock is free for the next fan who asks."
         if len(_told(world, site.Miss)) == 2:
-            return "Each fan has had a turn with the lock."
+            handovers = {
+                "Ann": "Bob’s lease has expired, and Ann has the lock now.",
+                "Bob": "Ann’s lease has expired, and Bob has the lock now.",
+            }
+            return handovers.get(_holder(world), "One fan’s lease has expired, and the other has the lock.")
         if _told(world, site.Miss) == ["Bob"]:
             return "Bob has been sent to fetch the score himself."
         if ann.state == "gone" and _has_ann_queried(world):
@@ -196,7 +216,7 @@ class _Locked(_Scores):
         Experiment(
             "Let one fan get the lock, and then have the other ask the cache.",
             "The cache says “Wait”, which spares the database a second query.",
-            lambda step: _is_refusal(step) and _FANS[step.source or ""] not in _told(step.before, site.Miss),
+            _is_refusal,
             is_blocked=True,
         ),
         Experiment(
@@ -236,47 +256,58 @@ class _Locked(_Scores):
 
 class _Leased(_Scores):
     title = "A page for two, for a while"
-    story = _SETTING + "This lock is a lease: it has a time limit."
+    story = _SETTING + "This lock is called a lease. Ann can walk off with it, and the cache will never be told."
     experiments = (
         Experiment(
-            "Give a fan the lock, and stall until the lease ends.",
-            "A slow fan can’t hog the lock, because the cache takes it back.",
-            lambda step: step.subject == "page 1" and _node("cache", step.before).leases,
-            is_blocked=True,
-        ),
-        Experiment(
-            "Beat the lock: get the database busy for both fans.",
-            "A fan whose lease has ended carries on, so the work is done twice.",
-            lambda step: step.name == "database" and len(_node("database", step.after).running) == 2,
-        ),
-        Experiment(
-            "Start over, make Ann leave with the lock, and have Bob ask.",
+            "Get Ann the lock, make her leave, and then have Bob ask the cache.",
             "Bob must wait for a fan who has left. Is he stuck forever?",
             lambda step: _is_bob_stranded(step.after) and not _is_bob_stranded(step.before),
+        ),
+        Experiment(
+            "Get the lock to Bob after Ann has had it.",
+            "Ann never gave the lock back, but her lease expired.",
+            lambda step: (
+                step.source == "r2"
+                and _told(step.before, site.Miss) == ["Ann"]
+                and "Bob" in _told(step.after, site.Miss)
+            ),
+        ),
+        Experiment(
+            "Expire a fan’s lease, and then let that fan fill the cache anyway.",
+            "Being slow does no harm: the cache accepts a late score.",
+            lambda step: (
+                isinstance(step.subject, site.Fill)
+                and not _node("cache", step.before).pages
+                and _has_expired(_FANS[step.source or ""], step.before)
+            ),
+            is_blocked=True,
         ),
     )
     hint = "Bob is stuck only if no button can ever help him again. Once Ann has left, which buttons remain?"
     why = (
-        "If the fan with the lease disappears, the lease ends, and Bob gets his turn the next time that he asks. "
-        "You can delay him for as long as you like, but there is always a way forward."
+        "A lease is a lock with a time limit. If its holder disappears, it expires, and the next fan to ask gets a "
+        "turn. You can delay Bob for as long as you like, but there is always a way forward."
     )
     reasons = (
-        Reason("Ann hands the lock back to the cache when she leaves.", "The cache never hears that she has left."),
         Reason(
-            "The database sends the score straight to the cache.",
-            "The database answers only the fan who asked.",
+            "When Ann leaves, her “Cancellation” releases the lock.",
+            "It goes to the database, so the cache never hears that she has left.",
         ),
-        Reason("The cache can unlock without hearing from Ann."),
+        Reason(
+            "When Bob asks a second time, the cache hands him the lock.",
+            "While Ann’s lease lasts, he hears “Wait” however often he asks.",
+        ),
+        Reason("When enough time passes, the cache frees the lock by itself."),
     )
     triumph = "Saved by the lease"
     unguarded = "a page for two"
-    lock_button = "Lease ends"
+    lock_button = "Expire the lease"
     when_time_passes = "Time’s up. The cache takes its lock back, and will give it to the next fan who asks."
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if name != "cache" or not getattr(world.nodes[name], "leases", ()):
-            return None
-        return [Entry("◔ ticking", "lease", 5, is_firm=False), *(super().entries(name, world) or ())]
+        if name in _FANS and _has_expired(_FANS[name], world) and not _node("cache", world).pages:
+            return [Entry("expired", "lease", 3, is_firm=False)]
+        return super().entries(name, world)
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
         nodes: Any = world.nodes
@@ -291,7 +322,7 @@ class _Leased(_Scores):
         if nodes["r1"].state == "waiting":
             # Ann retries only after a “Wait”, and gives up if she has had no answer at all.
             return "r1", "again" if "Ann" in _told(world, site.Wait) else "patience"
-        return ("r1", "come") if nodes["r1"].state == "away" else None
+        return None
 
 
 DISPLAYS: dict[str, Display] = {"a page for two": _Locked(), "a page for two, for a while": _Leased()}

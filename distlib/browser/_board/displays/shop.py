@@ -28,8 +28,8 @@ def _strands_the_order(step: Happening) -> bool:
 class _Shop(Story):
     title = "A shop and its warehouse"
     story = (
-        "Mia is ordering one bike, and wouldn’t mind two. Her phone retries until the shop confirms. The shop writes "
-        "each order to disk, and then tells the warehouse."
+        "Mia is ordering one bike, and wouldn’t mind two. The shop passes orders to its warehouse, where one scan at "
+        "the door both ships a bike and records it. Mia’s phone orders again and again until the shop confirms."
     )
     goal = "Get Mia a free bike: a second one, or one with no saved order."
     normal = "When nothing fails, the shop saves one order and the warehouse ships one bike."
@@ -54,16 +54,20 @@ class _Shop(Story):
     )
     hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
     why = (
-        "The order is on disk before the warehouse hears of it, and the warehouse remembers what it has shipped. A "
-        "crash can leave Mia with no bike at all, but it can never get her a free one."
+        "The shop saves before it sends, and the warehouse remembers what it has shipped. That is safety: nothing bad "
+        "ever happens. Liveness means that something good eventually does, and this shop lacks it, because a crash "
+        "can leave Mia with no bike at all."
     )
     reasons = (
-        Reason("Mia’s phone stops retrying as soon as the shop confirms.", "You can still resend her old order."),
         Reason(
-            "The shop sends the warehouse only one message for each order.",
-            "The network can deliver that one message twice.",
+            "After a crash, the shop asks the warehouse what it has shipped.",
+            "It reads its own disk, and asks the warehouse nothing.",
         ),
-        Reason("The shop saves first, and the warehouse records what it ships."),
+        Reason(
+            "The shop spots repeated orders, so “Ship #1” arrives only once.",
+            "The shop sends it once, but the network can deliver it twice.",
+        ),
+        Reason("The warehouse hears only of saved orders, and spots repeats."),
     )
     triumph = "No free bikes"
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}
@@ -88,7 +92,7 @@ class _Shop(Story):
     def disk(self, name: str, saved: Any) -> str:
         if not saved:
             return ""
-        return "order #1: Mia" if name == "shop" else "#1 has shipped"
+        return "order #1: Mia" if name == "shop" else "#1 scanned out"
 
     def message(self, message: Any) -> Label:
         labels = {
@@ -108,7 +112,7 @@ class _Shop(Story):
             case outbox.Deliver() if parcels:
                 return "Its disk says that #1 has shipped, so the second bike stays on the shelf."
             case outbox.Deliver():
-                return "The order is new to it, so it ships the bike and records the order’s number."
+                return "The order is new to it, so it scans the bike out: shipping and writing to disk are one step."
             case outbox.Taken():
                 return "Mia has her confirmation, so her phone stops retrying."
             case "again" if step.name == "customer":
