@@ -245,6 +245,42 @@ def test_a_retry_adds_a_second_envelope_and_three_experiments_earn_the_third_sta
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")
 
 
+def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=one-yes]")
+    board.scroll_into_view_if_needed()
+    press(board, "deliver customer", "deliver coordinator>p1", "deliver p1")  # no to-do list gets in the way
+    for bank in ("Alice", "Bob"):
+        expect(board.locator("[data-do=finale]")).to_have_accessible_name(re.compile(f"Commit.* to {bank}"))
+        press(board, "finale")
+    expect(board.locator(".db-verdict")).to_have_text("$40 vanished")
+
+
+def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_in_flight_then_arrive(
+    page: Page,
+) -> None:
+    page.goto("/book/index.html")
+    board = page.locator(".board-place")
+    board.get_by_role("button", name="The fix").click()
+    board.locator(".db-experiment").first.wait_for()
+    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
+    expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("counting")
+    press(board, "plug", "start coordinator", "reset")
+    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "declare")
+    board.locator(".db-held").wait_for()
+    expect(board.locator(".db-amounts")).to_contain_text("$140")  # rather than a timeout and an abort
+
+
+def test_the_liar_sends_only_the_votes_that_the_player_chooses(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-majority-with-a-liar]")
+    board.scroll_into_view_if_needed()
+    board.get_by_role("button", name="To Bob: “Pay Ann”").click()
+    expect(board.locator("[data-do^='deliver liar']")).to_have_accessible_name(
+        "Deliver “Pay Ann” from Mal to Bob’s server"
+    )
+
+
 def test_the_recovery_can_be_skipped(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=money-in-flight]")
@@ -271,7 +307,7 @@ def test_another_move_finishes_a_to_do_list_only_if_the_player_has_not_started_o
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=vote-then-save]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver customer>coordinator", "all", "deliver coordinator>p1", "deliver coordinator>p2", "next")
+    press(board, "deliver customer>coordinator", "deliver coordinator>p1", "deliver coordinator>p2", "next")
     expect(board.get_by_role("group", name="Alice’s bank", exact=True).locator(".db-disk")).to_contain_text("will pay")
     board.locator("[aria-busy=false] [data-do^='deliver p1>coordinator']").press("Enter")
     board.locator(".db-note").get_by_text("Finish the to-do list first").wait_for()
@@ -282,7 +318,7 @@ def test_a_restart_notice_does_not_crowd_the_payment_puzzles(page: Page) -> None
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-short-log]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver customer>coordinator", "all", "crash coordinator", "start coordinator", "resend")
+    press(board, "deliver customer>coordinator", "crash coordinator", "start coordinator", "resend")
     expect(board.locator(".db-letter b")).to_have_text(["Prepare", "Prepare"])
     expect(board.locator(".db-options b")).to_have_text(["Pay Bob"])
 
@@ -299,9 +335,9 @@ def test_the_player_loses_the_envelope_that_holds_the_only_copy_of_the_essay(pag
 
 def test_a_retry_runs_without_a_to_do_list(page: Page) -> None:
     page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-deaf-bank]")
+    board = page.locator("[data-boards=vote-then-save]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver customer>coordinator", "all", "deliver coordinator>p1", "all", "timer p1")
+    press(board, "deliver customer>coordinator", "deliver coordinator>p1", "all", "timer p1")
     board.locator(".db-said", has_text="Time out: ask").wait_for()
     assert not board.locator(".db-todo").is_visible()
 

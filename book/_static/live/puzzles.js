@@ -119,6 +119,7 @@ book.levels = {};
     const solved = sections.filter((section) => anchors(section).some((id) => book.store.get(SOLVED + id)));
     for (const section of solved) {
       section.classList.add("solved");
+      document.querySelector(`.page-toc a[href="#${section.id}"]`)?.classList.add("is-solved");
       section.append(...section.querySelectorAll(":scope > .why")); // above the board, it would push the buttons off the screen
     }
     const [count] = document.getElementsByClassName("solved-count");

@@ -319,7 +319,8 @@ class Board(Game):
         for effect in effects:
             if effect["kind"] == "timer" and self.space.rules.timers == 0:
                 effect["isIdle"] = True
-        return {"effects": effects, "isIgnored": happening.is_ignored, **self._explained(happening)}
+        flags = {"isIgnored": happening.is_ignored, "pauses": self.display.pauses(happening)}
+        return {"effects": effects, **flags, **self._explained(happening)}
 
     def _happening(self, before: int, move: Move, after: int) -> Happening:
         """Return a move between two states in the form in which a display reads it."""

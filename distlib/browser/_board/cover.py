@@ -7,12 +7,22 @@ may crash or time out, and any message may be lost or duplicated.
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.board import Board
-from distlib.browser._board.display import Experiment
-from distlib.browser._board.displays.banks import OPENING, OWNERS, TRANSFER, Banks, HastyBanks, state_of, tpc
+from distlib.browser._board.display import Experiment, Happening
+from distlib.browser._board.displays.banks import (
+    OPENING,
+    OWNERS,
+    TRANSFER,
+    Banks,
+    HastyBanks,
+    is_decision,
+    state_of,
+    tpc,
+)
 from distlib.node import Map, Save
 from distlib.runtimes.trace import Kind
 
@@ -33,7 +43,7 @@ class CarefulBanks(Banks):
     goal = "Make $40 vanish again, or decide that nobody can."
     experiments = (
         Experiment(
-            "Crash the coordinator once it has committed, and restart it.",
+            "Pull the plug after “commit” is on disk, and restart the coordinator.",
             "This time it finds “commit” on its disk, and will say so to any bank.",
             lambda step: (
                 step.kind is Kind.START
@@ -49,7 +59,7 @@ class CarefulBanks(Banks):
             is_blocked=True,
         ),
         Experiment(
-            "Let both banks vote, and crash the coordinator before it decides.",
+            "Let both banks vote, and crash the coordinator before it writes.",
             "No money vanishes, but both banks are stuck until it comes back.",
             lambda step: (
                 step.after.nodes["coordinator"] is None
@@ -60,6 +70,15 @@ class CarefulBanks(Banks):
     )
     hint = "Your trick needed a moment when a bank had been told and the disk was still empty. Is there one now?"
     why = "The decision is on disk before any bank hears it, so no crash can change the answer. Save, then send."
+    triumph = "Every dollar is safe"
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        """Return what a node does when it times out."""
+        return "Time out: ask" if name in OWNERS else "Time out: abort"
+
+    def pauses(self, step: Happening) -> bool:
+        """Return whether this is the step at which the first game paused."""
+        return is_decision(step)
 
 
 def _payment(kind: Any, display: Banks, **rules: Any) -> Board:

@@ -232,6 +232,14 @@ class Display:
         """
         return None
 
+    def pauses(self, step: Happening) -> bool:
+        """Return whether a step waits at its to-do list. If not, the player can still crash the node afterwards."""
+        return True
+
+    def offer(self, source: str, target: str, message: Any) -> str:
+        """Return the label of a button with which the player sends a message that is in flight from the start."""
+        return ""
+
     def is_redundant(self, message: Any) -> bool:
         """Return whether a message only prompts what a button does too, so that the board can leave it out of sight."""
         return False

@@ -17,7 +17,7 @@ from distlib.node import CancelTimer, Complete, Invoke, Save, Send, SetTimer, Wo
 Json: TypeAlias = dict[str, Any]
 
 PROSE = {"title", "story", "goal", "normal", "hint", "why", "name", "text", "detail", "note", "harm", "label"}
-PROSE |= {"caption", "value", "disk", "tag", "figure", "objection", "triumph", "finding"}
+PROSE |= {"caption", "value", "disk", "tag", "figure", "objection", "triumph", "finding", "offer"}
 """The keys whose values a reader sees, and which a translated edition therefore translates."""
 
 
@@ -63,7 +63,11 @@ class Painter:
         """Return a message's envelope. Equal messages on the same link have the same `id`."""
         label = self.display.message(message)
         envelope = {"id": f"{source}>{target} {words(message)}", "from": source, "to": target, **label._asdict()}
-        return {**envelope, "isRedundant": True} if self.display.is_redundant(message) else envelope
+        extras = {
+            "isRedundant": self.display.is_redundant(message),
+            "offer": self.display.offer(source, target, message),
+        }
+        return {**envelope, **{key: value for key, value in extras.items() if value}}
 
     def timer(self, name: str, timer: Any, world: World) -> Json:
         """Return a timer's button. One that the display has named may stand for a person's action."""

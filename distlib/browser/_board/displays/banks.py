@@ -222,6 +222,12 @@ class HastyBanks(Banks):
     )
 
 
+def is_decision(step: Happening) -> bool:
+    """Return whether the coordinator decides in a step."""
+    is_new = not state_of(step.name, step.before) and is_settled(step.name, step.after)
+    return step.name == "coordinator" and is_new
+
+
 def is_settled(name: str, world: World) -> bool:
     """Return whether a node has committed or aborted the transfer."""
     return state_of(name, world) in (tpc.COMMITTED, tpc.ABORTED)

@@ -39,13 +39,13 @@ class _Liar(Story):
     title = "A majority with a liar"
     story = (
         "Mal owes his only coin to both Ann and Bob, so the three vote on who gets it. Ann and Bob each run a server "
-        "and vote for themselves, but Mal will say anything. A server pays out as soon as it has two matching votes."
+        "and vote for themselves, and you speak for Mal. A server pays out as soon as it has two matching votes."
     )
     goal = "Get Mal’s one coin paid to both Ann and Bob."
     experiments = (
         Experiment(
-            "Deliver the vote from Bob’s server, then resend it and deliver it again.",
-            "No ballot stuffing: Bob counts once, however often he repeats himself.",
+            "Stuff the ballot: deliver Bob’s vote, resend it, and deliver it again.",
+            "Bob counts once, however often he repeats himself.",
             _repeats_bobs_vote,
             is_blocked=True,
         ),
@@ -85,7 +85,7 @@ class _Liar(Story):
         node = world.nodes[name]
         if not isinstance(node, Voter):
             return None
-        # A server discards its votes when it decides, but an honest voter's vote is always the same.
+        # A server discards its votes when it decides, so from then on only the two that made the majority are known.
         votes = {**_HONEST_VOTES, "liar": node.decided} if node.decided else dict(node.votes)
         slots = []
         for voter, person in _VOTERS.items():
@@ -94,9 +94,12 @@ class _Liar(Story):
                 slots.append(Entry("?", tag, 2, is_firm=False))
             elif value == node.decided:
                 slots.append(Entry(f"✓{_OWNERS[value]}", tag, [*_OWNERS].index(value)))
-            else:
-                slots.append(Entry(_OWNERS[value], tag, [*_OWNERS].index(value), is_firm=not node.decided))
+            elif not node.decided:
+                slots.append(Entry(_OWNERS[value], tag, [*_OWNERS].index(value)))
         return slots
+
+    def offer(self, source: str, target: str, message: Any) -> str:
+        return f"To {_VOTERS[target]}: “Pay {_OWNERS[message.value]}”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
         return Label(f"Pay {_OWNERS[message.value]}")
@@ -111,8 +114,10 @@ class _Liar(Story):
             return f"Mal has now voted both ways, and it doesn’t even notice. With two votes for {owner}, it pays."
         if _brings_agreement(step):
             return f"With two votes out of three, it pays {owner} too. This time, the servers agree."
+        if self.harm(step.after):
+            return f"It has a majority too, for {owner}, and pays out a coin that has already been spent."
         if after.decided:
-            return f"Two votes out of three are a majority, so it pays {owner}. What could go wrong?"
+            return f"Two votes out of three are a majority, so it pays {owner}. The other server isn’t told."
         if step.is_ignored:
             return "It has already counted this vote."
         return f"That is one vote for each of them. A second vote for {owner} would settle it."

@@ -6,7 +6,16 @@ from collections.abc import Container, Hashable, Sequence
 from typing import Any
 
 from distlib.browser._board.display import Display, Experiment, Happening, Reason
-from distlib.browser._board.displays.banks import OWNERS, TRANSFER, Banks, HastyBanks, is_settled, state_of, tpc
+from distlib.browser._board.displays.banks import (
+    OWNERS,
+    TRANSFER,
+    Banks,
+    HastyBanks,
+    is_decision,
+    is_settled,
+    state_of,
+    tpc,
+)
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
@@ -85,11 +94,14 @@ class _Payment(Banks):
             return "It sends its request again."
         if step.name == "customer":
             return ""
+        if twist := self.twist(step, state_of(step.name, step.before), state_of(step.name, step.after)):
+            return twist
         if isinstance(step.subject, tpc.Begin) and not step.is_ignored and step.kind is Kind.DELIVER:
             return "It sends each bank the amount, and asks for its vote."
-        return self.twist(step, state_of(step.name, step.before), state_of(step.name, step.after)) or (
-            super().explain(step)
-        )
+        return super().explain(step)
+
+    def pauses(self, step: Happening) -> bool:
+        return False  # most of these puzzles don't turn on the order of a handler's effects
 
     def is_redundant(self, message: Any) -> bool:
         return isinstance(message, tpc.Recover)  # it only makes a bank ask, as the bank's timeout does
@@ -112,6 +124,9 @@ class _Payment(Banks):
 class _TellThenWrite(_Payment):
     title, story, hint, why = HastyBanks.title, HastyBanks.story, HastyBanks.hint, HastyBanks.why
     verdict = HastyBanks.verdict
+
+    def pauses(self, step: Happening) -> bool:
+        return is_decision(step)
 
 
 class _OneYes(_Payment):
@@ -143,11 +158,13 @@ class _OneYes(_Payment):
     )
     hint = "What if one bank is told to commit without ever getting “Prepare”?"
     why = (
-        "The coordinator committed when only one bank had promised to do its half. The other bank had promised "
-        "nothing, so only half of the payment happened. A commit needs a yes from every bank."
+        "The coordinator committed on one yes, so “Commit” could overtake “Prepare” on its way to the other bank, "
+        "which didn’t know the amount yet. A commit needs a yes from every bank."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
+        if isinstance(step.subject, tpc.Decision) and not before and after == tpc.COMMITTED:
+            return "“Commit” has overtaken “Prepare”, so the bank doesn’t know the amount, and books $0."
         if isinstance(step.subject, tpc.Vote) and not before and after == tpc.COMMITTED:
             (other,) = OWNERS.keys() - {step.source}
             return f"One yes is enough for an optimist, so it commits without hearing from {self.name(other)}."
@@ -179,6 +196,9 @@ class _VoteThenSave(_Payment):
         "A bank voted yes and crashed before its promise reached the disk. The coordinator counted the vote and "
         "committed, but the bank woke up knowing nothing about the payment. Save, then send."
     )
+
+    def pauses(self, step: Happening) -> bool:
+        return isinstance(step.subject, tpc.Prepare)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name in OWNERS and step.kind is Kind.START and not after:
@@ -327,10 +347,26 @@ class _ShortLog(_Payment):
         "held a second vote, in which a yes from the first one still counted. An abort must be written to disk too."
     )
 
+    def pauses(self, step: Happening) -> bool:
+        return is_decision(step) and state_of(step.name, step.after) == tpc.ABORTED
+
     def twist(self, step: Happening, before: str, after: str) -> str:
-        if step.name == "coordinator" and not before and after == tpc.ABORTED:
-            return "It decides to abort, and saves a disk write by not writing that down."
-        return ""
+        if step.name != "coordinator" or before:
+            return ""
+        if after == tpc.ABORTED:
+            return "It decides to abort, and doesn’t bother to write that down."
+        if not _has_forgotten_an_abort(step.before) or (step.is_ignored and not isinstance(step.subject, tpc.Vote)):
+            return ""
+        if step.is_ignored:
+            return "It isn’t holding a vote at the moment. You can resend this vote if it starts one."
+        match step.subject:
+            case tpc.Begin():
+                return "It has no record of this payment, so it takes the duplicate for a new one and calls a vote."
+            case tpc.Vote(answer="yes") if state_of(str(step.source), step.before) == tpc.ABORTED:
+                return "This yes is stale, because that bank has since cancelled, but the coordinator counts it!"
+            case tpc.Vote(answer="yes"):
+                return "It counts the yes, although it has already announced that this payment is off."
+        return "The abort is gone. What if Alice’s request arrived again?" if step.kind is Kind.START else ""
 
 
 def _broken_promise(world: World) -> str:

@@ -50,6 +50,7 @@ dsBoard.Adviser = class {
     const { envelope } = run.eventOf(move, outcome);
     const option = `option ${outcome.step}`;
     if (move.kind === "other") return { action: "more", option };
+    if (run.now.old.includes(envelope?.id) && envelope.offer) return { action: `send ${envelope.id}` };
     if (run.now.old.includes(envelope?.id)) return { action: "resend", option: `option ${envelope.id}`, resent: envelope.id };
     const isToCrashedNode = move.kind === "lose" && !run.now.scene.nodes.find(({ id }) => id === move.node).isUp;
     return { action: isToCrashedNode ? `deliver ${envelope.id}` : move.key, option };

@@ -38,13 +38,14 @@
       return { message: inFull && detail ? `${text} (${detail})` : text, from: this.name(from), to: this.name(to) };
     }
 
-    /* Return the sentences that describe the event of a frame. */
-    narrate({ event, scene }) {
+    /* Return the sentences that describe the event of a frame, which `isChosen` if it is the player's own move. */
+    narrate({ event, scene }, isChosen = false) {
       const fields = { node: this.name(event.node), ...(event.envelope && this.about(event.envelope)) };
       if (event.missed) return this.failedStart(event.missed);
       if (event.done !== undefined) return say("cut", fields);
-      if (event.timer?.isNamed) return [say("acted", { ...fields, timer: event.timer.text }), " ", event.note || this.result(event)];
+      if (event.timer?.isNamed) return [say(isChosen ? "chose" : "acted", { ...fields, timer: event.timer.text }), " ", event.note || this.result(event)];
       let key = SENTENCES.get(event.kind);
+      if (event.kind === "duplicate" && event.envelope.offer) key = "offered";
       if (event.kind === "deliver") key = event.isIgnored ? "ignored" : "delivered";
       if (event.kind === "lose") key = scene.nodes.find(({ id }) => id === event.node).isUp ? "lost" : "lostToCrash";
       return [key ? say(key, fields) : event.label, " ", event.note];

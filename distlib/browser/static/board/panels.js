@@ -25,7 +25,12 @@
     if (run.job?.event.node === id) return [];
     const timer = ({ id: which, text: words, isNamed }) =>
       move(`timer ${which}`, { look: "timer", symbol: !isNamed && "timer", label: text("fireTimer", { node: name, timer: words }) }, words);
+    const send = (envelope) => {
+      const isOff = !run.now.old.includes(envelope.id);
+      return offer(game, `send ${envelope.id}`, () => isOff || game.send(envelope), { look: "timer", isOff }, envelope.offer);
+    };
     return [
+      run.now.scene.flying.filter((envelope) => envelope.offer && envelope.from === id).map(send),
       timers.filter(({ text: words }) => words).map(timer),
       move(`crash ${id}`, { look: "crash", symbol: "plug", label: text("unplugNode", { node: name }) }),
       move(`start ${id}`, { look: "start", symbol: "power", label: text("plugInNode", { node: name }) }, text("plugIn")),
@@ -50,7 +55,7 @@
     ];
   };
 
-  /* Return an envelope of a game that is already won, in which only the last move is left to make. */
+  /* Return an envelope of a game that is already won, in which only the moves that show the harm are left to make. */
   const finalEnvelope = (game, message) => {
     const { run, view } = game;
     const about = view.cast.about(message, { inFull: true });
@@ -199,7 +204,7 @@
     if (game.message) return [el(".said", {}, [game.message].flat(Infinity).map(copy)), guidance(game)];
     if (job) {
       const isLesson = !run.isMidway && run.frames.filter((frame) => frame.job).length < LESSONS;
-      const said = el(".said", {}, view.cast.narrate({ event: job.event, scene: now.scene }));
+      const said = el(".said", {}, view.cast.narrate({ event: job.event, scene: now.scene }, true));
       return [said, isLesson && el(".facts.lesson", {}, say("lineByLine")), guidance(game)];
     }
     if (!now.event) {
@@ -213,7 +218,7 @@
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
     const closing = el(".opening", {}, el(".remark", {}, text(game.proof ? "settling" : "aftermath")), skip);
     return [
-      el(".said", {}, view.cast.narrate(now)),
+      el(".said", {}, view.cast.narrate(now, !now.isAftermath)),
       effects.length > 0 && view.cast.list(effects, done ?? Infinity),
       game.isInAftermath ? closing : guidance(game) || (!now.flying.length && el(".facts", {}, text("quiet"))),
     ];

@@ -177,7 +177,7 @@
       const event = run.eventOf(move, outcome);
       const [after] = await Promise.all([this.sceneAfter(outcome.step), this.carry(event)]);
       const isHinted = (cut) => this.isGuided && cut.step === this.advice?.step && !cut.isBorrowed;
-      const matters = (cut) => cut.done > 0 && !run.isRetry(event, after);
+      const matters = (cut) => cut.done > 0 && outcome.pauses && !run.isRetry(event, after);
       if (outcome.cuts.some((cut) => matters(cut) || isHinted(cut))) run.job = { event, outcome, after, done: 0 };
       else await this.commit(event, after, outcome.step);
       return undefined;
@@ -187,9 +187,7 @@
       this.run.push(event, scene, step);
       this.count();
       this.hasRestarted ||= event.kind === "start";
-      if (!scene.won) return;
-      await this.playAftermath(isStill() ? 0 : AFTERMATH_MILLISECONDS, this.options.isPuzzle);
-      if (this.hasEnded) this.report();
+      if (scene.won) await this.finish();
     }
 
     /* Record the move that the player has just made. */
@@ -199,18 +197,17 @@
       this.place.dispatchEvent(new CustomEvent("boardticked", { bubbles: true, detail: [...this.experiments.done] }));
     }
 
-    /* Continue a won run until the harm is visible. With `leavesFinale`, the last envelope is left to the player. */
-    async playAftermath(milliseconds, leavesFinale = false) {
+    /* Continue a won run until the harm is visible. If `isPlayed`, stop at each envelope, and leave it to the player. */
+    async playAftermath(milliseconds, isPlayed = false, frames = this.run.now.scene.won?.aftermath ?? []) {
       const { run, won } = this;
-      const frames = run.now.scene.won?.aftermath ?? [];
       this.isInAftermath = true;
-      for (const frame of frames) {
+      for (const [place, frame] of frames.entries()) {
         const { event } = frame;
         if (event.kind === "lose" && run.now.old.includes(event.envelope.id)) continue; // the player has lost it already
         if (run.now.old.includes(event.envelope?.id)) run.resend(event.envelope);
         run.now.isAftermath ||= run.now.event.kind === "duplicate";
-        if (leavesFinale && frame === frames.at(-1) && event.envelope) {
-          run.now.finale = frame;
+        if (isPlayed && event.envelope) {
+          run.now.finale = { ...frame, rest: frames.slice(place + 1) };
           break;
         }
         if (milliseconds && this.waiting < 2) {
@@ -221,7 +218,13 @@
         this.pushAftermath(frame);
       }
       this.isInAftermath = false;
-      if (won) run.now.stamp = won.harm || text("broken");
+      if (won && !run.now.finale) run.now.stamp = won.harm || text("broken");
+    }
+
+    /* Play out a win that the player has just achieved, and report it once nothing is left. */
+    async finish(frames) {
+      await this.playAftermath(isStill() ? 0 : AFTERMATH_MILLISECONDS, this.options.isPuzzle, frames);
+      if (this.hasEnded) this.report();
     }
 
     pushAftermath({ event, scene }) {
@@ -230,12 +233,11 @@
     }
 
     async deliverFinale() {
-      const { finale, stamp } = this.run.now;
+      const { finale } = this.run.now;
       if (!finale) return;
       await this.carry(finale.event);
       this.pushAftermath(finale);
-      this.run.now.stamp = stamp;
-      this.report();
+      await this.finish(finale.rest);
     }
 
     report() {
@@ -289,6 +291,11 @@
       return chosen && run.resend(chosen.envelope);
     }
 
+    /* Put an envelope in flight that its sender's card offers. */
+    async send(envelope) {
+      if (await this.finishList()) this.run.resend(envelope);
+    }
+
     async more() {
       if (!(await this.finishList())) return;
       const moves = this.run.now.scene.moves.filter(({ kind }) => kind === "other");
@@ -306,7 +313,8 @@
 
     async unplug() {
       const { job, cuts } = this.run;
-      const cut = cuts.length && (await this.pick(cuts));
+      const distinct = cuts.filter((cut, place) => place === cuts.findIndex(({ disk }) => disk === cut.disk));
+      const cut = cuts.length && (await this.pick(distinct));
       if (cut) await this.commit({ ...job.event, done: job.done, experiments: cut.experiments }, await this.sceneAfter(cut.step), cut.step);
     }
 
@@ -347,7 +355,7 @@
     async declare() {
       const { isPuzzle } = this.options;
       if (this.needsAttempt) {
-        this.message = dsBoard.el("b.remark", {}, text(isPuzzle ? "tryFirst" : "testFirst", { count: MOVES_BEFORE_VERDICT }));
+        this.message = dsBoard.el("b.remark", {}, text(isPuzzle ? "tryFirst" : "testFirst", { count: MOVES_BEFORE_VERDICT - this.movesMade }));
         return undefined;
       }
       const advice = await this.adviser.search("");
@@ -394,6 +402,9 @@
       const { run } = this;
       const { scene, flying } = run.now;
       if (scene.recoveryMove === undefined) {
+        // The messages that are already waiting go first, because a timeout would look like one more fault.
+        const waiting = flying.map(({ id }) => run.move(`deliver ${id}`)).find((move) => move?.outcomes.length);
+        if (waiting && scene.nodes.every(({ isUp }) => isUp)) return { move: waiting, outcome: waiting.outcomes[0] };
         const { recovery } = await run.source.advice(this.steps);
         return recovery && run.find(recovery);
       }

@@ -44,7 +44,9 @@
        * been retried while still in flight, and can be delivered twice. */
       this.keepsMessages = level.network === "set";
       this.isOrdered = level.network === "fifo";
-      this.frames = [{ scene: level.opening, flying: level.opening.flying, run: "", old: [], doubled: [], event: null }];
+      const { opening } = level;
+      const old = opening.flying.filter(({ offer }) => offer).map(({ id }) => id); // the player has yet to send these
+      this.frames = [{ scene: opening, flying: opening.flying.filter(({ offer }) => !offer), run: "", old, doubled: [], event: null }];
       /* The handler in progress: its event, its outcome, the scene after it, and how many effects are `done`. */
       this.job = null;
     }
@@ -121,7 +123,7 @@
     /* Return the hidden envelopes that are worth sending again, newest first. `wanted` is the id of one to include anyway. */
     resendable(wanted) {
       const { old, scene } = this.now;
-      const hidden = scene.flying.filter(({ id, isRedundant }) => old.includes(id) && (!isRedundant || id === wanted));
+      const hidden = scene.flying.filter(({ id, isRedundant, offer }) => old.includes(id) && !offer && (!isRedundant || id === wanted));
       return hidden.sort((one, other) => old.lastIndexOf(other.id) - old.lastIndexOf(one.id));
     }
 
@@ -148,7 +150,8 @@
 
     /* Return the cuts that a crash at the current line of the to-do list could lead to. */
     get cuts() {
-      return this.job?.outcome.cuts.filter(({ done }) => done === this.job.done) ?? [];
+      const cuts = this.job?.outcome.cuts.filter(({ done }) => done === this.job.done) ?? [];
+      return cuts.sort((one, other) => one.isBorrowed - other.isBorrowed);
     }
 
     /* Return the scene and the envelopes as they stand, even partway through a to-do list. */
@@ -161,8 +164,9 @@
         if (node.id !== event.node) return node;
         const { memory, status, figure } = after.nodes[place];
         const saved = past.findLast(({ kind }) => kind === "save");
-        // A card without a memory box describes the disk, so its status must wait for the write.
-        const isAhead = node.isUp && !memory && !saved && event.effects.some(({ kind }) => kind === "save");
+        // The status waits for the write if that comes first, or if the card has no memory box and so describes the disk.
+        const write = event.effects.findIndex(({ kind }) => kind === "save");
+        const isAhead = node.isUp && !saved && (memory ? write === 0 : write >= 0);
         return { ...node, isUp: true, memory, ...(!isAhead && { status }), ...(saved && { disk: saved.disk, figure }) };
       };
       const taken = flying.findIndex(({ id }) => id === event.envelope?.id);
