@@ -43,8 +43,8 @@ class CarefulBanks(Banks):
     goal = "Make $40 vanish again, or decide that nobody can."
     experiments = (
         Experiment(
-            "Pull the plug after “commit” is on disk, and restart the coordinator.",
-            "This time it finds “commit” on its disk, and will say so to any bank.",
+            "Crash the coordinator once “commit” is on disk, and restart it.",
+            "This time it finds “commit” on disk and will tell any bank that asks.",
             lambda step: (
                 step.kind is Kind.START
                 and step.name == "coordinator"
@@ -54,13 +54,13 @@ class CarefulBanks(Banks):
         ),
         Experiment(
             "Crash a bank after it has voted yes, and restart it.",
-            "The bank finds its promise on its disk, and asks what was decided.",
+            "The bank finds its promise on its disk and asks what was decided.",
             lambda step: step.kind is Kind.START and state_of(step.name, step.after) == tpc.IN_DOUBT,
             is_blocked=True,
         ),
         Experiment(
-            "Let both banks vote, and crash the coordinator before it writes.",
-            "No money vanishes, but both banks are stuck until it comes back.",
+            "Let both banks vote, then crash the coordinator before it saves.",
+            "No money vanishes, but both banks are stuck until it restarts.",
             lambda step: (
                 step.after.nodes["coordinator"] is None
                 and [state_of(name, step.after) for name in ("coordinator", *OWNERS)]

@@ -128,7 +128,7 @@ class Banks(Display):
     def _explain_bank(self, step: Happening, before: str, after: str) -> str:
         if after == tpc.IN_DOUBT:
             if step.kind is Kind.START:
-                return "It finds its promise there, and asks what was decided."
+                return "It finds its promise there and asks what was decided."
             if step.kind is Kind.TIMER:
                 return "It can’t take back its yes, so all it can do is ask what was decided."
             if isinstance(step.subject, tpc.Recover):
@@ -177,7 +177,7 @@ class Banks(Display):
             if state == tpc.COMMITTED and not is_settled(other, world):
                 return f"Only {name} has committed."
             if state == tpc.IN_DOUBT and decision == tpc.ABORTED:
-                return f"{name} doesn’t know it’s off."
+                return f"{name} hasn’t heard “Abort”."
             if state == other_state == tpc.IN_DOUBT:
                 return "Both banks are in doubt."
             if state == tpc.IN_DOUBT and not other_state:
@@ -217,8 +217,8 @@ class HastyBanks(Banks):
     normal = "When nothing fails, both banks vote yes, both commit, and the $40 arrives."
     hint = "A crash erases memory, but not the disk. What if only one bank has been told when the coordinator crashes?"
     why = (
-        "The coordinator announced “commit” before writing it to disk, so the crash erased the decision. When it was "
-        "asked again, it found no record and answered “abort”."
+        "The coordinator announced “Commit” before writing it to disk, so the crash erased the decision. Asked for "
+        "news, it found no record and answered “Abort”."
     )
 
 
@@ -269,5 +269,5 @@ def _explain_coordinator(step: Happening, before: str, after: str) -> str:
     if step.kind is Kind.TIMER:
         return "A vote is overdue, so it decides to abort."
     if after == tpc.COMMITTED:
-        return "It decides to commit, but a bank won’t know until its envelope arrives."
+        return "It decides to commit, but no bank knows until “Commit” reaches it."
     return "It decides to abort."

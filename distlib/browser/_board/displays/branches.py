@@ -32,7 +32,7 @@ class _Branches(Story):
     story = (
         "A bank has $300 in all, and Sid the cashier will pocket whatever its audit misses. The three branches count "
         "their cash at different moments, with payments still in flight. Each then says “Counted”, and adds incoming "
-        "payments to its count until the payer says “Counted” too."
+        "payments to its count until the payer’s “Counted” arrives."
     )
     key_sentence = -2
     goal = "Fool the audit: get a final count that isn’t $300."
@@ -44,7 +44,7 @@ class _Branches(Story):
             lambda step: _uncounted(step.before) and not _uncounted(step.after),
         ),
         Experiment(
-            "Have York pay first. Deliver the $20 after Hull counts.",
+            "Have York pay before it counts. Deliver the $20 after Hull counts.",
             "The $20 beat York’s “Counted”, so Hull adds it to its count.",
             lambda step: step.name == "c" and _is_late_money(step, is_caught=True),
             is_blocked=True,
@@ -59,14 +59,14 @@ class _Branches(Story):
     hint = "A payment is missed if it leaves before the payer’s “Counted” and arrives after it. Can you arrange that?"
     why = (
         "“Counted” is a marker: it separates the payments that a branch made before counting from those that it made "
-        "afterwards. Each route keeps its order, so every dollar is counted once. This is the Chandy–Lamport snapshot."
+        "afterwards. Each link delivers in order, so every dollar is counted once. This is the Chandy–Lamport snapshot."
     )
     reasons = (
         Reason(
             "A branch adds every payment that arrives after it has counted.",
             "It leaves out a payment that follows the payer’s “Counted”, or that money would count twice.",
         ),
-        Reason("A payment and a “Counted” on the same route can’t swap places."),
+        Reason("A payment and a “Counted” on the same link can’t swap places."),
         Reason(
             "A branch waits for its own payments to arrive before it counts.",
             "It can count while its payment is still in flight.",
@@ -114,7 +114,7 @@ class _Branches(Story):
             case snapshot.Money(amount=amount) if step.source in node.awaiting_marker:
                 return f"Caught! The ${amount} arrived before {sender}’s “Counted”, so {branch} adds it to its count."
             case snapshot.Money(amount=amount):
-                return f"It came after “Counted”, so {sender} has counted this ${amount}, and {branch} doesn’t."
+                return f"The ${amount} came after “Counted”: {sender} has counted it, so {branch} doesn’t."
             case snapshot.Marker() | "look" if node.recorded is None:
                 return f"{branch} counts ${node.balance} in cash, and tells the other two branches."
             case snapshot.Marker():
@@ -122,7 +122,7 @@ class _Branches(Story):
             case (_, amount) if node.recorded is None:
                 return f"The ${amount} is now in an envelope, and in nobody’s balance."
             case (_, amount):
-                return f"{branch} has already counted this ${amount}, which travels behind its “Counted”."
+                return f"{branch} has already counted this ${amount}, which will arrive after “Counted”."
         return ""
 
     def stake(self, world: World) -> Stake:

@@ -33,15 +33,15 @@ class _Chat(Story):
     title = "Everyone has acknowledged"
     story = (
         "Ann, Bob and Cat are choosing dinner. Bob texts “Pizza”, Cat texts “Sushi”, and phones answer “Got it”. The "
-        "earliest idea wins, and a tie goes alphabetically, to Bob. Each friend leaves after hearing anything at "
-        "all from the other two."
+        "earliest idea wins, and Bob beats Cat in a tie. Each friend leaves after hearing anything at "
+        "all from both of the others."
     )
     goal = "Send the friends to different restaurants."
     normal = "When texts arrive in the order in which they were sent, all three friends go for pizza."
     experiments = (
         Experiment(
             "Deliver both “Pizza” and “Sushi” to Ann before she leaves.",
-            "Both say 6:01, so Bob wins the tie, whichever text arrives first.",
+            "Both were sent at 6:01. Bob wins the tie, whichever arrives first.",
             _ann_compares,
             is_blocked=True,
         ),
@@ -109,8 +109,8 @@ class _Chat(Story):
             return f"{friend} has heard from both friends, with not a word about pizza, and leaves for sushi."
         if _dinner(new):
             if _has_seen(new, "cat"):
-                return f"Both ideas say 6:01, and Bob comes before Cat, so {friend} leaves for pizza."
-            return f"{friend} has heard from both friends, and knows only about pizza. Off to the pizzeria!"
+                return f"Both ideas were sent at 6:01, and Bob wins ties, so {friend} leaves for pizza."
+            return f"{friend} has heard from both friends but knows only about pizza. Off to the pizzeria!"
         if not _awaited(new):
             return f"{friend} has heard from both friends, and will go with the first suggestion that arrives."
         waiting = f"{friend} is still waiting for {_awaited(new)[0]}."

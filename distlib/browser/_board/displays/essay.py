@@ -12,7 +12,7 @@ from distlib.node import World
 
 sharding: Any = import_module("distlib.file_systems.sharding.protocol")
 
-_SETTING = "Ann is saving her essay in a file, and will read it back. A directory wants that file on a new server. "
+_SETTING = "Ann is saving her essay to a file and will read it back. A directory is moving the file to a new server. "
 _PLACES = {(): "no disk", ("s1",): "old disk", ("s2",): "new disk", ("s1", "s2"): "both"}
 
 
@@ -53,7 +53,7 @@ class _Essay(Story):
     def action(self, name: str, timer: Hashable, world: World) -> str:
         if timer == "move" and world.saved[name]:
             return ""
-        return "Time out: ask again" if timer == "move" and _was_sent(world, sharding.Give) else self.timer(name, timer)
+        return "Time out: retry" if timer == "move" and _was_sent(world, sharding.Give) else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -108,7 +108,7 @@ class _Essay(Story):
             case sharding.Read():
                 return "It looks on its disk and tells Ann what it finds."
             case sharding.Answer() if _has_heard(step.before):
-                return "Ann has read her essay back, and closes her laptop."
+                return "Ann has read her essay back and closes her laptop."
             case sharding.Answer():
                 return "Ann believes it, and asks to read her essay back."
             case sharding.Give() if node.copy.state == sharding.NONE:
@@ -148,7 +148,7 @@ class _Essay(Story):
             return Stake("Ann hasn’t been promised anything yet.", "wait", figures, pages)
         if holders == ("s1",) and _was_sent(world, sharding.Give):
             return Stake("The only copy is on a server that must give it up.", "wait", figures, pages)
-        note = "Two disks have the essay, for now." if holders[1:] else "One disk has the essay, and only one."
+        note = "Two disks have the essay, for now." if holders[1:] else "Only one disk has the essay."
         return Stake(note, "good", figures, pages)
 
     def is_last_copy(self, message: Any) -> bool:
@@ -169,7 +169,7 @@ class _EagerMove(_Essay):
         ),
         Experiment(
             "Get “Save essay” to the old server after the file has left.",
-            "With no file to write in, the old server doesn’t say “Saved”.",
+            "With no file to write to, the old server doesn’t say “Saved”.",
             lambda step: _is_save_at_old_server(step, sharding.NONE),
             is_blocked=True,
         ),
@@ -202,13 +202,13 @@ class _SlowMove(_Essay):
             is_blocked=True,
         ),
         Experiment(
-            "Move a blank file, save the essay in it, and then resend “Blank file”.",
+            "Move a blank file, save the essay, then deliver “Blank file” again.",
             "The new server spots the duplicate, and keeps the essay.",
             lambda step: _brings_blank_file(step) and "s2" in _holders(step.before),
             is_blocked=True,
         ),
     )
-    hint = "The essay could be left behind, overwritten or deleted too early. Does anything stop each of those?"
+    hint = "The essay could be left behind, overwritten or deleted too early. Can you make any of those happen?"
     why = (
         "The old server keeps its copy until the file is on the new server’s disk. That copy is frozen, so Ann "
         "can’t save anything that would be left behind."

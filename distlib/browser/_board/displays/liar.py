@@ -44,14 +44,14 @@ class _Liar(Story):
     goal = "Get Mal’s one coin paid to both Ann and Bob."
     experiments = (
         Experiment(
-            "Stuff the ballot: deliver Bob’s vote, resend it, and deliver it again.",
-            "Bob counts once, however often he repeats himself.",
+            "Stuff the ballot box: deliver Bob’s vote, resend it, deliver it again.",
+            "Bob’s vote counts once, however often he repeats himself.",
             _repeats_bobs_vote,
             is_blocked=True,
         ),
         Experiment(
             "Get Ann’s server to pay Bob, or Bob’s server to pay Ann.",
-            "Two votes beat one: an honest server pays even its owner’s rival.",
+            "Two votes beat one: an honest server will even pay its owner’s rival.",
             _outvotes_the_owner,
         ),
         Experiment(
@@ -111,16 +111,16 @@ class _Liar(Story):
         if before.decided:
             return f"It has already paid {_OWNERS[before.decided]}, and never changes its mind."
         if after.decided and step.source == "liar" and any(voter == "liar" for voter, _ in before.votes):
-            return f"Mal has now voted both ways, and it doesn’t even notice. With two votes for {owner}, it pays."
+            return f"Mal has voted both ways, but the server doesn’t notice. With two votes for {owner}, it pays."
         if _brings_agreement(step):
             return f"With two votes out of three, it pays {owner} too. This time, the servers agree."
         if self.harm(step.after):
-            return f"It has a majority too, for {owner}, and pays out a coin that has already been spent."
+            return f"It also has a majority, so it pays {owner} a coin that has already been spent."
         if after.decided:
             return f"Two votes out of three are a majority, so it pays {owner}. The other server isn’t told."
         if step.is_ignored:
             return "It has already counted this vote."
-        return f"That is one vote for each of them. A second vote for {owner} would settle it."
+        return f"That makes it one vote each. A second vote for {owner} would settle it."
 
     def stake(self, world: World) -> Stake:
         paid = _payees(world)
@@ -130,7 +130,7 @@ class _Liar(Story):
             majorities = [("For Ann", "Ann + Mal"), ("For Bob", "Mal + Bob")]
             return Stake("Two majorities, and they overlap only in the liar.", "bad", majorities)
         if len(paid) == 1:
-            return Stake(f"{paid[0]} is paid. One server is still undecided…", "wait", figures, coins)
+            return Stake(f"{paid[0]} has been paid. One server is undecided…", "wait", figures, coins)
         note = f"Both servers paid {paid[0]}. The coin was spent once." if paid else "The coin has no owner yet."
         return Stake(note, "good", figures, coins)
 

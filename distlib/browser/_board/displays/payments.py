@@ -139,7 +139,7 @@ class _OneYes(_Payment):
     experiments = (
         Experiment(
             "Let both banks vote, and then deliver one yes.",
-            "It commits too early, but gets away with it: both banks had promised.",
+            "The coordinator commits early but gets lucky: both banks had promised.",
             lambda step: (
                 isinstance(step.subject, tpc.Vote)
                 and state_of("coordinator", step.after) == tpc.COMMITTED
@@ -164,7 +164,7 @@ class _OneYes(_Payment):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Decision) and not before and after == tpc.COMMITTED:
-            return "“Commit” has overtaken “Prepare”, so the bank doesn’t know the amount, and books $0."
+            return "“Commit” has overtaken “Prepare”, so the bank doesn’t know the amount and books $0."
         if isinstance(step.subject, tpc.Vote) and not before and after == tpc.COMMITTED:
             (other,) = OWNERS.keys() - {step.source}
             return f"One yes is enough for an optimist, so it commits without hearing from {self.name(other)}."
@@ -191,7 +191,7 @@ class _VoteThenSave(_Payment):
             lambda step: step.name in OWNERS and _forgotten_vote(step.after),
         ),
     )
-    hint = "A crash erases memory, but not the disk. When has a bank said yes without having written it down?"
+    hint = "A crash erases memory, but not the disk. Is there a moment when a yes is sent but not yet saved?"
     why = (
         "A bank voted yes and crashed before its promise reached the disk. The coordinator counted the vote and "
         "committed, but the bank woke up knowing nothing about the payment. Save, then send."
@@ -273,7 +273,7 @@ class _ImpatientBank(_Payment):
         _CRASH_AFTER_PROMISE,
         _BREAK_A_PROMISE,
     )
-    hint = "A yes is still on its way after the bank that sent it has timed out. What will the coordinator do with it?"
+    hint = "A yes can still be in flight after its sender has timed out. What will the coordinator do with it?"
     why = (
         "A bank voted yes and then cancelled, but the coordinator counted that yes and committed. A yes is a promise, "
         "so a bank that has given one must wait for the decision, however long it takes."
@@ -332,19 +332,19 @@ class _ShortLog(_Payment):
         _CRASH_AFTER_COMMIT,
         Experiment(
             "Get the coordinator to forget an abort that it has announced.",
-            "The coordinator has no record of the payment, so it would look new.",
+            "The coordinator has no record, so a duplicate request would look new.",
             lambda step: _is_restart(step, ["coordinator"], "") and _has_forgotten_an_abort(step.after),
         ),
         Experiment(
-            "Get it to call a second vote on the payment. “Resend” may help.",
+            "Get the coordinator to call a second vote. “Resend” may help.",
             "It is counting votes for a payment that it has already aborted.",
             lambda step: isinstance(step.subject, tpc.Begin) and _has_forgotten_an_abort(step.before),
         ),
     )
-    hint = "A commit needs two yes votes, and one bank must hear “Abort”. Can a bank do both, and in which order?"
+    hint = "A commit needs two yes votes, yet one bank must abort. Could it vote yes first and hear “Abort” later?"
     why = (
-        "The coordinator aborted and then forgot that in a crash. A duplicate of Alice’s request looked new, so it "
-        "held a second vote, in which a yes from the first one still counted. An abort must be written to disk too."
+        "The coordinator aborted, crashed and forgot. A duplicate of Alice’s request then looked new and "
+        "started a second vote, in which a yes from the first one still counted. An abort must be written to disk too."
     )
 
     def pauses(self, step: Happening) -> bool:
@@ -358,7 +358,7 @@ class _ShortLog(_Payment):
         if not _has_forgotten_an_abort(step.before) or (step.is_ignored and not isinstance(step.subject, tpc.Vote)):
             return ""
         if step.is_ignored:
-            return "It isn’t holding a vote at the moment. You can resend this vote if it starts one."
+            return "It isn’t counting votes right now. If it starts again, you can resend this one."
         match step.subject:
             case tpc.Begin():
                 return "It has no record of this payment, so it takes the duplicate for a new one and calls a vote."

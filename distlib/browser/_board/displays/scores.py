@@ -100,7 +100,7 @@ class _Scores(Story):
             return Label("filled" if node.pages else "unlocked")
         if name == "database":
             fans = [_FANS[query.reader] for query in node.running]
-            return Label(f"busy for {'both' if fans[1:] else fans[0]}", "wait") if fans else Label("idle")
+            return Label(f"serving {'both' if fans[1:] else fans[0]}", "wait") if fans else Label("idle")
         return _STATES[node.state]
 
     def figure(self, name: str, world: World) -> str:
@@ -150,7 +150,7 @@ class _Scores(Story):
             case site.Fetch():
                 return f"It starts on {fan}’s query, and will answer when the query finishes."
             case site.Cancel():
-                return f"It drops any query of {fan}’s. The cache hears nothing about this."
+                return f"It drops {fan}’s query, if there is one. The cache isn’t told."
             case site.Row() if node.state == "gone":
                 return "Ann left her browser open, and it passes the score on to the cache."
             case site.Row():
@@ -237,7 +237,7 @@ class _Locked(_Scores):
     )
     hint = "The cache is counting on the fan with the lock. Which fan could let it down, and how early?"
     why = (
-        "The cache gave its lock to Ann, who left without fetching the score. Nothing else can unlock it, so Bob will "
+        "The cache gave its lock to Ann, who left without fetching the score. Nothing else frees the lock, so Bob will "
         "hear “Wait” forever. A lock needs a time limit, because its holder may disappear."
     )
     lock_button = "Wait an hour"
@@ -259,7 +259,7 @@ class _Leased(_Scores):
     story = _SETTING + "This lock is called a lease. Ann can walk off with it, and the cache will never be told."
     experiments = (
         Experiment(
-            "Get Ann the lock, make her leave, and then have Bob ask the cache.",
+            "Have Ann get the lock and leave, and then have Bob ask the cache.",
             "Bob must wait for a fan who has left. Is he stuck forever?",
             lambda step: _is_bob_stranded(step.after) and not _is_bob_stranded(step.before),
         ),
@@ -285,8 +285,8 @@ class _Leased(_Scores):
     )
     hint = "Bob is stuck only if no button can ever help him again. Once Ann has left, which buttons remain?"
     why = (
-        "A lease is a lock with a time limit. If its holder disappears, it expires, and the next fan to ask gets a "
-        "turn. You can delay Bob for as long as you like, but there is always a way forward."
+        "A lease is a lock with a time limit. If its holder disappears, the lease expires and the next fan to ask "
+        "gets a turn. You can delay Bob for as long as you like, but there is always a way forward."
     )
     reasons = (
         Reason(

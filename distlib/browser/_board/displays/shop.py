@@ -29,26 +29,26 @@ class _Shop(Story):
     title = "A shop and its warehouse"
     story = (
         "Mia is ordering one bike, and wouldn’t mind two. The shop passes orders to its warehouse, where one scan at "
-        "the door both ships a bike and records it. Mia’s phone orders again and again until the shop confirms."
+        "the door both ships a bike and records it. Mia’s phone keeps retrying until the shop confirms."
     )
     goal = "Get Mia a free bike: a second one, or one with no saved order."
     normal = "When nothing fails, the shop saves one order and the warehouse ships one bike."
     experiments = (
         Experiment(
             "Get the same order to the shop twice.",
-            "The shop recognizes order #1, and doesn’t sell a second bike.",
+            "The shop recognizes order #1 and doesn’t sell a second bike.",
             lambda step: isinstance(step.subject, outbox.Order) and step.before.saved["shop"],
             is_blocked=True,
         ),
         Experiment(
             "Once the bike has shipped, resend “Ship #1” and deliver it.",
-            "The warehouse checks its disk, and keeps the second bike.",
+            "The warehouse checks its disk and sends no second bike.",
             lambda step: isinstance(step.subject, outbox.Deliver) and step.before.saved["warehouse"],
             is_blocked=True,
         ),
         Experiment(
             "Pull the plug on the shop just after it saves the order.",
-            "Mia has ordered, and gets no bike at all. That’s bad, but it isn’t a free bike.",
+            "Mia has ordered but gets no bike at all. That’s bad, but it isn’t a free bike.",
             _strands_the_order,
         ),
     )
@@ -64,10 +64,10 @@ class _Shop(Story):
             "It reads its own disk, and asks the warehouse nothing.",
         ),
         Reason(
-            "The shop spots repeated orders, so “Ship #1” arrives only once.",
+            "The shop spots duplicate orders, so “Ship #1” arrives only once.",
             "The shop sends it once, but the network can deliver it twice.",
         ),
-        Reason("The warehouse hears only of saved orders, and spots repeats."),
+        Reason("Only saved orders reach the warehouse, which spots duplicates."),
     )
     triumph = "No free bikes"
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}
@@ -106,7 +106,7 @@ class _Shop(Story):
         orders, parcels = outbox.saved(step.before)
         match step.subject:
             case outbox.Order() if orders:
-                return "Nice try: order #1 is already on its disk, so it only confirms it again."
+                return "Nice try: order #1 is already on its disk, so it just confirms again."
             case outbox.Order():
                 return "Order #1 is new, so it has three things to do: save it, tell the warehouse and confirm."
             case outbox.Deliver() if parcels:
@@ -137,7 +137,7 @@ class _Shop(Story):
             return Stake("No order, no bike. So far.", "good", figures, bikes)
         if _is_on_its_way(world):
             return Stake("Mia is waiting for her bike.", "wait", figures, bikes)
-        return Stake("No bike for Mia. Sad, but not free.", "wait", figures, bikes)
+        return Stake("No bike for Mia. Sad, but no freebie.", "wait", figures, bikes)
 
     def harm(self, world: World) -> str:
         return "" if outbox.one_parcel_each(world) else "A free bike"
