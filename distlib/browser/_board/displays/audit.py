@@ -25,11 +25,11 @@ class _Audit(Story):
 
     title = "An audit without locks"
     story = (
-        "Alice and Bob have $100 each, and she is paying him $10. Her app tells both banks to get ready, and then to "
-        "commit. Meanwhile, an auditor adds up their balances. A bank that is ready won’t answer until it has "
-        "committed."
+        "Alice and Bob have $100 each, and she is paying him $10. Her app tells both banks to get ready. Once both "
+        "are, it tells them to commit, which changes the balances. Meanwhile, an auditor asks each bank for its "
+        "balance. A bank answers immediately, unless it is ready and still waiting for “Commit”."
     )
-    goal = "Make the auditor end up with the wrong total."
+    goal = "Make the auditor count a total that isn’t $200."
     normal = "When the payment reaches both banks first, the auditor waits for it, and counts $90 + $110."
     experiments = (
         Experiment(
@@ -51,9 +51,9 @@ class _Audit(Story):
     )
     hint = "Each bank answers either before the payment or after it. Must both banks do the same?"
     why = (
-        "Each answer was true when it was given, but the auditor saw only half of the payment. Snapshot reads fix "
-        "this with timestamps: a bank that has answered must date the payment after the audit, so that both banks "
-        "leave it out."
+        "One bank answered before it heard of the payment, and the other after committing, so the auditor saw half a "
+        "payment. Snapshot reads fix this with timestamps: once a bank has answered, the payment must be dated after "
+        "the audit, so both banks leave it out."
     )
     top = ("writer", "reader")
     names: ClassVar = {"writer": "Alice’s app", "reader": "Auditor", "x": "Alice’s bank", "y": "Bob’s bank"}
@@ -66,9 +66,9 @@ class _Audit(Story):
             missing = [owner for bank, owner in _OWNERS.items() if bank not in heard]
             if not missing:
                 return Label("sent “Commit”" if name == "writer" else "finished counting", "good")
-            return Label("waiting for both" if len(missing) > 1 else "waiting for one", "wait")
+            return Label("needs 2 replies" if len(missing) > 1 else "needs 1 more reply", "wait")
         if node.prepared:
-            return Label("auditor is waiting" if node.delayed else "ready", "wait")
+            return Label("ready, auditor waits" if node.delayed else "ready", "wait")
         return Label("committed", "good") if len(node.versions) > 1 else Label("no payment yet")
 
     def figure(self, name: str, world: World) -> str:
@@ -83,7 +83,7 @@ class _Audit(Story):
         node: Any = world.nodes[name]
         answer = _answers(world).get(name)
         reader, writer = map([*world.nodes].index, ("reader", "writer"))
-        told = Entry(f"${answer}" if answer else "?", "told auditor", reader, is_firm=bool(answer))
+        told = Entry(f"${answer}" if answer else "nothing", "told auditor", reader, is_firm=bool(answer))
         change = "−$10" if name == "x" else "+$10"
         if node.prepared:
             return [told, Entry(change, "pending", writer, is_firm=False)]
@@ -104,10 +104,18 @@ class _Audit(Story):
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         node: Any = step.after.nodes[step.name]
-        answer = _answers(step.after).get(step.name)
+        answers = _answers(step.after)
+        answer = answers.get(step.name)
+        if _new_answer(step) and sum(answers.values()) != _TOTAL and len(answers) == len(_OWNERS):
+            other = next(bank for bank in _OWNERS if bank != step.name)
+            action = "commits and answers" if isinstance(step.subject, snapshots.CommitAt) else "answers"
+            clash = "includes the payment" if answers[other] != _OPENING else "leaves the payment out"
+            return f"It {action} ${answer}. That doesn’t fit the other bank’s ${answers[other]}, which {clash}."
         match step.subject:
             case snapshots.Prepare() if answer:
-                return f"It has already told the auditor ${answer}, yet it cheerfully agrees to the payment."
+                return (
+                    f"It agrees to the payment, although its answer of ${answer} to the auditor leaves the payment out."
+                )
             case snapshots.Prepare():
                 return "No money moves yet, but the auditor will get no answer here until “Commit” arrives."
             case snapshots.PreparedAt() if len(node.votes) < len(node.writes):
@@ -116,21 +124,23 @@ class _Audit(Story):
             case snapshots.PreparedAt():
                 return "Both banks are ready, so it tells them to commit."
             case snapshots.ReadAt() if node.delayed:
-                return "Its balance is about to change, so it asks the auditor to take a seat."
+                return "Its balance is about to change, so it won’t answer until “Commit” arrives."
             case snapshots.ReadAt() if answer == _OPENING:
                 return f"It hasn’t heard of any payment, so it answers immediately: ${answer}."
             case snapshots.ReadAt():
                 return f"It has committed, so it answers with its new balance: ${answer}."
             case snapshots.CommitAt() if old.delayed:
-                return f"It moves the money, and finally gives the auditor an answer: ${answer}."
+                return f"It changes the balance, and finally gives the auditor an answer: ${answer}."
             case snapshots.CommitAt() if answer:
-                return f"It moves the money, so the ${answer} that it told the auditor is out of date."
+                return f"It changes the balance, so the ${answer} that it told the auditor is out of date."
             case snapshots.CommitAt():
-                return "It moves the money. From now on, its answer will include the payment."
-        return f"That goes down as {_OWNERS[str(step.source)]}’s balance, in ink."
+                return "It changes the balance. From now on, its answer will include the payment."
+        if len(node.values) == len(_OWNERS):
+            return f"The auditor adds up the two answers, and gets ${_counted(step.after)}."
+        return f"The auditor writes down {_OWNERS[str(step.source)]}’s balance, and won’t ask again."
 
     def stake(self, world: World) -> Stake:
-        figures = [("Real total", f"${_TOTAL}"), ("Counted", f"${_counted(world)}")]
+        figures = [("Correct total", f"${_TOTAL}"), ("Counted", f"${_counted(world)}")]
         coins = [Token("$", is_missing=dollars >= _counted(world)) for dollars in range(0, _TOTAL, 10)]
         answers = _answers(world)
         early = [_OWNERS[bank] for bank, answer in answers.items() if answer == _OPENING]
@@ -138,11 +148,11 @@ class _Audit(Story):
         if self.harm(world):
             return Stake(f"{early[0]} was counted before the payment, {late[0]} after it.", "bad", figures, coins)
         if early and late:
-            return Stake("The answers don’t add up. Deliver them!", "wait", figures, coins)
+            return Stake("The answers don’t make $200. Get both to the auditor.", "wait", figures, coins)
         if len(answers) == len(_OWNERS):
             return Stake("These answers add up to $200. Try another order.", "good", figures, coins)
         if early:
-            return Stake(f"{early[0]}’s bank answered before the payment…", "wait", figures, coins)
+            return Stake(f"{early[0]}’s bank answered before the payment.", "wait", figures, coins)
         if late:
             return Stake(f"{late[0]}’s bank answered after the payment.", "good", figures, coins)
         return Stake("Neither bank has answered the auditor yet.", "good", figures, coins)

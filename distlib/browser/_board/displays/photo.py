@@ -17,26 +17,28 @@ def _has_photo(name: str, world: World) -> bool:
     return bool(device.data.value)
 
 
-def _has_note(world: World) -> bool:
+def _has_tombstone(world: World) -> bool:
     """Return whether the phone holds a tombstone."""
     phone: Any = world.nodes["a"]
     return bool(phone.data.time) and not phone.data.value
 
 
 def _bounces(step: Happening) -> bool:
-    """Return whether the photo reaches a phone that still has its note."""
-    return step.kind is Kind.DELIVER and step.name == "a" and bool(step.subject.data.value) and _has_note(step.before)
+    """Return whether the photo reaches a phone that still has its tombstone."""
+    return (
+        step.kind is Kind.DELIVER and step.name == "a" and bool(step.subject.data.value) and _has_tombstone(step.before)
+    )
 
 
 class _Photo(Story):
     title = "Back from the dead"
     story = (
-        "Ann is about to take a photo that she’ll regret. “Sync” copies it between her phone and her laptop. Deleting "
-        "it leaves a note on the phone, which keeps old copies out. To save space, the phone drops the note at its "
-        "next sync."
+        "Ann is about to take a photo that she’ll regret. “Sync” sends what one device has to the other. Deleting the "
+        "photo leaves a “deleted” note on the phone, called a tombstone, which keeps old copies out. To save space, "
+        "the phone’s next “Sync” drops the tombstone instead of sending it."
     )
     goal = "Bring the deleted photo back to Ann’s phone."
-    normal = "As long as the phone has its “deleted” note, the laptop’s old copy can’t get back in."
+    normal = "As long as the phone has its tombstone, the laptop’s old copy can’t get back in."
     normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
     experiments = (
         Experiment(
@@ -45,21 +47,21 @@ class _Photo(Story):
             lambda step: _has_photo("b", step.after) and not _has_photo("b", step.before),
         ),
         Experiment(
-            "Delete the photo, and then sync it back from the laptop.",
-            "The note is newer than the photo, so the phone refuses the copy.",
+            "With a copy on the laptop, delete the photo and try to sync it back.",
+            "The tombstone is newer than the photo, so the phone refuses the copy.",
             _bounces,
             is_blocked=True,
         ),
         Experiment(
             "Get the phone to forget that Ann deleted the photo.",
-            "The note is gone, and the laptop never even saw it.",
-            lambda step: _has_note(step.before) and not _has_note(step.after),
+            "The tombstone is gone, and the laptop never even saw it.",
+            lambda step: _has_tombstone(step.before) and not _has_tombstone(step.after),
         ),
     )
-    hint = "Without its note, how would the phone tell a deleted photo from a new one?"
+    hint = "Without its tombstone, how would the phone tell a deleted photo from a new one?"
     why = (
-        "Without its note, the phone couldn’t tell a photo that it had deleted from one that it had never seen. Such "
-        "a note, called a tombstone, must be kept until every device has seen it."
+        "The phone dropped its tombstone without telling the laptop. When the laptop sent its old copy, the phone "
+        "took it for a new photo. A tombstone must be kept until every device has seen it."
     )
     names: ClassVar = {"a": "Phone", "b": "Laptop"}
     symbols: ClassVar = {"a": "phone", "b": "laptop"}
@@ -74,14 +76,14 @@ class _Photo(Story):
         if node.data.value:
             return Label("has the photo", "wait")
         if node.data.time:
-            return Label("note keeps the photo out", "good")
-        return Label("no photo, no note" if name == "a" else "no photo")
+            return Label("keeps the photo out", "good")
+        return Label("no photo, no tombstone" if name == "a" else "no photo")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
         if node.data.value:
             return "party.jpg"
-        return "Note: deleted" if node.data.time else ""
+        return "Tombstone" if node.data.time else ""
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -89,7 +91,7 @@ class _Photo(Story):
     def message(self, message: Any) -> Label:
         if message.data.value:
             return Label("Photo", "wait", "party.jpg")
-        return Label("Empty sync", detail="no photo, no note")  # a note is dropped before it can be sent
+        return Label("Empty sync", detail="nothing to send")  # a tombstone is dropped before it can be sent
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
@@ -98,31 +100,38 @@ class _Photo(Story):
             case "update" if new.data.value:
                 return "It seemed a good idea at the time. So far, only the phone has it."
             case "update":
-                return "A “deleted” note takes the photo’s place, and keeps any old copy out."
+                return "A tombstone takes the photo’s place, and keeps old copies off the phone."
             case "gossip" if old.data != new.data:
-                return "It drops the note to save a few bytes, and forgets that there ever was a photo."
+                return "It drops the tombstone first, so the sync is empty. Now neither device knows of the deletion."
             case "gossip" if new.data.value:
                 return "A copy of the photo is now in flight, beyond the reach of any Delete button."
             case "gossip":
                 return "It has nothing to send, and dutifully sends that."
         if old.data != new.data:
-            return "No note says otherwise, so it saves this lovely new picture."
+            return _explain_saving(step)
         if not step.subject.data.value:
-            return "An empty sync deletes nothing. Only a note could do that."
-        return "It has this photo already." if new.data.value else "The note is newer, so the photo bounces off it."
+            return "An empty sync deletes nothing. Only a tombstone could do that."
+        return "It has this photo already." if new.data.value else "The tombstone is newer, so it refuses the photo."
 
     def stake(self, world: World) -> Stake:
         phone: Any = world.nodes["a"]
         laptop: Any = world.nodes["b"]
         photos = [Token("photo", is_missing=not device.data.value) for device in (phone, laptop)]
         copies = sum(not photo.is_missing for photo in photos)
-        fate = ("not taken", "taken", "deleted")[phone.seen.get("a", 0)]
-        figures = [("Photo", fate), ("Copies", str(copies))]
+        fate = "back" if self.harm(world) else ("not taken", "taken", "deleted")[phone.seen.get("a", 0)]
+        figures = [("Photo", fate), ("On devices", str(copies))]
         note, tone = ("The laptop helpfully restored what Ann deleted.", "bad") if self.harm(world) else _outlook(world)
         return Stake(note, tone, figures, photos)
 
     def harm(self, world: World) -> str:
         return "" if stays_deleted(world) else "The photo is back"
+
+
+def _explain_saving(step: Happening) -> str:
+    phone: Any = step.before.nodes["a"]
+    if step.name == "a":
+        return "With no tombstone to stop it, the phone saves the deleted photo as if it were new."
+    return "It saves its own copy." if phone.data.value else "It never heard of the deletion, so it saves the photo."
 
 
 def _outlook(world: World) -> tuple[str, str]:
@@ -132,12 +141,12 @@ def _outlook(world: World) -> tuple[str, str]:
     if not phone.seen:
         return "Ann hasn’t taken the photo yet.", "good"
     if phone.data.value:
-        return ("A copy has left the phone…", "wait") if is_copied else ("Ann is about to regret this photo.", "good")
+        return ("A copy has left the phone.", "wait") if is_copied else ("Only the phone has the photo.", "good")
     if not is_copied:
         return "No copy left the phone, so it’s gone. Try “Undo”.", "good"
     if phone.data.time:
-        return "Only the note keeps the old copy out…", "wait"
-    return "The note is gone, but a copy survives…", "wait"
+        return "Only the tombstone keeps the old copy out.", "wait"
+    return "The tombstone is gone, but a copy got away.", "wait"
 
 
 DISPLAYS: dict[str, Display] = {"back from the dead": _Photo()}

@@ -13,50 +13,52 @@ from distlib.runtimes.trace import Kind
 
 _OWNERS = {"x": "Ann", "y": "Bob"}
 _BIDDERS = {1: "Ann", 2: "Bob"}
+_VALUES = {1: "x", 2: "y"}
 
 
-def _ignores_the_lower_bid(step: Happening) -> bool:
+def _keeps_ann_out(step: Happening) -> bool:
+    """Return whether Ann's booking reaches a box office that has told Bob that the seat is free, and remembers it."""
     office: Any = step.before.nodes["a1"]
-    return bool(step.subject == paxos.Prepare(1) and office.promised > 1)
+    return bool(step.subject == paxos.Accept(1, "x") and office.promised > 1 and office.accepted[1] != "x")
 
 
-def _starts_a_race(step: Happening) -> bool:
-    """Return whether the second app has just heard that the seat is free."""
-    bookings = {paxos.Accept(1, "x"), paxos.Accept(2, "y")}
-    return bookings <= {*_sent(step.after)} and not bookings <= {*_sent(step.before)}
+def _backs_off(step: Happening) -> bool:
+    return isinstance(step.subject, paxos.Promise) and bool(step.subject.accepted[0]) and not step.is_ignored
 
 
 class _Seat(Story):
     title = "A promise in memory"
     story = (
-        "Ann bids 1 and Bob bids 2 for the last concert seat. The box office answers a bid with a promise to ignore "
-        "lower ones. An app that hears “Seat is free” then books it. Bookings go on disk, but promises stay in memory."
+        "Ann bids 1 and Bob bids 2 for the last concert seat. If it is taken, a bidder backs off. If it is free, the "
+        "box office promises to ignore lower bids, so the bidder can book it with no second check. Bookings go on "
+        "disk, but promises stay in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
-    normal = "When nothing fails, Bob’s higher bid wins, and Ann’s booking is ignored."
+    normal = "When nothing fails, the promise to Bob keeps Ann’s booking out, and Bob gets the seat."
     experiments = (
         Experiment(
-            "Deliver Bob’s bid, and then Ann’s.",
-            "The box office keeps its promise to Bob, and ignores the lower bid.",
-            _ignores_the_lower_bid,
+            "Deliver Ann’s bid, then Bob’s. Now try to book the seat for Ann.",
+            "The promise keeps Ann out, so Bob can trust “Seat is free”.",
+            _keeps_ann_out,
             is_blocked=True,
         ),
         Experiment(
-            "Get both apps to hear “Seat is free”.",
-            "Both apps have now sent a booking, and there is only one seat.",
-            _starts_a_race,
+            "Book the seat for Ann. Only then deliver Bob’s bid and its answer.",
+            "Bob hears that the seat is taken, so he backs off.",
+            _backs_off,
+            is_blocked=True,
         ),
         Experiment(
-            "Get the seat booked, and then pull the plug on the box office.",
-            "The booking survives, because it is on disk. Does everything survive?",
-            lambda step: step.name == "a1" and step.after.nodes["a1"] is None and step.after.saved["a1"],
-            is_blocked=True,
+            "Get the seat booked, then crash the box office and restart it.",
+            "It rebuilds a promise from the booking. What if there is no booking yet?",
+            lambda step: step.kind is Kind.START and step.name == "a1" and step.before.saved["a1"],
         ),
     )
     hint = "Suppose that both apps have heard “Seat is free”. What keeps Ann’s booking out, and how long will it last?"
     why = (
-        "The crash erased the promise to Bob, so Ann’s lower bid got in after Bob had been told that the seat was "
-        "free. In Paxos, where a bid is called a ballot, a promise must be on disk before it is sent."
+        "Bob’s “Seat is free” was only as good as the promise behind it. The crash erased that promise, so Ann booked, "
+        "and Bob booked over her. In Paxos, where a bid is called a ballot, a promise must be on disk before it is "
+        "sent."
     )
     top = ("p", "q")
     names: ClassVar = {"p": "Ann’s app", "q": "Bob’s app", "a1": "Box office"}
@@ -69,6 +71,8 @@ class _Seat(Story):
             return Label(f"booked for {_OWNERS[node.accepted[1]]}" if node.accepted[0] else "seat is free")
         if node.chosen:
             return Label(f"{_OWNERS[node.chosen]}’s seat", "good")
+        if node.value != _VALUES[node.ballot]:
+            return Label("backed off")
         return Label("booking", "wait") if node.promises else Label("bidding")
 
     def figure(self, name: str, world: World) -> str:
@@ -83,17 +87,22 @@ class _Seat(Story):
         return [(f"promised {_BIDDERS[node.promised]}:", f"no bid below {node.promised}")]
 
     def disk(self, name: str, saved: Any) -> str:
-        return f"{_OWNERS[saved.accepted[1]]}’s seat" if name == "a1" and saved else ""
+        if name != "a1" or not saved:
+            return ""
+        bid, value = saved.accepted
+        return f"{_OWNERS[value]}’s seat, " + (f"bid {bid}" if value == _VALUES[bid] else f"confirmed by bid {bid}")
 
     def message(self, message: Any) -> Label:
         bid = f"bid {message.ballot}"
         match message:
             case paxos.Promise(accepted=(_, owner)):
-                return Label(f"{_OWNERS[owner]}’s seat" if owner else "Seat is free", detail=f"promise for {bid}")
+                return Label("Seat is taken" if owner else "Seat is free", detail=f"promise for {bid}")
+            case paxos.Accept() if message.value != _VALUES[message.ballot]:
+                return Label(f"{_OWNERS[message.value]} keeps it", detail=bid)
             case paxos.Accept():
                 return Label(f"Book for {_OWNERS[message.value]}", "wait", bid)
             case paxos.Accepted():
-                return Label("Booked", "good", bid)
+                return Label("Confirmed", "good", bid)
         return Label(f"{_BIDDERS[message.ballot]} bids {message.ballot}", detail="is the seat free?")
 
     def explain(self, step: Happening) -> str:
@@ -104,12 +113,12 @@ class _Seat(Story):
         app: Any = step.after.nodes[step.name]
         bidder, owner = _BIDDERS[app.ballot], _OWNERS[app.value]
         if step.is_ignored:
-            return "The app has heard that already."
+            return "The app has already acted on an answer, so it ignores this one."
         if isinstance(step.subject, paxos.Accepted):
             return f"The app announces that the seat is {owner}’s, and there are no refunds."
         if step.subject.accepted[0]:
-            return f"The seat is already {owner}’s, so the app can only confirm that booking."
-        return f"{bidder} hears that the seat is free, and books without ever asking again."
+            return f"The seat is already {owner}’s, so {bidder} backs off, and only confirms her booking."
+        return f"{bidder} trusts the promise that no lower bid can take the seat now, and books it."
 
     def stake(self, world: World) -> Stake:
         owners = {app.chosen for app in world.of(paxos.Proposer) if app.chosen}
@@ -143,12 +152,12 @@ def _warning(world: World) -> str:
     told_free = [bid for bid in _BIDDERS if paxos.Promise(bid, (0, "")) in sent]
     booked = [bid for bid in _BIDDERS if paxos.Accepted(bid) in sent]
     if booked == [1, 2] and paxos.Accept(2, "y") in sent:
-        return "Both bookings got in…"
-    if booked == [1] and 2 in told_free:
-        return "Bob missed Ann’s booking…"
+        return "The seat has been booked twice."
+    if booked == [1] and 2 in told_free and paxos.Accept(2, "x") not in sent:
+        return "Ann has the seat, but Bob was told that it’s free."
     if forgotten := _forgotten(world):
-        return f"Promise to {_BIDDERS[forgotten]} forgotten…"
-    return "Two offers, one seat…" if told_free == [1, 2] and not booked else ""
+        return f"The promise to {_BIDDERS[forgotten]} is forgotten."
+    return "Only the promise to Bob keeps Ann out." if told_free == [1, 2] and not booked else ""
 
 
 def _explain_office(step: Happening) -> str:
@@ -158,21 +167,36 @@ def _explain_office(step: Happening) -> str:
         return f"It has already answered bid {bid}."
     if step.is_ignored:
         return f"It remembers its promise to {_BIDDERS[office.promised]}, so bid {bid} gets no answer."
+    if isinstance(step.subject, paxos.Prepare) and office.accepted[0]:
+        return f"Ann booked first, so it tells {_BIDDERS[bid]} that the seat is taken."
     if isinstance(step.subject, paxos.Prepare):
-        return f"It promises {_BIDDERS[bid]} to ignore any bid below {bid}. Why write down what you can remember?"
+        return f"The seat is free. It promises {_BIDDERS[bid]} to ignore any bid below {bid}, but saves nothing."
+    return _explain_booking(step)
+
+
+def _explain_booking(step: Happening) -> str:
+    office: Any = step.before.nodes["a1"]
+    bid, value = step.subject.ballot, step.subject.value
+    if office.accepted[1] == value:
+        return f"The seat is already {_OWNERS[value]}’s, and it stays that way."
     if bid < _forgotten(step.before):
-        return "Promise to Bob? What promise? It books the seat for Ann."
-    if office.accepted[0] and office.accepted[1] != step.subject.value:
-        return "Bid 2 beats bid 1, so it books the same seat again, this time for Bob."
-    return f"It has promised no higher bid, so it books the seat for {_OWNERS[step.subject.value]}."
+        return "Its promise to Bob should have stopped this booking, but it has forgotten. Ann gets the seat."
+    if office.accepted[0]:
+        return "It doesn’t check again, because its promise should have kept Ann out. Bob’s booking replaces hers."
+    return f"No promise stands in the way, so it saves {_OWNERS[value]}’s booking on disk, along with the bid."
 
 
 def _explain_crash(step: Happening) -> str:
-    if not (forgotten := _forgotten(step.after)):
-        return "The crash hasn’t made it forget any promise that it sent."
+    saved: Any = step.after.saved["a1"]
+    forgotten = _forgotten(step.after)
+    if step.kind is Kind.START and saved:
+        rebuilt = f"The booking on disk names bid {saved.promised}, so it rebuilds that promise"
+        return f"{rebuilt}, but not the later one to Bob." if forgotten else f"{rebuilt}."
+    if not forgotten:
+        return "Its memory is wiped, but the booking is safe on disk." if saved else "It had sent no promise yet."
     if step.kind is Kind.CRASH:
         return f"Its promise to {_BIDDERS[forgotten]} was only in memory, and is gone."
-    return f"It feels fine, and has no idea that it promised {_BIDDERS[forgotten]} anything."
+    return f"There is no booking to rebuild a promise from, so it has forgotten its promise to {_BIDDERS[forgotten]}."
 
 
 DISPLAYS: dict[str, Display] = {"a promise in memory": _Seat()}

@@ -23,11 +23,11 @@ def _is_refused(step: Happening) -> bool:
 class _Tickets(Story):
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob each add one ticket sale to a tally: take the lock, read the tally, write back one more. A turn "
-        "with the lock can expire, so each turn gets a higher number, its token. The tally refuses a write if a higher "
-        "token has already written."
+        "Ann and Bob each add a ticket sale to a tally: take the lock, read the tally, add 1, and write it back. The "
+        "lock is a lease, which means that it can expire. Leases are numbered in order, and the number is called a "
+        "fencing token. The tally refuses a write if it has already accepted one with a higher token."
     )
-    goal = "Get the tally to accept both sales, but count them as one."
+    goal = "Make the tally lose a sale that it has accepted."
     normal = "When nothing fails, Ann and Bob take turns, and the tally reaches 2."
     experiments = (
         Experiment(
@@ -38,20 +38,21 @@ class _Tickets(Story):
         ),
         Experiment(
             "Get Ann and Bob to hold a token each at the same time.",
-            "Both think they have the lock, because a turn expires without warning.",
+            "Both think they have the lock, because a lease expires without warning.",
             lambda step: _both_have_tokens(step.after) and not _both_have_tokens(step.before),
         ),
         Experiment(
             "Get the tally to refuse a write.",
-            "The write is refused, but only because a higher token wrote first.",
+            "That’s fencing: after a write with a higher token, the old one is useless.",
             _is_refused,
             is_blocked=True,
         ),
     )
     hint = "Ann and Bob must both read the same number. When does the tally start to refuse the older token?"
     why = (
-        "Reading with the new token didn’t shut out the old one, so a late write slipped in and was overwritten. To "
-        "fence off an expired token, the tally must remember the tokens of reads as well as writes."
+        "Both read the same number, so the second write erased the first: a lost update. The expired token still "
+        "worked because the tally compares fencing tokens only with those of earlier writes. It must remember the "
+        "tokens of reads too."
     )
     top = ("ann", "bob")
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Tally"}
@@ -59,19 +60,19 @@ class _Tickets(Story):
 
     def timer(self, name: str, timer: Hashable) -> str:
         if isinstance(timer, int):  # a desk names this timer after the value that it read
-            return f"Write {timer + 1}"
+            return "Send the write"
         return "Expire now" if name == "lock" else "Retry"
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
-        return f"Expire {node.holder.title()}’s turn" if name == "lock" and node.holder else self.timer(name, timer)
+        return f"Expire {node.holder.title()}’s lease" if name == "lock" and node.holder else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "lock":
-            return Label(f"{node.holder.title()}’s, for now", "wait") if node.holder else Label("free")
+            return Label(f"leased to {node.holder.title()}", "wait") if node.holder else Label("free")
         if name == "disk":
-            return Label(f"needs token {node.written}+" if node.written else "takes any token")
+            return Label(f"writes need token {node.written}+" if node.written > 1 else "takes any token")
         if node.done:
             return Label("finished", "good")
         if not _has_token(node):
@@ -95,16 +96,20 @@ class _Tickets(Story):
     def message(self, message: Any) -> Label:
         if isinstance(message, office.Acquire):
             return Label("Lock, please")
-        token = f"token {message.token}"
+        token = f"token\N{NO-BREAK SPACE}{message.token}"
+        # The tokens that decide the outcome are in the main text, which is all that the diagram shows.
         match message:
-            case office.Count():
-                return Label(f"Tally is {message.count}", detail=token)
+            case office.Granted():
+                return Label(f"Lock granted ({token})")
+            case office.Read():
+                return Label(f"Read tally ({token})")
             case office.Write():
-                return Label(f"Write {message.count}", "wait", token)
+                return Label(f"Set tally to {message.count} ({token})", "wait")
+            case office.Count():
+                return Label(f"Tally is {message.count}", detail=f"for {token}")
             case office.Refused():
                 return Label("Refused", "bad", token)
-        texts = {office.Granted: "Your turn", office.Read: "Read tally", office.Written: "Written"}
-        return Label(texts.get(type(message), "Unlock"), detail=token)
+        return Label("Written" if isinstance(message, office.Written) else "Unlock", detail=token)
 
     def explain(self, step: Happening) -> str:
         if step.name == "lock":
@@ -128,7 +133,7 @@ class _Tickets(Story):
         return Stake("The tally is right so far.", "good", figures, tickets)
 
     def harm(self, world: World) -> str:
-        return "" if office.nothing_lost(world) else "Two sales, counted as one"
+        return "" if office.nothing_lost(world) else "Lost update: a sale vanished"
 
 
 def _has_token(desk: Any) -> bool:
@@ -170,13 +175,13 @@ def _warning(world: World) -> str:
     values = {name: value for name in writing if (value := _value_read(name, world)) is not None}
     for name, value in values.items():
         if value < tally.count:
-            return f"{name.title()} still thinks that the tally is {value}…"
+            return f"{name.title()} still thinks that the tally is {value}."
     if len(values) == len(desks):
         return f"Both have read {tally.count}. Whose write goes first?"
     if len(writing) == len(desks):
         return "Ann and Bob both think they have the lock."
     expired = [name for name in writing if _has_expired(name, world)]
-    return f"Nobody has told {expired[0].title()} that the turn has expired." if expired else ""
+    return f"Nobody has told {expired[0].title()} that the lease has expired." if expired else ""
 
 
 def _explain_lock(step: Happening) -> str:
@@ -185,14 +190,14 @@ def _explain_lock(step: Happening) -> str:
     holder = old.holder.title()
     match step.subject:
         case office.Acquire() if step.is_ignored:
-            return f"It’s still {holder}’s turn, so {str(step.source).title()} will have to retry."
+            return f"{holder} still holds the lease, so {str(step.source).title()} will have to retry."
         case office.Acquire() if old.holder:
-            return f"It’s already {holder}’s turn, so the lock repeats token {old.token}."
+            return f"{holder} already holds the lease, so the lock repeats token {old.token}."
         case office.Acquire():
-            return f"{new.holder.title()} gets token {new.token}, and the turn lasts until you let it expire."
+            return f"{new.holder.title()} gets a lease with fencing token {new.token}. You can expire it at any time."
         case "over" if old.holder:
             return f"The lock is free again. Nobody tells {holder}, who carries on regardless."
-    return f"{holder} hands the lock back." if old.holder != new.holder else "That turn was already over."
+    return f"{holder} hands the lock back." if old.holder != new.holder else "That lease had already ended."
 
 
 def _explain_desk(step: Happening) -> str:
@@ -209,8 +214,8 @@ def _explain_desk(step: Happening) -> str:
         case "again":
             return f"{clerk} is tired of waiting, and sends the same request again."
     if _has_expired(step.name, step.before):
-        return f"{clerk} sends the write with an expired token, and a clear conscience."
-    return f"{clerk} sends the write, but nothing changes until it arrives."
+        return f"The lease has expired, but {clerk} doesn’t know that."
+    return "The tally won’t change until this envelope arrives."
 
 
 def _explain_tally(step: Happening) -> str:
@@ -219,13 +224,13 @@ def _explain_tally(step: Happening) -> str:
     if isinstance(request, office.Read):
         return f"It answers {tally.count}, and makes no note of {clerk}’s token."
     if _is_refused(step):
-        return f"Token {tally.newest} has already written, so token {request.token} is refused. The fence works."
+        return f"It has accepted a write with token {tally.newest}, so token {request.token} is fenced off."
     if request.token == tally.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= tally.count:
-        return f"The token is the highest, so it replaces {tally.count} with… {request.count}."
+        return f"The token is valid, but {clerk} read the tally before the last write, so that sale is overwritten."
     if _has_expired(str(step.source), step.before):
-        return f"{clerk}’s token has expired, but no higher one has written yet, so the write gets in."
+        return f"{clerk}’s lease has expired, but the write gets in, because none with a higher token came first."
     return f"The token is good, so {clerk}’s sale is counted."
 
 
