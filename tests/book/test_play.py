@@ -195,7 +195,7 @@ def test_a_wrong_safeguard_costs_a_star_and_the_right_one_leads_to_the_protocol_
     assert "You have solved 0 of " in str(page.locator(".solved-count").text_content())
     board.get_by_role("button", name="Nobody can break it").click()
     choose_reason(board, right_reason("a file moves slowly"))
-    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")  # the experiments are worth the other
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")  # the experiments are worth the other star
     board.get_by_role("button", name="without the safeguard").press("Enter")
     expect(page.locator("[data-boards=a-file-moves] :focus")).to_be_in_viewport()
 
@@ -205,10 +205,11 @@ def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(
     board = page.locator("[data-boards=a-page-for-two]")
     board.scroll_into_view_if_needed()
     press(board, "timer r1 come", "deliver r1>cache", "timer r1 patience")
-    last = board.locator("[data-do=finale]")
-    last.wait_for()
-    assert not page.locator(".solved, .db-verdict").count()
-    last.click()
+    board.locator("[data-do=finale]").wait_for()
+    ready = board.locator("[aria-busy=false] :is([data-do=finale], .db-verdict)")
+    while ready.evaluate("next => next.matches('button')"):
+        assert not page.locator(".solved").count()
+        ready.click()
     expect(board.locator(".db-verdict")).to_have_text("Bob is locked out")
     assert page.locator(".solved").count() == 1
 
@@ -289,7 +290,7 @@ def test_the_recovery_can_be_skipped(page: Page) -> None:
     page.emulate_media(reduced_motion="no-preference")
     press(board, "timer a look", "declare")
     choose_reason(board, right_reason("money in flight"))
-    # From now on, the pause that is under way is the last that can end.
+    # Timers are disabled after the click, so the recovery can end only if it doesn't pause again.
     board.locator("[data-do=skip]").evaluate("skip => { skip.click(); window.setTimeout = () => {}; }")
     board.locator(".db-held").wait_for()
 
@@ -328,7 +329,7 @@ def test_the_player_loses_the_envelope_that_holds_the_only_copy_of_the_essay(pag
     board = page.locator("[data-boards=a-file-moves]")
     board.scroll_into_view_if_needed()
     press(board, "deliver client>s1", "timer directory", "deliver directory>s1", "deliver s1>client")
-    expect(board.locator("[data-do=finale]")).to_have_accessible_name(re.compile("^Lose “The file"))
+    expect(board.locator("[data-do=finale]")).to_have_accessible_name(re.compile("^Lose “File with essay"))
     press(board, "finale")
     expect(board.locator(".db-verdict")).to_have_text("Ann’s essay is gone")
 

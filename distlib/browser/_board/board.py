@@ -323,7 +323,7 @@ class Board(Game):
         return {"effects": effects, **flags, **self._explained(happening)}
 
     def _happening(self, before: int, move: Move, after: int) -> Happening:
-        """Return a move between two states in the form in which a display reads it."""
+        """Return a move between two states as a `Happening`."""
         space = self.space
         source, subject = self._message_of(move) if move.event in (Kind.DELIVER, Kind.LOSE) else (None, move.subject)
         is_unchanged = space.local(move.node, before) == space.local(move.node, after)

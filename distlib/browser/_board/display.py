@@ -96,7 +96,7 @@ class Happening(NamedTuple):
 
 
 class Experiment(NamedTuple):
-    """Something for the player to try, and the `finding` that replaces it once a step has done it.
+    """Something for the player to try, and the `finding` that replaces it once a step completes it.
 
     An experiment `is_blocked` if the protocol copes with it. Every puzzle has both kinds, so that the results
     don't reveal whether it can be broken.
@@ -133,7 +133,7 @@ class Display:
     normal_timers: Sequence[tuple[str, Hashable]] = ()
     """The (node, timer) pairs that fire in that run, one each time that no message is in flight."""
     experiments: Sequence[Experiment] = ()
-    """Three things to try, in an order that teaches the protocol's rules."""
+    """Three things to try, which the board calls bonus tasks, in an order that teaches the protocol's rules."""
     hint: str = ""
     """A nudge that is shown before the board gives away any moves."""
     why: str = ""
@@ -241,11 +241,11 @@ class Display:
         return ""
 
     def is_redundant(self, message: Any) -> bool:
-        """Return whether a message only prompts what a button does too, so that the board can leave it out of sight."""
+        """Return whether a message has the same effect as a button, so that the board can leave it out of sight."""
         return False
 
     def is_last_copy(self, message: Any) -> bool:
-        """Return whether a win leaves what is at stake only in this message, so that the player can then lose it."""
+        """Return whether this message holds the last copy of what is at stake, for the player to lose after a win."""
         return False
 
     def brings_bad_news(self, target: str, message: Any) -> bool:

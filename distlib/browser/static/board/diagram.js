@@ -98,7 +98,7 @@
       }
       const saved = done.findLast((effect) => effect.kind === "save");
       const isCrash = kind === "crash" || event.done !== undefined;
-      if (saved) marks.push(svg("rect.event", { x: x(node) - 6, y: y(row) - 6, width: 12, height: 12, rx: 2, ...hue(node) }, svg("title", {}, saved.disk)));
+      if (saved?.disk) marks.push(svg("rect.event", { x: x(node) - 6, y: y(row) - 6, width: 12, height: 12, rx: 2, ...hue(node) }, svg("title", {}, saved.disk)));
       else if (kind !== "crash") marks.push(svg("circle.event", { cx: x(node), cy: y(row), r: 4.5, ...hue(node) }));
       if (saved?.disk) labels.push({ ...point(node, row), words: saved.disk, side: -side, look: ".saved", isOptional: true });
       if (!isCrash) return;

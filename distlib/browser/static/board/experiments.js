@@ -18,7 +18,7 @@
       return [...this.list.keys()].filter((number) => !this.done.has(number));
     }
 
-    /* Return those of them for which it isn't known to be too late in a frame. */
+    /* Return the open experiments that may still be possible after a frame. */
     ahead({ run, scene }) {
       return this.open.filter((number) => scene.won || (this.source.isAhead?.(run, number) ?? true));
     }

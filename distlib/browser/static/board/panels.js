@@ -116,7 +116,7 @@
     ];
   };
 
-  /* Return three stars, less two for the gold ring, one for each wrong answer and one for untried experiments. A win keeps one. */
+  /* Return three stars, minus two for the gold ring, one for each wrong answer and one for untried experiments, but at least one. */
   const stars = (game) => {
     const { wasGuided, hasGuessedWrongly, wrongReasons, experiments } = game;
     const count = Math.max(1, 3 - 2 * wasGuided - hasGuessedWrongly - wrongReasons.size - (experiments.open.length > 0));

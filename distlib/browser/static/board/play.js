@@ -221,7 +221,7 @@
       if (won && !run.now.finale) run.now.stamp = won.harm || text("broken");
     }
 
-    /* Play out a win that the player has just achieved, and report it once nothing is left. */
+    /* Play out a win that the player has just achieved, and report it once the harm is visible. */
     async finish(frames) {
       await this.playAftermath(isStill() ? 0 : AFTERMATH_MILLISECONDS, this.options.isPuzzle, frames);
       if (this.hasEnded) this.report();
@@ -291,7 +291,7 @@
       return chosen && run.resend(chosen.envelope);
     }
 
-    /* Put an envelope in flight that its sender's card offers. */
+    /* Send an envelope that is offered on a card. */
     async send(envelope) {
       if (await this.finishList()) this.run.resend(envelope);
     }

@@ -164,7 +164,7 @@
         if (node.id !== event.node) return node;
         const { memory, status, figure } = after.nodes[place];
         const saved = past.findLast(({ kind }) => kind === "save");
-        // The status waits for the write if that comes first, or if the card has no memory box and so describes the disk.
+        // The status changes only after the write, if the list starts with it or the card shows nothing but the disk.
         const write = event.effects.findIndex(({ kind }) => kind === "save");
         const isAhead = node.isUp && !saved && (memory ? write === 0 : write >= 0);
         return { ...node, isUp: true, memory, ...(!isAhead && { status }), ...(saved && { disk: saved.disk, figure }) };

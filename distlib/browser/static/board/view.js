@@ -91,7 +91,7 @@
     face({ text: words, detail, from, to }) {
       const sender = el("span.sender", {}, text("sender", { from: this.cast.name(from) }));
       const addressee = el("span.addressee", { "data-hue": this.cast.hue(to) }, text("addressee", { to: this.cast.name(to) }));
-      // On a flat envelope, one line replaces those two. The receiver may be left out, because the lane shows it too.
+      // On a flat envelope, one line names both ends. It may omit the receiver, which the lane shows too.
       const both = text("route", this.cast.about({ from, to }));
       const route = el("span.route", { "aria-hidden": true }, both.length > LONGEST_ROUTE ? sender.textContent : both);
       return [el("b", {}, words), detail && el("span.detail", { title: detail }, detail), sender, addressee, route];

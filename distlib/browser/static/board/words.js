@@ -134,7 +134,7 @@ dsBoard.WORDS = {
   keepGoing: "Your moves are still on the board, so keep looking.",
   lostStar: "That guess costs one star.",
   guessedWrongly: "A wrong guess cost you one star.",
-  tryFirst: "Try to break it first, because a wrong verdict costs a star. Moves to go: {count}.",
+  tryFirst: "Try to break it first, because a wrong verdict costs a star. Moves still needed: {count}.",
   testFirst: "Put it to the test first: crash a machine, restart it, and see what the banks do.",
   right: "Right: nobody can break it.",
   whatSavesIt: "Right: nobody can break it. What saves it?",
