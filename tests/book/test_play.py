@@ -195,7 +195,7 @@ def test_a_wrong_safeguard_costs_a_star_and_the_right_one_leads_to_the_protocol_
     assert "You have solved 0 of " in str(page.locator(".solved-count").text_content())
     board.get_by_role("button", name="Nobody can break it").click()
     choose_reason(board, right_reason("a file moves slowly"))
-    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")  # the experiments are worth the other star
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")  # the bonus tasks earn another
     board.get_by_role("button", name="without the safeguard").press("Enter")
     expect(page.locator("[data-boards=a-file-moves] :focus")).to_be_in_viewport()
 
