@@ -101,6 +101,8 @@ document.addEventListener("DOMContentLoaded", () => {
     return [...text, ...entries.filter((entry) => !early.includes(entry)), ...pages].reverse();
   };
 
+  const LONGEST_TERM = 30; // a longer emphasized phrase isn't the definition of a term
+
   /* Show the matching passage as the excerpt, without the page's controls, and link to it. */
   Search.makeSearchSummary = (html, stems, anchor) => {
     const article = new DOMParser().parseFromString(html, "text/html").querySelector("article");
@@ -110,7 +112,8 @@ document.addEventListener("DOMContentLoaded", () => {
     const hasAll = (place) => Math.min(...count(place)) > 0;
     /* If the title contains every word, open the page at the top. Otherwise open it at the best matching section. */
     const passages = hasAll(article.querySelector("h1")) ? [] : [...article.querySelectorAll("section section[id]")].filter(hasAll);
-    const rank = (place) => [hasAll(place.querySelector("h2, h3")), count(place).reduce((sum, each) => sum + each), -text(place).length];
+    const defines = (place) => [...place.querySelectorAll("p > :is(em, strong)")].some((term) => hasAll(term) && text(term).length <= LONGEST_TERM);
+    const rank = (place) => [hasAll(place.querySelector("h2, h3")), defines(place), count(place).reduce((sum, each) => sum + each), -text(place).length];
     const ranked = passages.map((place) => ({ place, rank: rank(place) }));
     ranked.sort((one, other) => other.rank.map((each, index) => each - one.rank[index]).find(Boolean) ?? 0);
     const place = (anchor && article.querySelector(anchor)) || ranked[0]?.place || article;

@@ -24,7 +24,7 @@ pytestmark = pytest.mark.browser
 
 WON = "Broken in 9 steps. The claim “all or nothing” no longer holds."
 MOST_PRESSES = 150  # A step takes several presses if it has a to-do list or a choice of outcomes.
-MOVES_BEFORE_VERDICT = 4
+MOVES_BEFORE_VERDICT = 12
 SCENES_FROM_THE_TEST = """addEventListener("DOMContentLoaded", () => {
   book.python.ask = async (_, [code, , , asked, run]) => JSON.stringify(await answer(code, asked, run));
 });"""
@@ -221,15 +221,15 @@ def test_an_experiment_is_ticked_off_with_its_finding_and_stays_so_after_a_reloa
     press(board, "deliver customer>shop")
     expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("no order yet")  # until it is saved
     press(board, "next", "plug")
-    expect(board.locator(".db-result")).to_have_text("Done!")
+    expect(board.locator(".db-result")).to_have_text("Bonus 3!")
+    experiment = DISPLAYS["a shop and its warehouse"].experiments[2]
+    expect(board.locator(".db-experiment.db-tried")).to_contain_text(experiment.finding)
     expect(board.locator(".db-experiment").nth(1)).to_contain_text("In another run")  # the bike can't ship now
     press(board, "reset")
     expect(board.locator(".db-result, .db-late")).to_have_count(0)
     page.reload()
     board.scroll_into_view_if_needed()
-    expect(board.locator(".db-experiment.db-tried")).to_have_text(
-        DISPLAYS["a shop and its warehouse"].experiments[2].finding
-    )
+    expect(board.locator(".db-experiment.db-tried")).to_contain_text(experiment.text)
 
 
 def test_a_retry_adds_a_second_envelope_and_three_experiments_earn_the_third_star(page: Page) -> None:
@@ -255,6 +255,7 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
         expect(board.locator("[data-do=finale]")).to_have_accessible_name(re.compile(f"Commit.* to {bank}"))
         press(board, "finale")
     expect(board.locator(".db-verdict")).to_have_text("$40 vanished")
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")  # since no win is shorter
 
 
 def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_in_flight_then_arrive(
@@ -266,8 +267,9 @@ def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_
     board.locator(".db-experiment").first.wait_for()
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("counting")
-    press(board, "plug", "start coordinator", "reset")
+    press(board, "plug", "reset", "deliver coordinator>p1", "crash p1", "start p1", "reset")
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "declare")
+    choose_reason(board, 2)
     board.locator(".db-held").wait_for()
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # rather than a timeout and an abort
 

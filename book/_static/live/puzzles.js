@@ -28,7 +28,7 @@ book.levels = {};
     if (name === hasty) return { opensNormally: true, showsDeadEnds: true, onward: { label: "Now try the fix", go: open(careful) } };
     const chapter = document.querySelector(".cover-note a");
     const reading = chapter && { label: "Read the chapter", go: () => chapter.click() };
-    return { demandsTest: true, reading, onward: { label: "More puzzles", go: () => location.assign("puzzles.html") } };
+    return { isPuzzle: true, reading, onward: { label: "More puzzles", go: () => location.assign("puzzles.html") } };
   };
 
   /* A solved puzzle leads to the next unsolved one, to the chapter that its explanation links to, and perhaps to
@@ -45,7 +45,7 @@ book.levels = {};
       twin.querySelector("button.db-letter, .db-timer")?.focus({ preventScroll: true });
     };
     return {
-      unguarded: twin && openTwin,
+      unguarded: twin && { go: openTwin, isNew: () => !twin.closest(".solved") },
       onward: others[0] && { label: "Next puzzle", go: () => location.assign(`#${next().id}`) },
       reading: chapter && { label: "Read the chapter", go: () => chapter.click() },
     };

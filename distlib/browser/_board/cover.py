@@ -12,7 +12,7 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.board import Board
-from distlib.browser._board.display import Experiment, Happening
+from distlib.browser._board.display import Experiment, Happening, Reason
 from distlib.browser._board.displays.banks import (
     OPENING,
     OWNERS,
@@ -70,6 +70,13 @@ class CarefulBanks(Banks):
     )
     hint = "Your trick needed a moment when a bank had been told and the disk was still empty. Is there one now?"
     why = "The decision is on disk before any bank hears it, so no crash can change the answer. Save, then send."
+    reasons = (
+        Reason(
+            "The coordinator tells both banks at the same moment.", "You can pull the plug between the two messages."
+        ),
+        Reason("A bank that hears nothing cancels its half.", "After voting yes, a bank can only ask and wait."),
+        Reason("Any decision that a bank has heard can be read back after a crash."),
+    )
     triumph = "Every dollar is safe"
 
     def timer(self, name: str, timer: Hashable) -> str:

@@ -140,7 +140,7 @@ class _Audit(Story):
         return f"The auditor writes down {_OWNERS[str(step.source)]}’s balance, and won’t ask again."
 
     def stake(self, world: World) -> Stake:
-        figures = [("Correct total", f"${_TOTAL}"), ("Counted", f"${_counted(world)}")]
+        figures = [("Correct total", f"${_TOTAL}"), ("Audit total", f"${_counted(world)}")]
         coins = [Token("$", is_missing=dollars >= _counted(world)) for dollars in range(0, _TOTAL, 10)]
         answers = _answers(world)
         early = [_OWNERS[bank] for bank, answer in answers.items() if answer == _OPENING]

@@ -107,9 +107,9 @@ class Banks(Display):
                 dollars = abs(message.amount) * self.dollars_per_unit
                 return Label("Prepare", detail=f"pay ${dollars}?" if message.amount < 0 else f"receive ${dollars}?")
             case tpc.Ask():
-                return Label("Any news?", detail="commit or abort?")
+                return Label("Any news?")
             case tpc.Recover():
-                return Label("I’m back", detail="any questions?")
+                return Label("I’m back")
         return super().message(message)
 
     def timer(self, name: str, timer: Hashable) -> str:
@@ -130,7 +130,7 @@ class Banks(Display):
             if step.kind is Kind.START:
                 return "It finds its promise there and asks what was decided."
             if step.kind is Kind.TIMER:
-                return "It can’t take back its yes, so all it can do is ask what was decided."
+                return "It has voted yes and heard nothing since, so it asks what was decided."
             if isinstance(step.subject, tpc.Recover):
                 return "It is still in doubt, so it asks what was decided. What will it be told?"
             if isinstance(step.subject, tpc.Prepare):
@@ -209,7 +209,7 @@ class HastyBanks(Banks):
     title = "Make $40 vanish"
     story = (
         "Alice is paying Bob $40. In two-phase commit, both banks vote, and a coordinator tells them to commit or "
-        "abort. This coordinator announces its decision first and writes it to disk afterwards."
+        "abort (pay or cancel). This coordinator announces its decision first and writes it to disk afterwards."
     )
     verdict = "The coordinator told {moved} “Commit” and {idle} “Abort”."
     key_sentence = -1

@@ -12,7 +12,10 @@ from distlib.node import World
 
 sharding: Any = import_module("distlib.file_systems.sharding.protocol")
 
-_SETTING = "Ann is saving her essay to a file and will read it back. A directory is moving the file to a new server. "
+_SETTING = (
+    "Ann is saving her essay and will read it back. A directory, which tracks where files live, is moving hers to a "
+    "new server. "
+)
 _PLACES = {(): "no disk", ("s1",): "old disk", ("s2",): "new disk", ("s1", "s2"): "both"}
 
 
@@ -148,7 +151,7 @@ class _Essay(Story):
             return Stake("Ann hasn’t been promised anything yet.", "wait", figures, pages)
         if holders == ("s1",) and _was_sent(world, sharding.Give):
             return Stake("The only copy is on a server that must give it up.", "wait", figures, pages)
-        note = "Two disks have the essay, for now." if holders[1:] else "Only one disk has the essay."
+        note = "Two disks have the essay, for now." if holders[1:] else "The essay is safe on one disk."
         return Stake(note, "good", figures, pages)
 
     def is_last_copy(self, message: Any) -> bool:
@@ -197,7 +200,7 @@ class _SlowMove(_Essay):
         ),
         Experiment(
             "Get “Save essay” to the old server just after it sends the file.",
-            "Its copy is frozen, so it saves nothing and promises nothing.",
+            "The old server’s copy is frozen, so it refuses the save.",
             lambda step: _is_save_at_old_server(step, sharding.STOPPED),
             is_blocked=True,
         ),
@@ -211,7 +214,7 @@ class _SlowMove(_Essay):
     hint = "The essay could be left behind, overwritten or deleted too early. Can you make any of those happen?"
     why = (
         "The old server keeps its copy until the file is on the new server’s disk. That copy is frozen, so Ann "
-        "can’t save anything that would be left behind."
+        "can’t save anything that would be left behind, and the new server ignores a duplicate of the file."
     )
     reasons = (
         Reason("The old server refuses late saves, and keeps its copy until the move ends."),

@@ -267,7 +267,7 @@ class _ImpatientBank(_Payment):
     title = "A bank times out"
     story = _SETTING + "These banks won’t wait forever: if the decision is late, they cancel their half."
     verdict = "{idle} cancelled, but its yes made {moved} commit."
-    bank_timer = "Late? Cancel"
+    bank_timer = "Time out: cancel"
     experiments = (
         _TIME_OUT,
         _CRASH_AFTER_PROMISE,
@@ -316,7 +316,7 @@ class _AgreeingBanks(_Payment):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Ask) and (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
-            return "The other bank is waiting too, so it concludes that nothing was committed, and cancels its half."
+            return "It learns that both banks are waiting, concludes that nothing was committed, and cancels its half."
         return ""
 
     def warning(self, world: World) -> str:
@@ -327,12 +327,12 @@ class _ShortLog(_Payment):
     title = "A short log"
     story = _SETTING + "This coordinator writes commits to disk, but keeps aborts only in memory."
     verdict = "The coordinator told {idle} “Abort”, forgot, and told {moved} “Commit”."
-    goal = "Get the same payment both aborted and committed."
+    goal = HastyBanks.goal
     experiments = (
         _CRASH_AFTER_COMMIT,
         Experiment(
             "Get the coordinator to forget an abort that it has announced.",
-            "The coordinator has no record, so a duplicate request would look new.",
+            "The coordinator has no record that this payment ever existed.",
             lambda step: _is_restart(step, ["coordinator"], "") and _has_forgotten_an_abort(step.after),
         ),
         Experiment(
@@ -362,11 +362,17 @@ class _ShortLog(_Payment):
         match step.subject:
             case tpc.Begin():
                 return "It has no record of this payment, so it takes the duplicate for a new one and calls a vote."
+            case tpc.Vote(answer="yes") if after == tpc.COMMITTED:
+                return "That makes two yes votes, so it commits a payment that it has already aborted!"
             case tpc.Vote(answer="yes") if state_of(str(step.source), step.before) == tpc.ABORTED:
                 return "This yes is stale, because that bank has since cancelled, but the coordinator counts it!"
             case tpc.Vote(answer="yes"):
                 return "It counts the yes, although it has already announced that this payment is off."
-        return "The abort is gone. What if Alice’s request arrived again?" if step.kind is Kind.START else ""
+        return "It has no idea that it has announced an abort." if step.kind is Kind.START else ""
+
+    def warning(self, world: World) -> str:
+        decisions = {message.state for *_, message in world.in_flight if isinstance(message, tpc.Decision)}
+        return "Both “Abort” and “Commit” have been sent!" if len(decisions) > 1 else super().warning(world)
 
 
 def _broken_promise(world: World) -> str:

@@ -19,7 +19,7 @@ _VALUES = {1: "x", 2: "y"}
 def _keeps_ann_out(step: Happening) -> bool:
     """Return whether Ann's booking reaches a box office that has told Bob that the seat is free, and remembers it."""
     office: Any = step.before.nodes["a1"]
-    return bool(step.subject == paxos.Accept(1, "x") and office.promised > 1 and office.accepted[1] != "x")
+    return bool(step.subject == paxos.Accept(1, "x") and office.promised > 1 and not office.accepted[0])
 
 
 def _backs_off(step: Happening) -> bool:
@@ -29,9 +29,9 @@ def _backs_off(step: Happening) -> bool:
 class _Seat(Story):
     title = "A promise in memory"
     story = (
-        "Ann bids 1 and Bob bids 2 for the last concert seat. If it is taken, a bidder backs off. If it is free, the "
-        "box office promises to ignore lower bids, so the bidder can book it with no second check. Bookings go on "
-        "disk, but promises stay in memory."
+        "Ann and Bob both bid for the last seat, and his bid (2) outranks hers (1). When the box office says “Seat is "
+        "free”, it promises to ignore lower bids, so it takes that bidder’s booking without checking the seat again. "
+        "Bookings go on disk, but promises stay in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
     normal = "When nothing fails, the promise to Bob keeps Ann’s booking out, and Bob gets the seat."
@@ -84,7 +84,8 @@ class _Seat(Story):
             return None
         if not node.promised:
             return [("", "no promise")]
-        return [(f"promised {_BIDDERS[node.promised]}:", f"no bid below {node.promised}")]
+        reason = "from the booking:" if node.accepted[0] == node.promised else f"promised {_BIDDERS[node.promised]}:"
+        return [(reason, f"no bid below {node.promised}")]
 
     def disk(self, name: str, saved: Any) -> str:
         if name != "a1" or not saved:
@@ -165,6 +166,8 @@ def _explain_office(step: Happening) -> str:
     bid = step.subject.ballot
     if step.is_ignored and bid == office.promised:
         return f"It has already answered bid {bid}."
+    if step.is_ignored and office.accepted[0] == office.promised:
+        return f"The booking on its disk was made with bid {office.promised}, so bid {bid} gets no answer."
     if step.is_ignored:
         return f"It remembers its promise to {_BIDDERS[office.promised]}, so bid {bid} gets no answer."
     if isinstance(step.subject, paxos.Prepare) and office.accepted[0]:

@@ -1,4 +1,4 @@
-/* A puzzle's experiments: three things to try, each of which is ticked off with its result when the player has done it.
+/* A puzzle's experiments: three things to try, each of which is ticked off, and shows its finding, when the player has done it.
  * The ticks survive Undo and Start over, because one run seldom has room for all three. */
 "use strict";
 (() => {
@@ -27,6 +27,10 @@
       return this.list.length > 0 && !this.open.length;
     }
 
+    get haveMetSafeguard() {
+      return [...this.done].some((number) => this.list[number].isBlocked);
+    }
+
     /* Tick off the experiments that a frame's event completes, and return whether there were any. */
     credit(frame) {
       const fresh = this.open.filter((number) => frame.event.experiments?.includes(number));
@@ -44,10 +48,11 @@
 
     /* Return the badge for the card on which an experiment has just been completed, or nothing. */
     badge(frame) {
-      const experiment = this.list[this.completedBy(frame)];
+      const number = this.completedBy(frame);
+      const experiment = this.list[number];
       if (!experiment) return undefined;
       const [look, symbol, word] = experiment.isBlocked ? ["blocked", "shield", "blocked"] : ["worked", "check", "worked"];
-      return { node: frame.event.node, content: el(`span.result.${look}`, {}, icon(symbol), text(word)) };
+      return { node: frame.event.node, content: el(`span.result.${look}`, {}, icon(symbol), text(word, { number: number + 1 })) };
     }
 
     /* Return the list. A narrow board shows only the current line, with a button for each of the others. */
@@ -57,13 +62,14 @@
       const current = this.chosen ?? this.completedBy(frame) ?? ahead[0];
       const mark = (number) => (this.done.has(number) ? icon("check") : String(number + 1));
       const look = (number) => `${this.done.has(number) ? ".tried" : ""}${number === current ? ".current" : ""}`;
-      const lead = (number) => (ahead.includes(number) ? el("b.try", {}, text("try")) : el("b.late", {}, text("tryAgain")));
+      const isLate = (number) => !this.done.has(number) && !ahead.includes(number);
+      const lead = (number) => [el("b.try", {}, text("try", { number: number + 1 }), " "), isLate(number) && el("b.late", {}, text("tryAgain"), " ")];
       const line = ({ text: words, finding }, number) =>
         el(
           `.experiment${look(number)}`,
           { role: "listitem" },
           el("span.pip", { "aria-hidden": true }, mark(number)),
-          this.done.has(number) ? el("span", {}, finding) : el("span", {}, lead(number), " ", words),
+          el("span", {}, lead(number), number === this.completedBy(frame) ? finding : words),
         );
       const tab = (_, number) => {
         const show = () => {

@@ -17,6 +17,7 @@
       Object.assign(this, { stage, network, cast, cardOf });
       this.wires = svg("svg.wires", { "aria-hidden": true });
       this.envelopes = new Map();
+      this.receivers = new Set();
       this.order = []; // the messages' ids, oldest first
       stage.prepend(this.wires);
     }
@@ -38,6 +39,7 @@
       this.trace(null);
       const arrivals = [];
       for (const message of flying) {
+        this.receivers.add(message.to);
         if (!this.envelopes.has(message.id)) {
           const element = el(".envelope", { "data-hue": this.cast.hue(message.from), "data-tone": message.tone });
           this.network.append(element);
@@ -68,9 +70,12 @@
         const card = cards.find(({ id }) => id === envelope.message.to);
         const side = Math.sign(card.y - area.y);
         const neighbours = cards.filter(({ x, y }) => Math.sign(y - area.y) === side && Math.abs(x - card.x) > 1);
-        const room = Math.min(2 * (area.width / 2 - Math.abs(card.x - area.x)) + GAP, ...neighbours.map(({ x }) => Math.abs(x - card.x)));
+        const isBusy = ({ id }) => side > 0 || this.receivers.has(id); // an upper card that gets no mail needs no lane
+        const borders = neighbours.filter(isBusy).map(({ x }) => (x + card.x) / 2);
+        const left = Math.max(area.x - (area.width + GAP) / 2, ...borders.filter((x) => x < card.x));
+        const right = Math.min(area.x + (area.width + GAP) / 2, ...borders.filter((x) => x > card.x));
         const key = `${side} ${Math.round(card.x)}`;
-        if (!lanes.has(key)) lanes.set(key, { x: card.x, side, room, queue: [] });
+        if (!lanes.has(key)) lanes.set(key, { x: card.x, side, left, room: right - left, queue: [] });
         lanes.get(key).queue.push(envelope);
       }
       return [...lanes.values()];
@@ -93,18 +98,20 @@
     /* Return a slot for each envelope, or undefined if they don't fit with at most `abreast` side by side in a lane. */
     layOut(area, lanes, taken, { abreast, keeps, lead }) {
       const slots = new Map();
-      for (const { x, side, room, queue } of lanes) {
+      for (const { x, side, left, room, queue } of lanes) {
         const places = this.places(queue, keeps);
         const { width } = queue[0].size;
         const height = Math.max(...queue.map(({ size }) => size.height));
         const kept = Math.max(...queue.map(({ slot }) => (keeps && slot?.columns) || 1));
         const columns = Math.max(1, Math.min(Math.max(kept, Math.min(abreast, places.length)), Math.floor(room / (width + GAP))));
+        const half = (columns * (width + GAP)) / 2;
+        const centre = Math.max(left + half, Math.min(left + room - half, x));
         for (const envelope of queue) {
           const place = places.indexOf(envelope);
           const depth = lead + Math.floor(place / columns) * (height + GAP) + height / 2;
           const across = ((place % columns) - (columns - 1) / 2) * (width + GAP);
           const ahead = places.findLast((other, before) => other && before < place && (place - before) % columns === 0);
-          const slot = { x: x + across, y: area.y + side * (area.height / 2 - depth), ...envelope.size, place, columns, side, ahead };
+          const slot = { x: centre + across, y: area.y + side * (area.height / 2 - depth), ...envelope.size, place, columns, side, ahead };
           if (depth + height / 2 > area.height - 6 || [...taken, ...slots.values()].some((other) => overlap(slot, other, 3))) return undefined;
           slots.set(envelope, slot);
         }
@@ -185,7 +192,7 @@
       const isInTheWay = obstacle && Math.abs(obstacle.x - x) < obstacle.width / 2 && (obstacle.y - y) * (to.y - obstacle.y) > 0;
       const stop = isInTheWay ? obstacle : to;
       const end = { x: within(stop, x), y: stop.y - side * (stop.height / 2 + 1) };
-      const shaft = svg("path.wire", { d: `M${x},${y}L${end.x},${end.y - 8 * side}` });
+      const shaft = svg("path.wire", { d: `M${x},${y}C${x},${(y + end.y) / 2} ${end.x},${y} ${end.x},${end.y - 8 * side}` });
       const tip = svg("path.tip", { d: `M${end.x},${end.y}l-7,${-10 * side}h14z`, "data-hue": this.cast.hue(message.to) });
       shaft.dataset.hue = tip.dataset.hue;
       return svg("g", { "data-hue": this.cast.hue(message.from) }, envelope.behind, envelope.ahead, !slot.ahead && [shaft, tip]);

@@ -59,8 +59,12 @@
   const finalEnvelope = (game, message) => {
     const { run, view } = game;
     const about = view.cast.about(message, { inFull: true });
-    if (message.id !== run.now.finale.event.envelope.id) return el(".letter.spent", { role: "img", "aria-label": text("inFlight", about) }, view.face(message));
-    const attributes = { type: "button", "data-do": "finale", "aria-label": text(run.now.finale.event.kind, about) };
+    const { kind, envelope } = run.now.finale.event;
+    const picture = { role: "img", "aria-label": text("inFlight", about) };
+    if (message.id !== envelope.id) return el(".letter.spent", picture, view.face(message));
+    const cross = { look: "lose", symbol: "cross", label: text("lose", about) };
+    if (kind === "lose") return [el(".letter", picture, view.face(message)), offer(game, "finale", () => game.deliverFinale(), cross)];
+    const attributes = { type: "button", "data-do": "finale", "aria-label": text("deliver", about) };
     return el("button.letter", { ...attributes, click: () => game.act(() => game.deliverFinale()) }, view.face(message));
   };
 
@@ -86,9 +90,10 @@
     const tool = (action, perform, symbol, word, isOff, looks) =>
       offer(game, action, () => isOff || perform(), { symbol, isOff, ...looks }, text(word));
     const isAtStart = run.frames.length === 1 && !run.job && !game.proof;
+    const [symbol, word] = game.hasEnded && game.experiments.open.length ? ["star", "untried"] : ["reset", "startOver"];
     const back = [
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
-      offer(game, "reset", () => game.startOver(), { symbol: "reset", isOff: isAtStart }, text("startOver")),
+      offer(game, "reset", () => game.startOver(), { symbol, isOff: isAtStart }, text(word)),
     ];
     if (game.hasEnded) {
       return [
@@ -116,10 +121,13 @@
     ];
   };
 
-  /* Return three stars, minus two for the gold ring, one for each wrong answer and one for untried experiments, but at least one. */
+  /* Return whether the third star is still to be earned, by the shortest win or by all the experiments. */
+  const lacksBonus = ({ won, run, shortest, experiments }) => experiments.open.length > 0 && !(won && run.length === shortest);
+
+  /* Return three stars, minus two for the gold ring, one for each wrong answer and one without the bonus, but at least one. */
   const stars = (game) => {
-    const { wasGuided, hasGuessedWrongly, wrongReasons, experiments } = game;
-    const count = Math.max(1, 3 - 2 * wasGuided - hasGuessedWrongly - wrongReasons.size - (experiments.open.length > 0));
+    const { wasGuided, hasGuessedWrongly, wrongReasons } = game;
+    const count = Math.max(1, 3 - 2 * wasGuided - hasGuessedWrongly - wrongReasons.size - lacksBonus(game));
     const star = (place) => el(place < count ? "span.star.earned" : "span.star", {}, icon("star"));
     return el("span.stars", { role: "img", "aria-label": text("stars", { count }) }, [0, 1, 2].map(star));
   };
@@ -140,7 +148,7 @@
   const ending = (game) => {
     const { won, proof, level, options, run, wrongReasons } = game;
     const isNamed = hasNamedSafeguard(game);
-    const unguarded = proof && options.unguarded && button("unguarded", options.unguarded, { look: "primary" }, text("removeSafeguard"));
+    const unguarded = proof && options.unguarded?.isNew() && button("unguarded", options.unguarded.go, { look: "primary" }, text("removeSafeguard"));
     const onward = options.onward && button("onward", options.onward.go, { look: !unguarded && "primary", symbol: "next" }, options.onward.label);
     const failure = (id) => {
       const { name, isGoal } = level.claims.find((claim) => claim.id === id);
@@ -154,15 +162,15 @@
     const remark = game.message ?? (options.isPuzzle && game.wasGuided && !options.run && text("usedHint"));
     const { shortest } = game;
     const isScored = options.isPuzzle && !options.run && (proof || shortest);
-    const record = won && isScored && text(run.length === shortest ? "shortest" : "shorter", { count: shortest });
-    const hasUntried = isScored && !game.wasGuided && game.experiments.open.length > 0;
-    const untried = hasUntried && offer(game, "untried", () => game.startOver(), { symbol: "star" }, text("untried"));
+    const mayEarnStar = isScored && !game.wasGuided && lacksBonus(game);
+    const shorter = mayEarnStar ? "starEitherWay" : "shorter";
+    const record = isScored && (won ? text(run.length === shortest ? "shortest" : shorter, { count: shortest }) : mayEarnStar && text("anotherStar"));
     return [
       el(".headline", {}, text(won ? "won" : isNamed ? "foundSafeguard" : "right"), isScored && !isNamed && stars(game)),
       level.why && el(".said", {}, level.why),
-      el(".facts", {}, [...facts, record, hasUntried && text("anotherStar"), isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
+      el(".facts", {}, [...facts, record, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
       remark && el(".remark", {}, remark),
-      el(".actions", {}, untried, unguarded, onward, options.reading && button("reading", options.reading.go, {}, options.reading.label)),
+      el(".actions", {}, unguarded, onward, options.reading && button("reading", options.reading.go, {}, options.reading.label)),
     ];
   };
 

@@ -7,7 +7,8 @@
   const SETTLING_MILLISECONDS = 1500;
   const SPEED_UP = 0.8; // each step of a recovery is shorter than the last, so that a long one doesn't drag
   const MOST_SETTLING_STEPS = 40;
-  const MOVES_BEFORE_VERDICT = 4;
+  const MOVES_BEFORE_VERDICT = 12; // unless an experiment has been blocked
+  const STEPS_BEFORE_QUIET_END = 4;
   const STEPS_BEFORE_DEAD_END = 6;
   const IDLE_MILLISECONDS = 2000;
 
@@ -26,7 +27,7 @@
       this.advice = null;
       this.proof = null; // the search's result, once the player has rightly said that nobody can break it
       this.shortest = null; // the length of the shortest win, which is looked up after a puzzle's first win
-      this.isGuided = this.wasGuided = this.wasNudged = this.hasRestarted = this.awaitsApplause = this.hasGuessedWrongly = false;
+      this.isGuided = this.wasGuided = this.wasNudged = this.awaitsApplause = this.hasGuessedWrongly = false;
       this.movesMade = 0; // including those that have been undone
       this.wrongReasons = new Set(); // the wrong answers to "What saves it?" that the player has chosen
     }
@@ -45,10 +46,9 @@
       return Boolean(this.won || this.proof) && !this.isInAftermath && !this.run.now.finale;
     }
 
-    /* Whether the game still needs an attempt before it accepts a verdict. */
+    /* Whether a puzzle still needs an attempt before it accepts a verdict. */
     get needsAttempt() {
-      if (this.options.demandsTest) return !this.hasRestarted;
-      return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT && !this.experiments.areFinished;
+      return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT && !this.experiments.haveMetSafeguard;
     }
 
     draw(isLively = false) {
@@ -106,7 +106,7 @@
      * or not it can be broken, so that the answer isn't given away. */
     get watchesForDeadEnds() {
       const { run, options } = this;
-      const hasTried = run.length >= (run.now.flying.length ? STEPS_BEFORE_DEAD_END : MOVES_BEFORE_VERDICT);
+      const hasTried = run.length >= (run.now.flying.length ? STEPS_BEFORE_DEAD_END : STEPS_BEFORE_QUIET_END);
       return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || this.hasGuessedWrongly || this.experiments.done.size > 0));
     }
 
@@ -186,7 +186,6 @@
     async commit(event, scene, step) {
       this.run.push(event, scene, step);
       this.count();
-      this.hasRestarted ||= event.kind === "start";
       if (scene.won) await this.finish();
     }
 
@@ -355,7 +354,7 @@
     async declare() {
       const { isPuzzle } = this.options;
       if (this.needsAttempt) {
-        this.message = dsBoard.el("b.remark", {}, text(isPuzzle ? "tryFirst" : "testFirst", { count: MOVES_BEFORE_VERDICT - this.movesMade }));
+        this.message = dsBoard.el("b.remark", {}, text("tryFirst"));
         return undefined;
       }
       const advice = await this.adviser.search("");
@@ -370,7 +369,7 @@
       this.proof = advice;
       this.run.job = null;
       try {
-        if (this.options.demandsTest || isPuzzle) await this.settle();
+        if (isPuzzle) await this.settle();
       } finally {
         this.report();
       }
@@ -509,15 +508,13 @@
    * run            the steps to start with
    * opensNormally  whether to play the normal run first
    * showsDeadEnds  whether to point out a dead end without being asked
-   * demandsTest    whether the player must restart a crashed node before saying that nobody can break it, after
-   *                which the board plays the run to its end
    * isPuzzle       whether the game is scored, and a verdict needs an attempt first
    * ticks          the numbers of the experiments that have been done before
    * notice         a sentence to show before the first move
    * link           takes a run, and returns a promise of an address that shares it
    * onward         a button {label, go} to offer after a win
    * reading        a second such button, which leads to the chapter
-   * unguarded      a function that opens the puzzle with the same protocol but no safeguard
+   * unguarded      {go, isNew}: opens the puzzle with the same protocol but no safeguard, if that is still unsolved
    *
    * Once its consequences have been shown, a win dispatches the event "boardwon", whose detail says whether
    * it `isSolved` without hints. An experiment dispatches "boardticked", with the new `ticks`. */

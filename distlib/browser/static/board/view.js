@@ -5,7 +5,6 @@
 
   const [NARROW_PIXELS, WIDE_PIXELS] = [640, 960]; // as in board.css
   const TALLEST_PIXELS = 760; // the most that a narrow board's table is stretched to
-  const LONGEST_ROUTE = 18;
   const CONFETTI = 36;
   const [HEADER_PIXELS, FOOT_PIXELS] = [54, 6]; // the parts of the window that the board keeps clear of
 
@@ -91,9 +90,8 @@
     face({ text: words, detail, from, to }) {
       const sender = el("span.sender", {}, text("sender", { from: this.cast.name(from) }));
       const addressee = el("span.addressee", { "data-hue": this.cast.hue(to) }, text("addressee", { to: this.cast.name(to) }));
-      // On a flat envelope, one line names both ends. It may omit the receiver, which the lane shows too.
-      const both = text("route", this.cast.about({ from, to }));
-      const route = el("span.route", { "aria-hidden": true }, both.length > LONGEST_ROUTE ? sender.textContent : both);
+      const ends = [text("routeFrom", { from: this.cast.name(from) }), this.cast.name(to)].map((words) => el("span", {}, words));
+      const route = el("span.route", { "aria-hidden": true }, ends[0], " ", ends[1]); // replaces those two lines on a flat envelope
       return [el("b", {}, words), detail && el("span.detail", { title: detail }, detail), sender, addressee, route];
     }
 
