@@ -117,3 +117,38 @@ def test_a_search_for_a_standard_term_leads_to_the_chapter_that_teaches_it(reade
     assert {term: found.partition("#")[0] for term, found in first.items()} == {
         term: f"chapters/{chapter}" for term, chapter in STANDARD_TERMS.items()
     }
+
+
+CHINESE_SECTIONS = {
+    "反例": "background.html#timeouts-retries-and-duplicates",
+    "指数退避": "background.html#retry-amplification-exponential-backoff-and-jitter",
+    "因果一致性": "core_concepts.html#causal-consistency",
+    "读修复": "consistency/voting.html#your-turn",
+    "日志压缩": "consistency/consensus.html#membership-changes-pre-vote-and-log-compaction",
+    "时钟漂移": "consistency/timestamps.html#clock-synchronization",
+    "混合逻辑时钟": "consistency/timestamps.html#how-it-works",
+    "分布式快照": "fault_tolerance/checkpointing.html#distributed-snapshots",
+    "故障检测器": "fault_tolerance/failover.html#eventually-perfect-failure-detectors",
+    "视图切换": "fault_tolerance/byzantine.html#why-a-view-change-is-needed",
+    "写偏斜": "transactions/isolation.html#snapshot-isolation-and-write-skew",
+    "可串行化": "transactions/isolation.html#serializability-and-the-precedence-graph",
+    "两阶段锁": "transactions/isolation.html#how-it-works",
+    "组提交": "transactions/log_based.html#group-commit",
+    "本地消息表": "transactions/log_based.html#dual-writes-and-the-transactional-outbox",
+    "纠删码": "file_systems/replication.html#erasure-coding",
+    "墓碑": "file_systems/gossip.html#tombstones",
+    "虚拟节点": "caching/distribution.html#your-turn",
+    "限流": "caching/fault_tolerance.html#recovering-by-load-shedding",
+    "工作窃取": "computing/scheduling.html#work-stealing",
+}
+
+
+@pytest.mark.parametrize("reader", [("http", "light", DESK)], indirect=True, ids=["http"])
+def test_a_search_for_a_chinese_term_leads_to_the_section_that_teaches_it(reader):
+    found = {}
+    for term in CHINESE_SECTIONS:
+        page = reader.open(f"zh/search.html?q={term}")
+        first = page.locator("#search-results li:not(:has(> a[href*=glossary]))").first
+        first.locator(".context").wait_for()  # the link gets its section together with the excerpt
+        found[term] = first.locator("> a").get_attribute("href").partition("chapters/")[2]
+    assert found == CHINESE_SECTIONS
