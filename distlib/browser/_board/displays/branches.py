@@ -30,9 +30,9 @@ def _is_late_money(step: Happening, *, is_caught: bool) -> bool:
 class _Branches(Story):
     title = "Money in flight"
     story = (
-        "A bank has $300 in all, and Sid the cashier will pocket whatever its audit misses. The three branches count "
-        "their cash at different moments, with payments still in flight. Each then says “Counted”, and adds incoming "
-        "payments to its count until the payer’s “Counted” arrives."
+        "A bank has $300 in all, and Sid the cashier will pocket whatever its audit misses. A branch counts its cash "
+        "and says “Counted”, which makes the others count too. They count at different moments, with payments still "
+        "in flight. A payment that arrives ahead of its payer’s “Counted” is added to the count."
     )
     key_sentence = -2
     goal = "Fool the audit: get a final count that isn’t $300."
@@ -63,8 +63,8 @@ class _Branches(Story):
     )
     reasons = (
         Reason(
-            "A branch adds every payment that arrives after it has counted.",
-            "It leaves out a payment that follows the payer’s “Counted”, or that money would count twice.",
+            "A branch refuses payments once it has counted.",
+            "It accepts them all, and “Counted” only tells it which of them to add to its count.",
         ),
         Reason("A payment and a “Counted” on the same link can’t swap places."),
         Reason(
@@ -83,7 +83,7 @@ class _Branches(Story):
         if node.recorded is None:
             return Label("hasn’t counted")
         if len(node.awaiting_marker) == len(node.others):
-            return Label("waits for both", "wait")
+            return Label("waits for the others", "wait")
         if node.awaiting_marker:
             return Label(f"waits for {self.name(min(node.awaiting_marker))}", "wait")
         return Label("count is final", "good")

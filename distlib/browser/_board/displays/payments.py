@@ -219,18 +219,18 @@ class _DeafBank(_Payment):
             lambda step: isinstance(step.subject, tpc.Decision) and not state_of(step.name, step.after),
         ),
         Experiment(
-            "Get a bank to vote yes on a payment that is already cancelled.",
-            "The bank has promised to do its half of a cancelled payment.",
-            lambda step: (
-                isinstance(step.subject, tpc.Prepare)
-                and state_of(step.name, step.after) == tpc.IN_DOUBT
-                and state_of("coordinator", step.after) == tpc.ABORTED
-            ),
-        ),
-        Experiment(
-            "Deliver a yes to the coordinator after it has aborted.",
+            "Get a yes to a coordinator that has aborted. Will it change its mind?",
             "The coordinator has already decided, so a late yes changes nothing.",
             lambda step: isinstance(step.subject, tpc.Vote) and state_of("coordinator", step.before) == tpc.ABORTED,
+            is_blocked=True,
+        ),
+        Experiment(
+            "Leave a bank in doubt about a cancelled payment, and then rescue it.",
+            "A bank that has voted yes does listen, so it cancels its half too.",
+            lambda step: (
+                step.name in OWNERS
+                and (state_of(step.name, step.before), state_of(step.name, step.after)) == (tpc.IN_DOUBT, tpc.ABORTED)
+            ),
             is_blocked=True,
         ),
     )
@@ -251,7 +251,6 @@ class _DeafBank(_Payment):
         ),
     )
     triumph = "Every dollar is safe"
-    unguarded = "a short log"
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Decision) and step.is_ignored and not before:

@@ -4,7 +4,7 @@
   const { el, icon, button, say, text } = dsBoard;
   const LESSONS = 2; // how many to-do lists come with an explanation
   const STEPS_OF_SUSPENSE = 12;
-  const MOVES_BEFORE_HELP = 25; // then the Hint button draws attention to itself, or sooner in a dead end
+  const MOVES_BEFORE_HELP = 25; // then the Hint button draws attention to itself, or sooner in a tutorial's dead end
 
   /* Return a button that queues one of the game's actions. */
   const offer = (game, action, perform, looks, ...content) => button(action, () => game.act(perform), looks, ...content);
@@ -106,7 +106,7 @@
     const isWanted = ({ outcomes }) => !options.isPuzzle || !outcomes[0].missed || game.advice?.action === "more";
     const hasOthers = run.now.scene.moves?.some((move) => move.kind === "other" && isWanted(move));
     const hasClaims = level.claims.length > 0;
-    const isStuck = !game.wasNudged && (game.movesMade >= MOVES_BEFORE_HELP || (game.advice?.verdict === "safe" && !game.experiments.open.length));
+    const isStuck = !game.wasNudged && (game.movesMade >= MOVES_BEFORE_HELP || (game.advice?.verdict === "safe" && !options.isPuzzle));
     const price = level.hint && !game.wasNudged ? "freeHint" : "costlyHint";
     const hintWord = options.isPuzzle && !game.wasGuided ? price : "hint";
     // While it is too early for a verdict, the button looks disabled, but a press still explains why.

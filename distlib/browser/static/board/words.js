@@ -154,7 +154,7 @@ dsBoard.WORDS = {
   violated: "The claim “{name}” no longer holds.",
   stuck: "The goal “{name}” can never be reached now.",
   aftermath: "You’ve done enough. Now watch the consequences.",
-  finale: "You’ve found the flaw! Now cash in: deliver the highlighted envelope.",
+  finale: "You’ve found the flaw! Deliver the highlighted envelope to complete the damage.",
   fatalLoss: "You’ve found the flaw! The only copy is in flight, so press its highlighted cross to lose it.",
   settling: "You’re right. The faults stop here, so watch the protocol finish the job.",
   skipAhead: "Skip",
