@@ -1,4 +1,4 @@
-/* A puzzle's experiments: three things to try, each of which is ticked off, and shows its finding, when the player has done it.
+/* A puzzle's experiments, which the board calls bonus tasks. Completing one ticks it off and shows its finding.
  * The ticks survive Undo and Start over, because one run seldom has room for all three. */
 "use strict";
 (() => {
@@ -64,12 +64,13 @@
       const look = (number) => `${this.done.has(number) ? ".tried" : ""}${number === current ? ".current" : ""}`;
       const isLate = (number) => !this.done.has(number) && !ahead.includes(number);
       const lead = (number) => [el("b.try", {}, text("try", { number: number + 1 }), " "), isLate(number) && el("b.late", {}, text("tryAgain"), " ")];
+      const showsFinding = (number) => number === current && this.done.has(number);
       const line = ({ text: words, finding }, number) =>
         el(
           `.experiment${look(number)}`,
           { role: "listitem" },
           el("span.pip", { "aria-hidden": true }, mark(number)),
-          el("span", {}, lead(number), number === this.completedBy(frame) ? finding : words),
+          el("span", {}, lead(number), showsFinding(number) ? finding : words),
         );
       const tab = (_, number) => {
         const show = () => {

@@ -179,7 +179,8 @@
   const deadEnd = ({ run, experiments, message }) => {
     const { now } = run;
     const isTense = now.flying.length > 0 && now.scene.stake?.tone === "wait" && run.length < STEPS_OF_SUSPENSE;
-    if (message || isTense || experiments.ahead(now).length > 0 || experiments.completedBy(now) !== undefined) return null;
+    const hasMore = experiments.ahead(now).length > 0 && (run.source.isAhead || run.length < STEPS_OF_SUSPENSE);
+    if (message || isTense || hasMore || experiments.completedBy(now) !== undefined) return null;
     return el(".remark", {}, say(experiments.open.length ? "deadEndNext" : "deadEndVerdict"));
   };
 
