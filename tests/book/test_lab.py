@@ -122,7 +122,7 @@ def test_the_board_widget_plays_a_game_and_a_replay_in_the_theme_of_jupyterlab(b
     change(page, imports, f"from distlib import explore; board({run})")
     page.keyboard.press("Control+Enter")
     board.get_by_role("button", name="Next step").press("Enter")
-    expect(board).to_contain_text("Coordinator gets Pay Bob")
+    expect(board).to_contain_text("Coordinator gets “Pay Bob”")
     expect(board.get_by_role("img", name="Space-time diagram")).to_be_visible()
     assert reader.foreign == []
     reader.context.close()
