@@ -17,7 +17,7 @@ _VALUES = {1: "x", 2: "y"}
 
 
 def _keeps_ann_out(step: Happening) -> bool:
-    """Return whether Ann's booking reaches a box office that has told Bob that the seat is free, and remembers it."""
+    """Return whether Ann's booking is rejected because the box office still remembers its promise to Bob."""
     office: Any = step.before.nodes["a1"]
     return bool(step.subject == paxos.Accept(1, "x") and office.promised > 1 and not office.accepted[0])
 
@@ -57,8 +57,8 @@ class _Seat(Story):
     hint = "Suppose that both apps have heard “Seat is free”. What keeps Ann’s booking out, and how long will it last?"
     why = (
         "Bob’s “Seat is free” was only as good as the promise behind it. The crash erased that promise, so Ann booked, "
-        "and Bob booked over her. In Paxos, where a bid is called a ballot, a promise must be on disk before it is "
-        "sent."
+        "and Bob’s booking then replaced hers. In Paxos, where a bid is called a ballot, a promise must be on disk "
+        "before it is sent."
     )
     top = ("p", "q")
     names: ClassVar = {"p": "Ann’s app", "q": "Bob’s app", "a1": "Box office"}
@@ -148,7 +148,7 @@ def _forgotten(world: World) -> int:
 
 
 def _warning(world: World) -> str:
-    """Describe the most advanced threat to the seat, or return an empty string."""
+    """Describe how close the seat is to being sold twice, or return an empty string."""
     sent = _sent(world)
     told_free = [bid for bid in _BIDDERS if paxos.Promise(bid, (0, "")) in sent]
     booked = [bid for bid in _BIDDERS if paxos.Accepted(bid) in sent]
@@ -193,13 +193,13 @@ def _explain_crash(step: Happening) -> str:
     saved: Any = step.after.saved["a1"]
     forgotten = _forgotten(step.after)
     if step.kind is Kind.START and saved:
-        rebuilt = f"The booking on disk names bid {saved.promised}, so it rebuilds that promise"
+        rebuilt = f"The booking on disk records bid {saved.promised}, so it rebuilds that promise"
         return f"{rebuilt}, but not the later one to Bob." if forgotten else f"{rebuilt}."
     if not forgotten:
         return "Its memory is wiped, but the booking is safe on disk." if saved else "It had sent no promise yet."
     if step.kind is Kind.CRASH:
         return f"Its promise to {_BIDDERS[forgotten]} was only in memory, and is gone."
-    return f"There is no booking to rebuild a promise from, so it has forgotten its promise to {_BIDDERS[forgotten]}."
+    return f"With no booking on its disk to remind it, it has forgotten its promise to {_BIDDERS[forgotten]}."
 
 
 DISPLAYS: dict[str, Display] = {"a promise in memory": _Seat()}
