@@ -19,13 +19,10 @@ from docutils.parsers.rst import directives
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
-from distlib.browser._board import cover, standalone
-from distlib.browser._board.board import Board
+from distlib.browser._board import cover, games, standalone
 from distlib.browser._board.cell_to_board import PUZZLE
-from distlib.browser._board.displays.puzzles import for_puzzle
 from distlib.browser._board.scene import Json, pack, translated
 from distlib.browser.translation import _UNTRANSLATED, Words
-from distlib.puzzles import puzzle
 
 LIVE_CLASS = "tag_live"
 SCRIPTS = (
@@ -38,7 +35,6 @@ SCRIPTS = (
 
 
 DRAWN_CLASS = "draws_a_run"
-COVER = {"cover-hasty": cover.hasty, "cover-careful": cover.careful}
 MOST_SCENES = 5_000
 """A puzzle with more states than this would slow the build down, so the reader's browser computes its scenes."""
 STATIC = "distlib/browser/static"
@@ -70,7 +66,7 @@ class Live(SphinxDirective):
                 cell += nodes.container("", nodes.literal_block(text, text, language=language), classes=[place])
         named = PUZZLE.search(code)
         if "cover" in cell["classes"]:
-            cell["boards"] = [*COVER]
+            cell["boards"] = [*cover.DISPLAYS]
         elif "puzzle" in self.options:
             cell["classes"].append("puzzle")
             cell["boards"] = [self.options["puzzle"]]
@@ -99,13 +95,16 @@ def in_its_language(shown: Json, app: Sphinx, page: str) -> Json:
 
 
 def write_board(app: Sphinx, page: str, name: str) -> None:
-    """Write a board's scenes as a script, which unlike JSON can be loaded by a page that is opened as a file."""
-    board = COVER[name]() if name in COVER else Board(display=for_puzzle(name), **puzzle(name))
-    level = {**board.level(), "scenes": board.every_scene(MOST_SCENES)}
-    level = in_its_language(level, app, page)
-    path = Path(app.outdir, "_static", "boards", f"{file_name(name)}.js")
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(f'book.levels["{path.stem}"] = dsBoard.unpack({pack(level)});\n', encoding="utf-8")
+    """Write a game's levels as scripts, which unlike JSON can be loaded by a page that is opened as a file.
+
+    The first round's script has the game's name, and those of the second round add the number of their change.
+    """
+    folder = Path(app.outdir, "_static", "boards")
+    folder.mkdir(parents=True, exist_ok=True)
+    for number, level in enumerate(games.levels(name, MOST_SCENES)):
+        stem = f"{file_name(name)}-{number}" if number else file_name(name)
+        data = pack(in_its_language(level, app, page))
+        (folder / f"{stem}.js").write_text(f'book.levels["{stem}"] = dsBoard.unpack({data});\n', encoding="utf-8")
 
 
 def add_board(app: Sphinx) -> None:

@@ -12,7 +12,7 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.board import Board
-from distlib.browser._board.display import Experiment, Happening, Reason
+from distlib.browser._board.display import Experiment, Happening
 from distlib.browser._board.displays.banks import (
     OPENING,
     OWNERS,
@@ -70,13 +70,6 @@ class CarefulBanks(Banks):
     )
     hint = "Your trick needed a moment when a bank had been told and the disk was still empty. Is there one now?"
     why = "The decision is on disk before any bank hears it, so no crash can change the answer. Save, then send."
-    reasons = (
-        Reason(
-            "The coordinator tells both banks at the same moment.", "You can pull the plug between the two messages."
-        ),
-        Reason("A bank that hears nothing cancels its half.", "After voting yes, a bank can only ask and wait."),
-        Reason("Any decision that a bank has heard can be read back after a crash."),
-    )
     triumph = "Every dollar is safe"
 
     def timer(self, name: str, timer: Hashable) -> str:
@@ -88,24 +81,36 @@ class CarefulBanks(Banks):
         return is_decision(step)
 
 
-def _payment(kind: Any, display: Banks, **rules: Any) -> Board:
-    coordinator, bank = kind(tuple(OWNERS)), tpc.Bank(OPENING)
+DISPLAYS: dict[str, Banks] = {
+    "cover-hasty": HastyBanks(dollars_per_unit=1),
+    "cover-careful": CarefulBanks(dollars_per_unit=1),
+}
+
+
+def payment(kind: Any, bank_kind: Any = tpc.Bank) -> dict[str, Any]:
+    """Return the nodes of the given classes, just after the coordinator has asked the banks to prepare."""
+    coordinator, bank = kind(tuple(OWNERS)), bank_kind(OPENING)
     asking, requests = coordinator.on_begin("customer", TRANSFER, Map(p1=-AMOUNT, p2=AMOUNT))
-    return Board(
-        {"coordinator": coordinator, "p1": bank, "p2": bank},
-        display,
-        start={"coordinator": (asking, (Save(Map()), *requests))},
-        always={"the money adds up": lambda world: not display.harm(world)},
-        **rules,
-    )
+    return {
+        "nodes": {"coordinator": coordinator, "p1": bank, "p2": bank},
+        "start": {"coordinator": (asking, (Save(Map()), *requests))},
+    }
+
+
+def arguments(name: str) -> dict[str, Any]:
+    """Return one of the two games as keyword arguments for `explore`."""
+    claims = {"always": {"the money adds up": lambda world: not DISPLAYS[name].harm(world)}}
+    if name == "cover-careful":
+        return {**payment(tpc.Coordinator), **claims, "crashes": 1}
+    rules = {"messages": "multiset", "crashes": {"coordinator": 1}, "timers": 0}
+    return {**payment(mistakes.HastyCoordinator), **claims, **rules}
 
 
 def hasty() -> Board:
     """Return the game in which the coordinator announces its decision before logging it."""
-    rules = {"messages": "multiset", "crashes": {"coordinator": 1}, "timers": 0}
-    return _payment(mistakes.HastyCoordinator, HastyBanks(dollars_per_unit=1), **rules)
+    return Board(display=DISPLAYS["cover-hasty"], **arguments("cover-hasty"))
 
 
 def careful() -> Board:
     """Return the game in which the coordinator logs its decision first."""
-    return _payment(tpc.Coordinator, CarefulBanks(dollars_per_unit=1), crashes=1)
+    return Board(display=DISPLAYS["cover-careful"], **arguments("cover-careful"))

@@ -19,7 +19,7 @@ from distlib.figures.wording import words
 from distlib.node import World, spaced
 from distlib.runtimes.trace import Kind
 
-__all__ = ["Display", "Entry", "Experiment", "Happening", "Label", "Reason", "Stake", "Token", "plain"]
+__all__ = ["Display", "Entry", "Experiment", "Happening", "Label", "Stake", "Token", "plain"]
 
 _SYMBOLS = {
     **dict.fromkeys(("client", "customer", "reader", "writer", "producer", "ann", "bob", "cat"), "person"),
@@ -70,13 +70,6 @@ class Stake(NamedTuple):
     tone: str = "good"
     figures: Sequence[tuple[str, str]] = ()
     tokens: Sequence[Token] = ()
-
-
-class Reason(NamedTuple):
-    """An answer to the question "What saves it?". A wrong answer has an `objection`, and the right one has none."""
-
-    text: str
-    objection: str = ""
 
 
 class Happening(NamedTuple):
@@ -138,12 +131,8 @@ class Display:
     """A nudge that is shown before the board gives away any moves."""
     why: str = ""
     """The explanation that is shown once the puzzle is solved."""
-    reasons: Sequence[Reason] = ()
-    """The answers among which a player chooses after rightly saying that nobody can break the protocol."""
     triumph: str = ""
-    """The headline that follows the right answer, such as "Saved by the lease"."""
-    unguarded: str = ""
-    """The name of the puzzle that has the same protocol without the safeguard."""
+    """The headline for a protocol that nobody can break, such as "Saved by the lease"."""
     top: Sequence[str] = ()
     """The nodes in the upper row. By default, it holds the first half of the nodes."""
 

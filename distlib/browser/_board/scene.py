@@ -17,7 +17,7 @@ from distlib.node import CancelTimer, Complete, Invoke, Save, Send, SetTimer, Wo
 Json: TypeAlias = dict[str, Any]
 
 PROSE = {"title", "story", "goal", "normal", "hint", "why", "name", "text", "detail", "note", "harm", "label"}
-PROSE |= {"caption", "value", "disk", "tag", "figure", "objection", "triumph", "finding", "offer"}
+PROSE |= {"caption", "value", "disk", "tag", "figure", "triumph", "finding", "offer"}
 """The keys whose values a reader sees, and which a translated edition therefore translates."""
 
 
@@ -45,11 +45,10 @@ class Painter:
         display = self.display
         texts = {key: getattr(display, key) for key in ("title", "story", "goal", "normal", "hint", "why", "triumph")}
         top = [name for name in display.top if name in self.names] or self.names[: max(1, len(self.names) // 2)]
-        question = {"reasons": [reason._asdict() for reason in display.reasons], "unguarded": display.unguarded}
         experiments = [
             {"text": each.text, "finding": each.finding, "isBlocked": each.is_blocked} for each in display.experiments
         ]
-        return {**texts, **question, "experiments": experiments, "top": [*top], "keySentence": display.key_sentence}
+        return {**texts, "experiments": experiments, "top": [*top], "keySentence": display.key_sentence}
 
     def scene(self, world: World, timers: Mapping[str, Iterable[Any]]) -> Json:
         """Return the scene for a state, given each node's pending timers."""

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Reason, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -60,17 +60,6 @@ class _Branches(Story):
     why = (
         "“Counted” is a marker: it separates the payments that a branch made before counting from those that it made "
         "afterwards. Each link delivers in order, so every dollar is counted once. This is the Chandy–Lamport snapshot."
-    )
-    reasons = (
-        Reason(
-            "A branch refuses payments once it has counted.",
-            "It accepts them all, and “Counted” only tells it which of them to add to its count.",
-        ),
-        Reason("A payment and a “Counted” on the same link can’t swap places."),
-        Reason(
-            "A branch waits for its own payments to arrive before it counts.",
-            "It can count while its payment is still in flight.",
-        ),
     )
     triumph = "The count adds up"
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}

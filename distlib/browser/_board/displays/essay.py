@@ -6,7 +6,7 @@ from collections.abc import Hashable
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label, Reason, Stake, Token
+from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -216,19 +216,7 @@ class _SlowMove(_Essay):
         "The old server keeps its copy until the file is on the new server’s disk. That copy is frozen, so Ann "
         "can’t save anything that would be left behind, and the new server ignores a duplicate of the file."
     )
-    reasons = (
-        Reason("The old server refuses late saves, and keeps its copy until the move ends."),
-        Reason(
-            "The old server accepts late saves, and forwards them to the new server.",
-            "Once it has sent the file, it ignores “Save essay”, and Ann has to retry.",
-        ),
-        Reason(
-            "The directory delays the wipe until Ann has read her essay back.",
-            "It sends “Delete the file” as soon as it hears “Got the file”, whatever Ann is doing.",
-        ),
-    )
     triumph = "The essay survives"
-    unguarded = "a file moves"
 
 
 DISPLAYS: dict[str, Display] = {"a file moves": _EagerMove(), "a file moves slowly": _SlowMove()}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Container, Hashable, Sequence
 from typing import Any
 
-from distlib.browser._board.display import Display, Experiment, Happening, Reason
+from distlib.browser._board.display import Display, Experiment, Happening
 from distlib.browser._board.displays.banks import (
     OWNERS,
     TRANSFER,
@@ -73,7 +73,9 @@ _BREAK_A_PROMISE = Experiment(
 )
 
 
-class _Payment(Banks):
+class Payment(Banks):
+    """The display of a payment puzzle. A subclass tells the story of the rule that its puzzle changes."""
+
     key_sentence = -1
     goal = "Make money vanish, or appear out of thin air."
     normal = HastyBanks.normal
@@ -121,7 +123,7 @@ class _Payment(Banks):
         return ""
 
 
-class _TellThenWrite(_Payment):
+class _TellThenWrite(Payment):
     title, story, hint, why = HastyBanks.title, HastyBanks.story, HastyBanks.hint, HastyBanks.why
     verdict = HastyBanks.verdict
 
@@ -129,7 +131,7 @@ class _TellThenWrite(_Payment):
         return is_decision(step)
 
 
-class _OneYes(_Payment):
+class _OneYes(Payment):
     title = "One yes"
     story = (
         "Alice is paying Bob $40. A coordinator sends each bank the amount, collects votes, and then says commit (pay) "
@@ -177,7 +179,7 @@ class _OneYes(_Payment):
         return super().warning(world)
 
 
-class _VoteThenSave(_Payment):
+class _VoteThenSave(Payment):
     title = "Vote, then save"
     story = _SETTING + "These banks send their yes first, and write their promise to disk afterwards."
     verdict = "{idle} forgot its yes, so only {moved} moved money."
@@ -209,7 +211,7 @@ class _VoteThenSave(_Payment):
         return _forgotten_vote(world) or super().warning(world)
 
 
-class _DeafBank(_Payment):
+class _DeafBank(Payment):
     title = "A deaf bank"
     story = _SETTING + "These banks ignore any decision that arrives before they have been asked to vote."
     experiments = (
@@ -239,17 +241,6 @@ class _DeafBank(_Payment):
         "A bank that missed the abort may vote yes, but a vote moves no money. The coordinator has the abort on disk "
         "and never changes it, so the bank hears the same answer when it asks."
     )
-    reasons = (
-        Reason(
-            "A bank that ignored the abort votes no when it is asked.",
-            "It has no record of the abort, so it votes yes.",
-        ),
-        Reason("The coordinator saves its abort and never changes it."),
-        Reason(
-            "A bank that has waited too long cancels its own half.",
-            "After voting yes, a bank can only ask and wait.",
-        ),
-    )
     triumph = "Every dollar is safe"
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -262,7 +253,7 @@ class _DeafBank(_Payment):
         return ""
 
 
-class _ImpatientBank(_Payment):
+class _ImpatientBank(Payment):
     title = "A bank times out"
     story = _SETTING + "These banks won’t wait forever: if the decision is late, they cancel their half."
     verdict = "{idle} cancelled, but its yes made {moved} commit."
@@ -287,7 +278,7 @@ class _ImpatientBank(_Payment):
         return _broken_promise(world) or super().warning(world)
 
 
-class _AgreeingBanks(_Payment):
+class _AgreeingBanks(Payment):
     title = "Everybody in doubt"
     story = _SETTING + "A waiting bank cancels if it hears that the other bank is waiting too."
     verdict = "{idle} guessed “Abort”, but {moved} heard “Commit”."
@@ -322,7 +313,7 @@ class _AgreeingBanks(_Payment):
         return _broken_promise(world) or super().warning(world)
 
 
-class _ShortLog(_Payment):
+class _ShortLog(Payment):
     title = "A short log"
     story = _SETTING + "This coordinator writes commits to disk, but keeps aborts only in memory."
     verdict = "The coordinator told {idle} “Abort”, forgot, and told {moved} “Commit”."

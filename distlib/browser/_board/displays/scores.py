@@ -6,7 +6,7 @@ from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Reason, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -288,19 +288,7 @@ class _Leased(_Scores):
         "A lease is a lock with a time limit. If its holder disappears, the lease expires and the next fan to ask "
         "gets a turn. You can delay Bob for as long as you like, but there is always a way forward."
     )
-    reasons = (
-        Reason(
-            "When Ann leaves, her “Cancellation” releases the lock.",
-            "It goes to the database, so the cache never hears that she has left.",
-        ),
-        Reason(
-            "When Bob asks a second time, the cache hands him the lock.",
-            "While Ann’s lease lasts, he hears “Wait” however often he asks.",
-        ),
-        Reason("When enough time passes, the cache frees the lock by itself."),
-    )
     triumph = "Saved by the lease"
-    unguarded = "a page for two"
     lock_button = "Expire the lease"
     when_time_passes = "Time’s up. The cache takes its lock back, and will give it to the next fan who asks."
 

@@ -6,7 +6,7 @@ from collections.abc import Hashable
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label, Reason, Stake, Token
+from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.runtimes.trace import Kind
@@ -57,17 +57,6 @@ class _Shop(Story):
         "The shop saves before it sends, and the warehouse remembers what it has shipped. That is safety: nothing bad "
         "ever happens. Liveness means that something good eventually does, and this shop lacks it, because a crash "
         "can leave Mia with no bike at all."
-    )
-    reasons = (
-        Reason(
-            "After a crash, the shop asks the warehouse what it has shipped.",
-            "It reads its own disk, and asks the warehouse nothing.",
-        ),
-        Reason(
-            "The shop spots duplicate orders, so “Ship #1” arrives only once.",
-            "The shop sends it once, but the network can deliver it twice.",
-        ),
-        Reason("Only saved orders reach the warehouse, which spots duplicates."),
     )
     triumph = "No free bikes"
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}

@@ -1,0 +1,124 @@
+"""A change to one rule of a puzzle's protocol, and the level that the board makes of it.
+
+Nothing here declares whether a change is safe. The model checker decides that when the level is built.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from copy import copy
+from dataclasses import dataclass
+from typing import Any, NamedTuple
+
+from distlib.browser._board.board import Board
+from distlib.browser._board.display import Display
+from distlib.browser._board.scene import Json
+from distlib.browser.game import Ahead
+
+MOST_SCENES = 3_000
+"""A change that can be broken is played without Python, so all of its scenes are computed when the book is built."""
+
+
+class Move(NamedTuple):
+    """A scripted move, named by the start of its key, such as "deliver p1>coordinator Vote" or "timer p1".
+
+    `note` replaces the display's explanation. With `crash_after`, the node crashes after that many lines of its to-do
+    list.
+    """
+
+    key: str
+    note: str = ""
+    crash_after: int | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Change:
+    """A patch, or the removal of a safeguard."""
+
+    title: str
+    """A few words in the imperative, such as "Wait for both votes"."""
+    symbol: str
+    """The icon beside the title, by its name in `static/board/dom.js`."""
+    rule: str
+    """The new rule, which gives no sign of whether it works. It is the only story that the second round shows."""
+    why: str
+    """The explanation that is shown once the result has been played out."""
+    display: Display
+    """Draws the changed protocol. Its `goal` and `triumph` are used, and its other texts are not."""
+    arguments: Mapping[str, Any]
+    """The arguments for `explore` that differ from the puzzle's, which usually include `nodes`."""
+    hint: str = ""
+    """A nudge for the player, if the changed protocol can be broken."""
+    rematch: Sequence[Move] = ()
+    """An attack that fails, if it can't. The board shows the moves from the first one that has a note."""
+
+    def board(self, original: Mapping[str, Any]) -> Board:
+        """Return the board of the changed protocol, given the puzzle's arguments for `explore`."""
+        display = copy(self.display)
+        display.title, display.story, display.why, display.hint = self.title, self.rule, self.why, self.hint
+        display.key_sentence, display.normal, display.experiments = None, "", ()
+        return Board(display=display, **{**original, **self.arguments})
+
+    def card(self) -> Json:
+        """Return what the player sees before choosing this change."""
+        return {"title": self.title, "text": self.rule, "symbol": self.symbol}
+
+    def level(self, original: Mapping[str, Any]) -> Json:
+        """Return the level, with the model checker's result and either every scene or the frames of the rematch."""
+        board = self.board(original)
+        level = {**board.level(), "search": search(board)}
+        if level["search"]["distance"] is None:
+            return {**level, "rematch": [*_frames(board, self.rematch)]}
+        if (scenes := board.every_scene(MOST_SCENES)) is None:
+            raise ValueError(f"“{self.title}” has more than {MOST_SCENES:,} states, so allow it fewer faults")
+        return {**level, "scenes": scenes}
+
+
+def search(board: Board) -> Json:
+    """Run the model checker, and return how many states it found at each depth and how far away the nearest win is."""
+    ahead = Ahead(board, [*board.space.initial()])
+    while not ahead.is_over:
+        ahead.go_on()
+    way = ahead.shortest_way()
+    if ahead.stopped_by is not None and not way:
+        raise ValueError(f"The search of “{board.display.title}” gave up after {len(ahead.states):,} states")
+    depths = Counter(len(ahead.way_to(number)) for number in range(len(ahead.states)))
+    return {"layers": [depths[depth] for depth in sorted(depths)], "distance": len(way) - 1 if way else None}
+
+
+def _frames(board: Board, script: Sequence[Move]) -> Iterator[Json]:
+    """Yield the event of each scripted move, and the scene after it."""
+    run, scene, is_shown = "", board.scene(""), False
+    for wanted in script:
+        event, step = _event(scene, wanted, keeps_messages=board.space.network == "set")
+        run += step
+        scene = board.scene(run)
+        is_shown |= bool(wanted.note)
+        picture = {key: scene[key] for key in ("nodes", "flying", "stake", "crashes")}
+        yield {"event": event, "scene": picture, "isShown": is_shown}
+
+
+def _event(scene: Json, wanted: Move, *, keeps_messages: bool) -> tuple[Json, str]:
+    """Return the event of a scripted move and its step, which is empty if the protocol's state stays the same."""
+    moves = scene["moves"]
+    if keeps_messages:  # then losing a message isn't a step, since it only means never delivering it
+        losses = ({"key": f"lose {one['id']}", "kind": "lose", "node": one["to"]} for one in scene["flying"])
+        moves = [*moves, *losses]
+    found = [move for move in moves if move["key"].startswith(wanted.key)]
+    if len(found) != 1:
+        raise ValueError(f"{wanted.key!r} must match exactly one of {[move['key'] for move in moves]}")
+    (move,) = found
+    kind, key = move["kind"], move["key"]
+    outcome = next(iter(move.get("outcomes", ())), {"step": "", "effects": [], "isIgnored": kind == "deliver", **move})
+    event = {"kind": kind, "node": move["node"], "effects": outcome["effects"], "isIgnored": outcome["isIgnored"]}
+    event["note"] = wanted.note or outcome.get("note", "")
+    timers = (timer for card in scene["nodes"] for timer in card["timers"])
+    event["envelope"] = next((one for one in scene["flying"] if key == f"{kind} {one['id']}"), None)
+    event["timer"] = next((one for one in timers if key == f"timer {one['id']}"), None)
+    if wanted.crash_after is None:
+        return event, outcome["step"]
+    cuts = [cut for cut in outcome["cuts"] if cut["done"] == wanted.crash_after]
+    if not cuts:
+        raise ValueError(f"{wanted.key!r} can't be cut short after {wanted.crash_after} lines")
+    return {**event, "done": wanted.crash_after}, cuts[0]["step"]
