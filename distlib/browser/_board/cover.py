@@ -12,7 +12,7 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.board import Board
-from distlib.browser._board.display import Experiment, Happening
+from distlib.browser._board.display import Experiment, Happening, Label
 from distlib.browser._board.displays.banks import (
     OPENING,
     OWNERS,
@@ -23,7 +23,7 @@ from distlib.browser._board.displays.banks import (
     state_of,
     tpc,
 )
-from distlib.node import Map, Save
+from distlib.node import Map, Save, World
 from distlib.runtimes.trace import Kind
 
 mistakes: Any = import_module("distlib.transactions.two_phase_commit.mistakes")
@@ -71,6 +71,11 @@ class CarefulBanks(Banks):
     hint = "Your trick needed a moment when a bank had been told and the disk was still empty. Is there one now?"
     why = "The decision is on disk before any bank hears it, so no crash can change the answer. Save, then send."
     triumph = "Every dollar is safe"
+
+    def status(self, name: str, world: World) -> Label:
+        """Return a node's status. The coordinator's stays on its card until the decision has been saved."""
+        is_deciding = getattr(world.nodes[name], "missing", None)
+        return Label("deciding", "wait") if is_deciding else super().status(name, world)
 
     def timer(self, name: str, timer: Hashable) -> str:
         """Return what a node does when it times out."""

@@ -25,7 +25,9 @@ def _strands_the_order(step: Happening) -> bool:
     return step.after.nodes["shop"] is None and bool(orders) and not parcels and not _is_on_its_way(step.after)
 
 
-class _Shop(Story):
+class BikeShop(Story):
+    """The story of the shop that saves an order and then tells its warehouse, just once."""
+
     title = "A shop and its warehouse"
     story = (
         "Mia is ordering one bike, and wouldn’t mind two. The shop passes orders to its warehouse, where one scan at "
@@ -63,9 +65,11 @@ class _Shop(Story):
     symbols: ClassVar = {"customer": "phone"}
 
     def timer(self, name: str, timer: Hashable) -> str:
+        """Return the label of the phone's timer, which is the only one that does anything."""
         return "Time out: order again" if name == "customer" else ""
 
     def status(self, name: str, world: World) -> Label:
+        """Return how far a node has got with the order."""
         node: Any = world.nodes[name]
         if name == "customer":
             return Label("confirmed", "good") if node.taken else Label("ordering", "wait")
@@ -75,15 +79,18 @@ class _Shop(Story):
         return Label("bike shipped", "good") if parcels else Label("bike in stock")
 
     def figure(self, name: str, world: World) -> str:
+        """Return how many bikes have been sold or shipped."""
         orders, parcels = map(len, outbox.saved(world))
         return {"shop": f"{orders} sold", "warehouse": f"{parcels} shipped"}.get(name, "")
 
     def disk(self, name: str, saved: Any) -> str:
+        """Return the shop's record of the order, or the warehouse's record of the scan."""
         if not saved:
             return ""
         return "order #1: Mia" if name == "shop" else "#1 scanned out"
 
     def message(self, message: Any) -> Label:
+        """Return a message in everyday words."""
         labels = {
             outbox.Order: Label("Order #1", detail="one bike, please"),
             outbox.Taken: Label("Confirmed", "good", "order #1"),
@@ -92,6 +99,7 @@ class _Shop(Story):
         return labels.get(type(message), Label("Shipped #1", "good"))
 
     def explain(self, step: Happening) -> str:
+        """Explain what a node does about the order."""
         orders, parcels = outbox.saved(step.before)
         match step.subject:
             case outbox.Order() if orders:
@@ -115,6 +123,7 @@ class _Shop(Story):
         return "It finds order #1, and assumes that the warehouse was told." if orders else "It has never heard of Mia."
 
     def stake(self, world: World) -> Stake:
+        """Return the numbers of orders and bikes."""
         orders, parcels = map(len, outbox.saved(world))
         figures = [("Orders saved", str(orders)), ("Bikes shipped", str(parcels))]
         bikes = [Token("bike")] * parcels or [Token("bike", is_missing=True)]
@@ -129,7 +138,8 @@ class _Shop(Story):
         return Stake("No bike for Mia. Sad, but no freebie.", "wait", figures, bikes)
 
     def harm(self, world: World) -> str:
+        """Return a headline if a bike has been shipped without an order of its own."""
         return "" if outbox.one_parcel_each(world) else "A free bike"
 
 
-DISPLAYS: dict[str, Display] = {"a shop and its warehouse": _Shop()}
+DISPLAYS: dict[str, Display] = {"a shop and its warehouse": BikeShop()}

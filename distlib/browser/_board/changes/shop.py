@@ -1,0 +1,181 @@
+"""Three ways to sabotage the shop and its warehouse."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Sequence
+from dataclasses import dataclass, replace
+from importlib import import_module
+from typing import Any
+
+from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.displays.shop import BikeShop, outbox
+from distlib.node import CancelTimer, Save, Send, SetTimer, World
+from distlib.runtimes.trace import Kind
+
+lb: Any = import_module("distlib.transactions.log_based")
+shops: Any = import_module("distlib.transactions.log_based.mistakes")
+
+
+class _TrustingShop(shops.DirectShop):  # type: ignore[misc]
+    """A shop that doesn't deduplicate orders, and so notifies the warehouse each time that it receives one."""
+
+    def on_order(self, customer: str, number: int) -> Any:
+        return shops.DirectShop.on_order(replace(self, orders=self.orders - {f"{customer} {number}"}), customer, number)
+
+
+class _Trusting(BikeShop):
+    triumph = "Still no free bikes"
+
+
+@dataclass(frozen=True)
+class _CountingWarehouse(outbox.Warehouse):  # type: ignore[misc]
+    """A warehouse that deduplicates requests in memory. Its saved parcels only count the bikes that have left."""
+
+    parcels: tuple[str, ...] = ()  # on disk
+    shipped: frozenset[str] = frozenset()  # in memory
+
+    def on_deliver(self, shop: str, order: str) -> Any:
+        done = Send(shop, outbox.Delivered(order))
+        if order in self.shipped:
+            return self, (done,)
+        node = replace(self, shipped=self.shipped | {order}, parcels=(*self.parcels, order))
+        return node, (Save(node.parcels), done)
+
+
+class _Counting(BikeShop):
+    goal = "Get Mia a second bike for free."
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if name != "warehouse":
+            return None
+        return [("", "#1 shipped")] if node.shipped else []
+
+    def disk(self, name: str, saved: Any) -> str:
+        return f"bikes out: {len(saved)}" if name == "warehouse" and saved else super().disk(name, saved)
+
+    def pauses(self, step: Happening) -> bool:
+        return False
+
+    def explain(self, step: Happening) -> str:
+        _, parcels = outbox.saved(step.before)
+        if step.name != "warehouse":
+            return super().explain(step)
+        if step.kind is Kind.START and parcels:
+            return "Its disk says that one bike has left, but not whose it was."
+        if step.kind is not Kind.DELIVER:
+            return super().explain(step)
+        if self.harm(step.after):
+            return "Order #1? Never heard of it. Out goes another bike."
+        if parcels:
+            return "It remembers shipping #1, so the second bike stays on the shelf."
+        return "It ships the bike, and makes a mental note that #1 is done."
+
+
+class _RefundingShop(shops.DirectShop):  # type: ignore[misc]
+    """A shop that deletes an order if the warehouse doesn't acknowledge it in time."""
+
+    def on_order(self, customer: str, number: int) -> Any:
+        node, effects = super().on_order(customer, number)
+        return node, effects if node is self else (*effects, SetTimer("refund", outbox.RETRY_SECONDS))
+
+    def on_timer(self, timer: str) -> Any:
+        if timer != "refund":
+            return super().on_timer(timer)
+        node = replace(self, orders=frozenset())
+        return node, (Save((node.orders, node.outbox)),)
+
+    def on_delivered(self, warehouse: str, order: str) -> Any:
+        return self, (CancelTimer("refund"),)
+
+
+def _is_refunded(world: World) -> bool:
+    """Return whether the shop has saved the order and then deleted it."""
+    orders, _ = outbox.saved(world)
+    return world.saved["shop"] is not None and not orders
+
+
+class _Refunding(BikeShop):
+    goal = "Get Mia a bike that she doesn’t pay for."
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return "Time out: refund" if timer == "refund" else super().timer(name, timer)
+
+    def status(self, name: str, world: World) -> Label:
+        return Label("refunded", "wait") if name == "shop" and _is_refunded(world) else super().status(name, world)
+
+    def disk(self, name: str, saved: Any) -> str:
+        return "" if name == "shop" and saved and not saved[0] else super().disk(name, saved)
+
+    def pauses(self, step: Happening) -> bool:
+        return False
+
+    def explain(self, step: Happening) -> str:
+        match step.subject:
+            case "refund":
+                return "It has heard nothing, so it assumes that nothing will ship, and refunds Mia."
+            case outbox.Order() if _is_refunded(step.before):
+                return "It has deleted order #1, so it takes this one as new and charges Mia again."
+            case outbox.Order() if not step.before.saved["shop"]:
+                return "It saves the order, tells the warehouse and starts the clock."
+            case outbox.Deliver() if _is_refunded(step.before):
+                return "It knows nothing about the refund, so it ships the bike."
+            case outbox.Delivered():
+                return "The warehouse has answered, so there will be no refund."
+        return super().explain(step)
+
+    def stake(self, world: World) -> Stake:
+        stake, (_, parcels) = super().stake(world), outbox.saved(world)
+        if self.harm(world):
+            return stake._replace(note="Mia has the bike and her money.")
+        if _is_refunded(world):
+            return stake._replace(note="Mia has her money back, and no bike. So far.", tone="wait")
+        return stake._replace(note="One bike, paid for. So far.") if parcels else stake
+
+
+CHANGES: dict[str, tuple[Change, ...]] = {
+    "a shop and its warehouse": (
+        Change(
+            title="Pass on every order",
+            symbol="shop",
+            rule="The shop stops checking for duplicates. Whenever an order arrives, it tells the warehouse to ship.",
+            why=(
+                "Every duplicate still says #1, and the warehouse ships each number only once. The shop’s check saves "
+                "work, but the check that saves bikes is the one at the door."
+            ),
+            display=_Trusting(),
+            arguments={"nodes": lb.business(shop=_TrustingShop)},
+            rematch=(
+                Move("deliver customer>shop Order", "Mia orders, and the shop tells the warehouse to ship."),
+                Move("deliver shop>warehouse Deliver", "One bike leaves. Now for the free one."),
+                Move("timer customer", "Her phone hasn’t heard back, so it orders again."),
+                Move("deliver customer>shop Order", "The shop falls for it, and tells the warehouse to ship again!"),
+                Move("deliver shop>warehouse Deliver", "“#1? That left already.” The second bike stays on the shelf."),
+            ),
+        ),
+        Change(
+            title="Keep the list in memory",
+            symbol="memory",
+            rule="The warehouse keeps its list of shipped orders in memory. Its disk only counts the bikes.",
+            hint="What would make the warehouse forget order #1? And can “Ship #1” arrive again after that?",
+            why=(
+                "The crash erased the list, so a duplicate of “Ship #1” looked like a new order. A record that stops "
+                "duplicates must last for as long as a duplicate can arrive."
+            ),
+            display=_Counting(),
+            arguments={"nodes": lb.business(shop=shops.DirectShop, warehouse=_CountingWarehouse)},
+        ),
+        Change(
+            title="Let orders expire",
+            symbol="timer",
+            rule="If the warehouse doesn’t answer in time, the shop deletes the order and refunds Mia.",
+            hint="The shop has heard nothing from the warehouse. Does that mean that no bike will leave?",
+            why=(
+                "The shop took silence to mean that no bike would ship, but a message was only late. A timeout tells "
+                "you that you have no answer, not that nothing happened."
+            ),
+            display=_Refunding(),
+            arguments={"nodes": lb.business(shop=_RefundingShop), "crashes": 0},
+        ),
+    )
+}
