@@ -19,7 +19,7 @@ _SETTING = (
 _PLACES = {(): "no disk", ("s1",): "old disk", ("s2",): "new disk", ("s1", "s2"): "both"}
 
 
-def _holders(world: World) -> tuple[str, ...]:
+def disks_with_essay(world: World) -> tuple[str, ...]:
     """Return the servers whose disks hold the essay."""
     return tuple(name for name in ("s1", "s2") if getattr(world.saved[name], "text", ()))
 
@@ -44,9 +44,13 @@ def _brings_blank_file(step: Happening) -> bool:
     return isinstance(step.subject, sharding.Take) and not step.subject.text
 
 
-class _Essay(Story):
+class Essay(Story):
+    """The story of a move, whichever rules the servers follow."""
+
     goal = "Make Ann see “Saved” while neither disk has her essay."
     normal = "When nothing fails, Ann saves her essay, and it moves to the new server with the file."
+    cause = "The old server said that the essay was safe and then wiped its disk, so one lost envelope is fatal."
+    """What the stake says once the essay is gone."""
     top = ("client", "directory")
     names: ClassVar = {"client": "Ann’s laptop", "directory": "Directory", "s1": "Old server", "s2": "New server"}
     symbols: ClassVar = {"client": "laptop"}
@@ -54,11 +58,13 @@ class _Essay(Story):
     normal_timers = (("directory", "move"),)
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Return a button's label, which says whether the move is starting or being retried."""
         if timer == "move" and world.saved[name]:
             return ""
         return "Time out: retry" if timer == "move" and _was_sent(world, sharding.Give) else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
+        """Return what Ann has been told, how far the move has got, or what a server may do with the file."""
         node: Any = world.nodes[name]
         if name == "client":
             return Label("told “Saved”", "good") if node.written else Label("saving…", "wait")
@@ -68,9 +74,11 @@ class _Essay(Story):
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
 
     def figure(self, name: str, world: World) -> str:
-        return "Essay ✓" if name in _holders(world) else ""
+        """Mark a server that has the essay."""
+        return "Essay ✓" if name in disks_with_essay(world) else ""
 
     def disk(self, name: str, saved: Any) -> str:
+        """Return the address or the file that is on a disk."""
         if name == "directory":
             return "use new server" if saved else "use old server"
         if saved is None:
@@ -80,11 +88,12 @@ class _Essay(Story):
         return "Ann’s essay" if saved.text else "blank file"
 
     def message(self, message: Any) -> Label:
+        """Return the label of an envelope."""
         match message:
             case sharding.Take():
                 return Label("File with essay", "good") if message.text else Label("Blank file")
-            case sharding.Answer():
-                return Label("Saved", "good", "your essay is safe") if message.text else Label("Nothing found")
+            case sharding.Answer():  # a save and a read get the very same reply, so its label must suit both
+                return Label("Essay is here", "good", "safe on my disk") if message.text else Label("Nothing found")
             case sharding.At():
                 return Label("Use old server" if message.server == "s1" else "Use new server")
         texts = {
@@ -98,6 +107,7 @@ class _Essay(Story):
         return Label(texts[type(message)])
 
     def explain(self, step: Happening) -> str:
+        """Return what a step means for the essay."""
         node: Any = step.after.nodes[step.name]
         match step.subject:
             case sharding.Write() | sharding.Read() if step.is_ignored:
@@ -113,7 +123,7 @@ class _Essay(Story):
             case sharding.Answer() if _has_heard(step.before):
                 return "Ann has read her essay back and closes her laptop."
             case sharding.Answer():
-                return "Ann believes it, and asks to read her essay back."
+                return "The laptop shows “Saved”. Ann believes it, and asks to read her essay back."
             case sharding.Give() if node.copy.state == sharding.NONE:
                 return "It sends the file and wipes its own disk, with touching faith in the network."
             case sharding.Give():
@@ -139,14 +149,14 @@ class _Essay(Story):
         return ""
 
     def stake(self, world: World) -> Stake:
-        holders = _holders(world)
+        """Return what Ann believes and where her essay really is."""
+        holders = disks_with_essay(world)
         figures = [("Ann sees", "“Saved”" if _has_heard(world) else "saving…"), ("Essay on", _PLACES[holders])]
         pages = [Token("page")] * len(holders) or [Token("page", is_missing=True)]
         if self.harm(world):
-            note = "The old server told Ann “Saved” and then wiped its disk, so one lost envelope is fatal."
-            return Stake(note, "bad", figures, pages)
+            return Stake(self.cause, "bad", figures, pages)
         if not holders and _was_sent(world, sharding.Answer):
-            return Stake("No disk has the essay, yet “Saved” is on its way!", "wait", figures, pages)
+            return Stake("No disk has the essay, yet Ann is about to be told that it’s safe!", "wait", figures, pages)
         if not holders:
             return Stake("Ann hasn’t been promised anything yet.", "wait", figures, pages)
         if holders == ("s1",) and _was_sent(world, sharding.Give):
@@ -155,13 +165,15 @@ class _Essay(Story):
         return Stake(note, "good", figures, pages)
 
     def is_last_copy(self, message: Any) -> bool:
+        """Return whether a message carries the essay to the new server."""
         return isinstance(message, sharding.Take) and bool(message.text)
 
     def harm(self, world: World) -> str:
+        """Return a headline if an acknowledged save has been lost."""
         return "" if sharding.nothing_lost(world) else "Ann’s essay is gone"
 
 
-class _EagerMove(_Essay):
+class _EagerMove(Essay):
     title = "A file moves"
     story = _SETTING + "The old server sends the file, and deletes its own copy straight away."
     experiments = (
@@ -172,14 +184,16 @@ class _EagerMove(_Essay):
         ),
         Experiment(
             "Get “Save essay” to the old server after the file has left.",
-            "With no file to write to, the old server doesn’t say “Saved”.",
+            "With no file to write to, the old server promises nothing.",
             lambda step: _is_save_at_old_server(step, sharding.NONE),
             is_blocked=True,
         ),
         Experiment(
             "Get the essay wiped from a disk before Ann sees “Saved”.",
             "Only an envelope has the essay now, but Ann is still waiting.",
-            lambda step: _holders(step.before) and not _holders(step.after) and not _has_heard(step.after),
+            lambda step: (
+                disks_with_essay(step.before) and not disks_with_essay(step.after) and not _has_heard(step.after)
+            ),
         ),
     )
     hint = "Watch both disks during a move. Is the file always on one of them?"
@@ -189,14 +203,14 @@ class _EagerMove(_Essay):
     )
 
 
-class _SlowMove(_Essay):
+class _SlowMove(Essay):
     title = "A file moves slowly"
     story = _SETTING + "The old server sends the file, and later wipes its disk on the directory’s word alone."
     experiments = (
         Experiment(
             "Get the essay onto both disks at the same time.",
             "The new server has the essay before the old server lets go of it.",
-            lambda step: len(_holders(step.before)) < len(_holders(step.after)) == 2,
+            lambda step: len(disks_with_essay(step.before)) < len(disks_with_essay(step.after)) == 2,
         ),
         Experiment(
             "Get “Save essay” to the old server just after it sends the file.",
@@ -207,7 +221,7 @@ class _SlowMove(_Essay):
         Experiment(
             "Move a blank file, save the essay, then deliver “Blank file” again.",
             "The new server spots the duplicate, and keeps the essay.",
-            lambda step: _brings_blank_file(step) and "s2" in _holders(step.before),
+            lambda step: _brings_blank_file(step) and "s2" in disks_with_essay(step.before),
             is_blocked=True,
         ),
     )

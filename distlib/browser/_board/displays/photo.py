@@ -30,7 +30,9 @@ def _bounces(step: Happening) -> bool:
     )
 
 
-class _Photo(Story):
+class Photo(Story):
+    """The story of a phone that drops its tombstone at the next sync."""
+
     title = "Back from the dead"
     story = (
         "Ann is about to take a photo that she’ll regret. “Sync” sends what one device has to the other. Deleting the "
@@ -63,15 +65,19 @@ class _Photo(Story):
         "The phone dropped its tombstone without telling the laptop. When the laptop sent its old copy, the phone "
         "took it for a new photo. A tombstone must be kept until every device has seen it."
     )
+    cause = "The laptop helpfully restored what Ann deleted."
+    """What the stake says once the photo is back."""
     names: ClassVar = {"a": "Phone", "b": "Laptop"}
     symbols: ClassVar = {"a": "phone", "b": "laptop"}
     timers: ClassVar = {"gossip": "Sync", "update": "Take a photo"}
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Return a button's label, which says whether Ann will take the photo or delete it."""
         node: Any = world.nodes[name]
         return "Delete it" if timer == "update" and node.seen.get(name) else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
+        """Return whether a device has the photo or keeps it out."""
         node: Any = world.nodes[name]
         if node.data.value:
             return Label("has the photo", "wait")
@@ -80,20 +86,24 @@ class _Photo(Story):
         return Label("no photo, no tombstone" if name == "a" else "no photo")
 
     def figure(self, name: str, world: World) -> str:
+        """Return what a device holds."""
         node: Any = world.nodes[name]
         if node.data.value:
             return "party.jpg"
         return "Tombstone" if node.data.time else ""
 
     def disk(self, name: str, saved: Any) -> str:
+        """Leave the disk off every card."""
         return ""  # nothing can crash, so the disk doesn't matter
 
     def message(self, message: Any) -> Label:
+        """Return the label of a sync."""
         if message.data.value:
             return Label("Photo", "wait", "party.jpg")
         return Label("Empty sync", detail="nothing to send")  # a tombstone is dropped before it can be sent
 
     def explain(self, step: Happening) -> str:
+        """Return what a step means for the photo."""
         old: Any = step.before.nodes[step.name]
         new: Any = step.after.nodes[step.name]
         match step.subject:
@@ -114,16 +124,32 @@ class _Photo(Story):
         return "It has this photo already." if new.data.value else "The tombstone is newer, so it refuses the photo."
 
     def stake(self, world: World) -> Stake:
+        """Return the photo's fate and the number of devices that have it."""
         phone: Any = world.nodes["a"]
         laptop: Any = world.nodes["b"]
         photos = [Token("photo", is_missing=not device.data.value) for device in (phone, laptop)]
         copies = sum(not photo.is_missing for photo in photos)
         fate = "back" if self.harm(world) else ("not taken", "taken", "deleted")[phone.seen.get("a", 0)]
         figures = [("Photo", fate), ("On devices", str(copies))]
-        note, tone = ("The laptop helpfully restored what Ann deleted.", "bad") if self.harm(world) else _outlook(world)
+        note, tone = (self.cause, "bad") if self.harm(world) else self.outlook(world)
         return Stake(note, tone, figures, photos)
 
+    def outlook(self, world: World) -> tuple[str, str]:
+        """Say how close the photo is to coming back, and return a tone to match."""
+        phone: Any = world.nodes["a"]
+        is_copied = any(message.data.value for _, _, message in world.in_flight)
+        if not phone.seen:
+            return "Ann hasn’t taken the photo yet.", "good"
+        if phone.data.value:
+            return ("A copy has left the phone.", "wait") if is_copied else ("Only the phone has the photo.", "good")
+        if not is_copied:
+            return "No copy left the phone, so it’s gone. Try “Undo”.", "good"
+        if phone.data.time:
+            return "Only the tombstone keeps the old copy out.", "wait"
+        return "The tombstone is gone, but a copy got away.", "wait"
+
     def harm(self, world: World) -> str:
+        """Return a headline if the deleted photo is on the phone again."""
         return "" if stays_deleted(world) else "The photo is back"
 
 
@@ -134,19 +160,4 @@ def _explain_saving(step: Happening) -> str:
     return "It saves its own copy." if phone.data.value else "It never heard of the deletion, so it saves the photo."
 
 
-def _outlook(world: World) -> tuple[str, str]:
-    """Say how close the photo is to coming back, and return a tone to match."""
-    phone: Any = world.nodes["a"]
-    is_copied = any(message.data.value for _, _, message in world.in_flight)
-    if not phone.seen:
-        return "Ann hasn’t taken the photo yet.", "good"
-    if phone.data.value:
-        return ("A copy has left the phone.", "wait") if is_copied else ("Only the phone has the photo.", "good")
-    if not is_copied:
-        return "No copy left the phone, so it’s gone. Try “Undo”.", "good"
-    if phone.data.time:
-        return "Only the tombstone keeps the old copy out.", "wait"
-    return "The tombstone is gone, but a copy got away.", "wait"
-
-
-DISPLAYS: dict[str, Display] = {"back from the dead": _Photo()}
+DISPLAYS: dict[str, Display] = {"back from the dead": Photo()}

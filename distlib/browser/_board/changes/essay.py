@@ -1,0 +1,285 @@
+"""Three patches for the server that deletes a file as it sends it, and three ways to sabotage the careful move."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from importlib import import_module
+from typing import Any, ClassVar, Self
+
+from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.display import Happening, Label
+from distlib.browser._board.displays.essay import Essay, disks_with_essay, sharding
+from distlib.node import Save, Send, SetTimer, Step, World
+
+runs: Any = import_module("distlib.file_systems.sharding.runs")
+mistakes: Any = import_module("distlib.file_systems.sharding.mistakes")
+
+_DAY = (86_400.0, 86_400.0)  # seconds
+_NO_CLIENT_RETRIES = {"client": 0}
+
+
+# The changed protocols ------------------------------------------------------------------------------------------------
+
+
+class _QuietDirectory(sharding.Directory):  # type: ignore[misc]
+    """A directory that leaves it to the old server to decide when to delete its copy."""
+
+    def on_taken(self, server: str, move: int) -> Step[Self]:
+        node, effects = super().on_taken(server, move)
+        return node, tuple(effect for effect in effects if isinstance(effect, Save))
+
+
+class _AcknowledgingServer(sharding.Server):  # type: ignore[misc]
+    """A server that acknowledges a chunk to its sender too, and deletes its own copy on such an acknowledgement."""
+
+    def on_take(self, server: str, move: int, text: Any) -> Step[Self]:
+        node, effects = super().on_take(server, move, text)
+        return node, (*effects, Send(server, sharding.Taken(move)))
+
+    def on_taken(self, server: str, move: int) -> Any:
+        return self.on_drop(server, move)
+
+
+class _ExpiringServer(sharding.Server):  # type: ignore[misc]
+    """A server that deletes its frozen copy a day after it first sent the chunk."""
+
+    def on_give(self, directory: str, move: int, target: str) -> Step[Self]:
+        node, effects = super().on_give(directory, move, target)
+        return node, effects if node == self else (*effects, SetTimer("expire", _DAY))
+
+    def on_timer(self, expire: str) -> Any:
+        return self.save(sharding.NOTHING)
+
+
+@dataclass(frozen=True)
+class _EarlyDirectory(sharding.Directory):  # type: ignore[misc]
+    """A directory that gives out the new address as soon as it has started the migration."""
+
+    has_started: bool = False
+
+    def on_timer(self, move: str) -> Step[Self]:
+        node, effects = super().on_timer(move)
+        return replace(node, has_started=True), effects
+
+    def on_where(self, client: str) -> Step[Self]:
+        return self, (Send(client, sharding.At(self.places[1 if self.has_started else 0])),)
+
+
+def _saving_to_new_server() -> dict[str, Any]:
+    """Return a game in which the new server serves from the start and the client knows it."""
+    nodes = runs.chunk(server=mistakes.EagerServer)
+    server = nodes["s1"]
+    return {
+        "nodes": nodes | {"s2": server, "client": sharding.Client(place="s2")},
+        "start": {"s1": server.save(server.copy)},  # so that the board shows the blank file on the old disk
+        "timers": _NO_CLIENT_RETRIES,
+    }
+
+
+def _blank_file_in_flight(server: Any) -> dict[str, Any]:
+    """Return a game in which the old server has sent the blank file, and the client's first save has timed out."""
+    nodes = runs.chunk(server=server)
+    start = {
+        "s1": nodes["s1"].on_give("directory", 1, "s2"),
+        "client": nodes["client"].on_timer("again"),
+    }
+    return {"nodes": nodes, "start": start, "timers": {"directory": 0}}
+
+
+# Their displays -------------------------------------------------------------------------------------------------------
+
+
+class _QuietMove(Essay):
+    """A move in which the directory never orders a deletion."""
+
+    def explain(self, step: Happening) -> str:
+        if isinstance(step.subject, sharding.Taken) and step.name == "directory" and not step.is_ignored:
+            return "It records the file’s new address."
+        return super().explain(step)
+
+
+class _AcknowledgedMove(_QuietMove):
+    triumph = "The essay survives"
+
+    def message(self, message: Any) -> Label:
+        return (
+            Label("Receipt", detail="got the file") if isinstance(message, sharding.Taken) else super().message(message)
+        )
+
+
+class _ExpiringMove(_QuietMove):
+    cause = "The day ran out before the file arrived, and the old server wiped its disk anyway."
+    timers: ClassVar = {**Essay.timers, "expire": "A day passes"}
+
+    def explain(self, step: Happening) -> str:
+        match step.subject:
+            case sharding.Give() if not step.is_ignored:
+                return "It sends the file, and keeps a frozen copy until the day is over."
+            case "expire" if step.before.saved["s2"]:
+                return "It wipes its disk. Luckily, the file has arrived."
+            case "expire":
+                return "Surely the file has arrived by now? It wipes its disk without asking."
+        return super().explain(step)
+
+
+class _SavingAhead(Essay):
+    cause = "The blank file arrived after the essay, and took its place."
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "s2" and not node.copy.move:
+            return Label("expects the file", "wait")
+        return super().status(name, world)
+
+    def explain(self, step: Happening) -> str:
+        match step.subject:
+            case sharding.Take() if disks_with_essay(step.before) and not disks_with_essay(step.after):
+                return "Here is the file at last! It writes the blank file to disk, right over Ann’s essay."
+            case sharding.Write() if not step.after.saved["s2"].move:
+                return "It doesn’t wait for the file. It saves the essay, and tells Ann that her work is safe."
+        return super().explain(step)
+
+
+class _Unfrozen(Essay):
+    cause = "The new server got the blank file, and the essay was wiped with the old copy."
+
+    def explain(self, step: Happening) -> str:
+        match step.subject:
+            case sharding.Give() if not step.is_ignored:
+                return "It sends the file as it is now, and carries on accepting saves."
+            case sharding.Write() | sharding.Read() if step.is_ignored:
+                return "It no longer has the file."
+            case sharding.Take() if not step.before.saved["s2"]:
+                return "It takes charge of the file, although the old server is still in charge too."
+            case sharding.Drop() if disks_with_essay(step.before) == ("s1",):
+                return "It wipes its disk, including the essay that the new server never got."
+        return super().explain(step)
+
+    def is_last_copy(self, message: Any) -> bool:
+        return False  # the new server would ignore a second file anyway
+
+
+class _Overwriting(Essay):
+    cause = "A duplicate of the blank file has overwritten the essay."
+
+    def explain(self, step: Happening) -> str:
+        if not isinstance(step.subject, sharding.Take) or not step.before.saved["s2"]:
+            return super().explain(step)
+        if disks_with_essay(step.before):
+            return "It installs the same blank file again, right over Ann’s essay."
+        return "It installs the file again, replacing one blank file with another."
+
+
+class _EarlyAddress(Essay):
+    triumph = "The essay survives"
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "directory":
+            return Label("points to new server" if node.has_started else "points to old server")
+        return super().status(name, world)
+
+    def disk(self, name: str, saved: Any) -> str:
+        return "" if name == "directory" else super().disk(name, saved)  # its answers no longer come from its disk
+
+
+# The changes ----------------------------------------------------------------------------------------------------------
+
+_PATCHES = (
+    Change(
+        title="Wait for a receipt",
+        symbol="check",
+        rule="The old server freezes its copy, and wipes it as soon as the new server sends a receipt for the file.",
+        why=(
+            "The receipt proves that the file is on the new disk, and a frozen copy can’t change in the meantime. "
+            "If the file or the receipt is lost, the old server just keeps its copy."
+        ),
+        display=_AcknowledgedMove(),
+        arguments={"nodes": runs.chunk(server=_AcknowledgingServer) | {"directory": _QuietDirectory()}},
+        rematch=(
+            Move("deliver client>s1 Write"),
+            Move("timer directory"),
+            Move("deliver s1>client", "Ann sees “Saved”, just as she did last time."),
+            Move("deliver directory>s1", "The essay goes into an envelope, but this time a frozen copy stays on disk."),
+            Move("lose s1>s2", "There goes the envelope. With no receipt, the old server wipes nothing."),
+            Move("deliver directory>s1", "The directory’s order comes again, and there is still a file to send."),
+            Move("deliver s1>s2", "The new server saves the essay first, and then sends its receipt."),
+            Move("deliver s2>s1", "Only now does the old server let go. The essay was on a disk the whole time."),
+        ),
+    ),
+    Change(
+        title="Keep it for a day",
+        symbol="timer",
+        rule="The old server keeps a frozen copy for a whole day, and resends it whenever the directory asks.",
+        why=(
+            "A timer tells you that time has passed, not that the file has arrived. However long the old server "
+            "waits, the network can be down for longer."
+        ),
+        hint="When the day is over, what does the old server really know about the new one?",
+        display=_ExpiringMove(),
+        arguments={"nodes": runs.chunk(server=_ExpiringServer) | {"directory": _QuietDirectory()}},
+    ),
+    Change(
+        title="Save to the new server",
+        symbol="server",
+        rule="Ann saves straight to the new server, even before the file gets there, so her essay never has to move.",
+        why=(
+            "Losing the envelope does no harm now, but delivering it late does. The file was older than Ann’s save, "
+            "and the new server installed it over her essay."
+        ),
+        hint="Last time, you won by losing the file. What is in it now, and where will it land?",
+        display=_SavingAhead(),
+        arguments=_saving_to_new_server(),
+    ),
+)
+
+_SABOTAGES = (
+    Change(
+        title="Don’t freeze the file",
+        symbol="lock",
+        rule="The old server goes on accepting saves after it has sent the file, until it is told to delete it.",
+        why=(
+            "Ann saved after the file had left, so her essay stayed behind and was wiped with the old copy. "
+            "Freezing the file ensures that the version that moves is the final one."
+        ),
+        hint="What happens to a save that reaches the old server just after the file has left?",
+        display=_Unfrozen(),
+        arguments={"nodes": runs.chunk(server=mistakes.PlainServer), "timers": _NO_CLIENT_RETRIES},
+    ),
+    Change(
+        title="Redirect Ann right away",
+        symbol="hub",
+        rule="The directory sends Ann to the new server as soon as the move starts, before the file has arrived.",
+        why=(
+            "A server accepts saves only while it is in charge of the file, so a wrong address costs Ann a retry, "
+            "never her essay. The directory normally waits just to save her a wasted trip."
+        ),
+        display=_EarlyAddress(),
+        arguments={"nodes": runs.chunk() | {"directory": _EarlyDirectory()}},
+        rematch=(
+            Move("timer directory"),
+            Move("deliver directory>s1"),
+            Move("timer client"),
+            Move("deliver client>directory", "The blank file is still in flight, but Ann is sent to the new server."),
+            Move("deliver directory>client", "Off goes the essay, to a server that has nowhere to put it."),
+            Move("deliver client>s2", "The new server isn’t in charge yet, so it saves nothing and promises nothing."),
+            Move("deliver s1>s2", "The blank file lands, and there is no essay for it to overwrite."),
+            Move("deliver client>s2", "Ann’s save arrives again, and this time it goes to disk."),
+            Move("deliver s2>client", "Ann sees “Saved”, and it’s true. All you cost her was a retry."),
+        ),
+    ),
+    Change(
+        title="Don’t check for duplicates",
+        symbol="page",
+        rule="The new server installs the file whenever it arrives, without checking whether it has it already.",
+        why=(
+            "A duplicate shows the file as it was when it left, so installing it undoes every save since. "
+            "A duplicate must have no effect, however late it arrives."
+        ),
+        hint="You can deliver an envelope twice. When would “Blank file” do the most damage?",
+        display=_Overwriting(),
+        arguments=_blank_file_in_flight(mistakes.GullibleServer),
+    ),
+)
+
+CHANGES: dict[str, tuple[Change, ...]] = {"a file moves": _PATCHES, "a file moves slowly": _SABOTAGES}
