@@ -211,7 +211,9 @@ class _VoteThenSave(Payment):
         return _forgotten_vote(world) or super().warning(world)
 
 
-class _DeafBank(Payment):
+class DeafPayment(Payment):
+    """The story of the banks that ignore a decision that arrives before `Prepare`."""
+
     title = "A deaf bank"
     story = _SETTING + "These banks ignore any decision that arrives before they have been asked to vote."
     experiments = (
@@ -334,7 +336,7 @@ class _ShortLog(Payment):
     hint = "A commit needs two yes votes, yet one bank must abort. Could it vote yes first and hear “Abort” later?"
     why = (
         "The coordinator aborted, crashed and forgot. A duplicate of Alice’s request then looked new and "
-        "started a second vote, in which a yes from the first one still counted. An abort must be written to disk too."
+        "started a second vote, in which a yes from the first one still counted."
     )
 
     def pauses(self, step: Happening) -> bool:
@@ -361,8 +363,13 @@ class _ShortLog(Payment):
         return "It has no idea that it has announced an abort." if step.kind is Kind.START else ""
 
     def warning(self, world: World) -> str:
-        decisions = {message.state for *_, message in world.in_flight if isinstance(message, tpc.Decision)}
-        return "Both “Abort” and “Commit” have been sent!" if len(decisions) > 1 else super().warning(world)
+        return contradiction(world) or super().warning(world)
+
+
+def contradiction(world: World) -> str:
+    """Return a warning if both decisions have been announced, and otherwise an empty string."""
+    decisions = {message.state for *_, message in world.in_flight if isinstance(message, tpc.Decision)}
+    return "Both “Abort” and “Commit” have been sent!" if len(decisions) > 1 else ""
 
 
 def _broken_promise(world: World) -> str:
@@ -377,7 +384,7 @@ DISPLAYS: dict[str, Display] = {
     "tell, then write": _TellThenWrite(),
     "one yes": _OneYes(),
     "vote, then save": _VoteThenSave(),
-    "a deaf bank": _DeafBank(),
+    "a deaf bank": DeafPayment(),
     "a bank times out": _ImpatientBank(),
     "everybody in doubt": _AgreeingBanks(),
     "a short log": _ShortLog(),
