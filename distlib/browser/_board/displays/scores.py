@@ -22,40 +22,27 @@ _STATES = {
     "served": Label("has the score", "good"),
     "gone": Label("has left", "bad"),
 }
-_FANS = {"r1": "Ann", "r2": "Bob"}
+FANS = {"r1": "Ann", "r2": "Bob"}
 
 
 def _told(world: World, answer: type) -> list[str]:
     """Return the fans to whom the cache has sent this kind of answer, which stays in flight since it can be resent."""
-    return sorted({_FANS[target] for _, target, message in world.in_flight if isinstance(message, answer)})
+    return sorted({FANS[target] for _, target, message in world.in_flight if isinstance(message, answer)})
 
 
 def _node(name: str, world: World) -> Any:
     return world.nodes[name]
 
 
-def _holder(world: World) -> str:
-    """Return the fan who has the lock, or an empty string if it is free or the state doesn't tell.
-
-    The cache doesn't record the holder. If both fans have had the lock, the second is the one who had to wait for it,
-    unless the player has resent a request.
-    """
-    fans = _told(world, site.Miss)
-    if len(fans) > 1:
-        fans = _told(world, site.Wait)
-    return fans[0] if len(fans) == 1 and _node("cache", world).leases else ""
-
-
 def _has_expired(fan: str, world: World) -> bool:
     """Return whether a fan who has had the lock is known to have lost it."""
-    is_lost = not _node("cache", world).leases or _holder(world) not in ("", fan)
-    return is_lost and fan in _told(world, site.Miss)
+    return not _node("cache", world).leases and fan in _told(world, site.Miss)
 
 
 def _is_refusal(step: Happening) -> bool:
     """Return whether the cache has said “Wait” to a fan who has never had the lock."""
     is_refused = isinstance(step.subject, site.Get) and bool(_node("cache", step.before).leases)
-    return is_refused and _FANS[step.source or ""] not in _told(step.before, site.Miss)
+    return is_refused and FANS[step.source or ""] not in _told(step.before, site.Miss)
 
 
 def _has_ann_queried(world: World) -> bool:
@@ -68,12 +55,14 @@ def _is_bob_stranded(world: World) -> bool:
     return has_lock and _node("r1", world).state == "gone" and "Bob" in _told(world, site.Wait)
 
 
-class _Scores(Story):
+class Scores(Story):
+    """Two fans, the cache whose lock they compete for, and the database."""
+
     goal = "Lock Bob out for good, so that asking again can never help him."
     normal = "When nothing fails, Ann fetches the score and fills the cache, where Bob finds it."
     top = ("r1", "r2")
-    names: ClassVar = {**_FANS, "cache": "Cache", "database": "Database"}
-    symbols: ClassVar = dict.fromkeys(_FANS, "person")
+    names: ClassVar = {**FANS, "cache": "Cache", "database": "Database"}
+    symbols: ClassVar = dict.fromkeys(FANS, "person")
     timers: ClassVar = {
         "come": "Open the page",
         "patience": "Give up and leave",
@@ -83,33 +72,48 @@ class _Scores(Story):
     normal_timers = (("r1", "come"), ("database", "slice"), ("r2", "come"))
     lock_button = ""
     when_time_passes = ""
+    when_stuck = "Ann left with the lock, which never expires, so Bob will wait forever."
+
+    def holder(self, world: World) -> str:
+        """Return the fan who has the lock, or an empty string if it is free or the state doesn't tell.
+
+        The cache doesn't record the holder. Once both fans have had the lock, a resent request could have won it back
+        for either of them.
+        """
+        fans = _told(world, site.Miss)
+        return fans[0] if len(fans) == 1 and _node("cache", world).leases else ""
 
     def timer(self, name: str, timer: Hashable) -> str:
+        """Return the label of a timer's button."""
         return self.lock_button if name == "cache" else super().timer(name, timer)
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Return that label only while the button can do something."""
         node = _node(name, world)
         is_useful = node.leases if name == "cache" else node.running if name == "database" else node.state != "served"
         return self.timer(name, timer) if is_useful else ""
 
     def status(self, name: str, world: World) -> Label:
+        """Return what a fan, the cache or the database is doing."""
         node: Any = world.nodes[name]
         if name == "cache" and node.leases:
-            return Label(f"locked for {_holder(world)}" if _holder(world) else "locked again", "wait")
+            return Label(f"locked for {self.holder(world)}" if self.holder(world) else "locked again", "wait")
         if name == "cache":
             return Label("filled" if node.pages else "unlocked")
         if name == "database":
-            fans = [_FANS[query.reader] for query in node.running]
+            fans = [FANS[query.reader] for query in node.running]
             return Label(f"serving {'both' if fans[1:] else fans[0]}", "wait") if fans else Label("idle")
         return _STATES[node.state]
 
     def figure(self, name: str, world: World) -> str:
+        """Return the score, as far as this node knows it."""
         node: Any = world.nodes[name]
-        if name in _FANS:
+        if name in FANS:
             return {"served": "2–1", "gone": ""}.get(node.state, "?–?")
         return "2–1" if name == "database" or node.pages else "empty"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Return the fans whom the locked cache has refused."""
         node: Any = world.nodes[name]
         if name != "cache" or not node.leases:
             return None
@@ -117,6 +121,7 @@ class _Scores(Story):
         return [Entry(fan, "refused", 3) for fan in sorted(refused)] or None
 
     def message(self, message: Any) -> Label:
+        """Return the label of a message's envelope."""
         labels = {
             site.Get: Label("Score request"),
             site.Hit: Label("The score", "good", "2–1"),
@@ -130,8 +135,9 @@ class _Scores(Story):
         return labels[type(message)]
 
     def explain(self, step: Happening) -> str:
+        """Return a sentence that explains a step."""
         node: Any = step.before.nodes[step.name]
-        fan = _FANS.get(step.name) or _FANS.get(step.source or "")
+        fan = FANS.get(step.name) or FANS.get(step.source or "")
         match step.subject:
             case site.Get() if node.pages:
                 return f"It has the score, so {fan} needn’t bother the database."
@@ -160,7 +166,7 @@ class _Scores(Story):
             case "come" | "again":
                 return f"{fan} asks the cache for the score."
             case "slice" if node.running:
-                return f"It sends the score to {_FANS[node.running[0].reader]}, not to the cache."
+                return f"It sends the score to {FANS[node.running[0].reader]}, not to the cache."
             case "slice":
                 return "The query was dropped, so there is no answer to send."
             case "patience":
@@ -172,20 +178,22 @@ class _Scores(Story):
         return ""
 
     def stake(self, world: World) -> Stake:
+        """Return who has the lock and what Bob sees."""
         cache: Any = world.nodes["cache"]
         bob: Any = world.nodes["r2"]
-        lock = "free" if not cache.leases else f"{_holder(world)}’s" if _holder(world) else "passed on"
+        lock = "free" if not cache.leases else f"{self.holder(world)}’s" if self.holder(world) else "passed on"
         figures = [
             ("The lock is", lock),
             ("Bob sees", {"served": "2–1", "waiting": "a spinner"}.get(bob.state, "nothing")),
         ]
         if self.harm(world):
-            return Stake("Ann left with the lock, which never expires, so Bob will wait forever.", "bad", figures)
+            return Stake(self.when_stuck, "bad", figures)
         if bob.state == "served":
             return Stake("Bob has seen the score.", "good", figures)
-        return Stake(self._outlook(world), "wait", figures)
+        return Stake(self.outlook(world), "wait", figures)
 
-    def _outlook(self, world: World) -> str:
+    def outlook(self, world: World) -> str:
+        """Return the stake's note while Bob still has hope."""
         cache: Any = world.nodes["cache"]
         ann: Any = world.nodes["r1"]
         if cache.pages:
@@ -195,11 +203,7 @@ class _Scores(Story):
         if not cache.leases:
             return "The lock is free for the next fan who asks."
         if len(_told(world, site.Miss)) == 2:
-            handovers = {
-                "Ann": "Bob’s lease has expired, and Ann has the lock now.",
-                "Bob": "Ann’s lease has expired, and Bob has the lock now.",
-            }
-            return handovers.get(_holder(world), "One fan’s lease has expired, and the other has the lock.")
+            return "One fan’s lease has expired, and the other has the lock."
         if _told(world, site.Miss) == ["Bob"]:
             return "Bob has been sent to fetch the score himself."
         if ann.state == "gone" and _has_ann_queried(world):
@@ -209,7 +213,7 @@ class _Scores(Story):
         )
 
 
-class _Locked(_Scores):
+class _Locked(Scores):
     title = "A page for two"
     story = _SETTING + "Only storing the score unlocks the cache."
     experiments = (
@@ -254,7 +258,7 @@ class _Locked(_Scores):
         return target == "r2" and isinstance(message, site.Wait)
 
 
-class _Leased(_Scores):
+class _Leased(Scores):
     title = "A page for two, for a while"
     story = _SETTING + "This lock is called a lease. Ann can walk off with it, and the cache will never be told."
     experiments = (
@@ -273,12 +277,12 @@ class _Leased(_Scores):
             ),
         ),
         Experiment(
-            "Expire a fan’s lease, and then let that fan fill the cache anyway.",
+            "Expire a fan’s lease, and let that fan fill the cache while it is still unlocked.",
             "Being slow does no harm: the cache accepts a late score.",
             lambda step: (
                 isinstance(step.subject, site.Fill)
                 and not _node("cache", step.before).pages
-                and _has_expired(_FANS[step.source or ""], step.before)
+                and _has_expired(FANS[step.source or ""], step.before)
             ),
             is_blocked=True,
         ),
@@ -293,7 +297,7 @@ class _Leased(_Scores):
     when_time_passes = "Time’s up. The cache takes its lock back, and will give it to the next fan who asks."
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if name in _FANS and _has_expired(_FANS[name], world) and not _node("cache", world).pages:
+        if name in FANS and _has_expired(FANS[name], world) and not _node("cache", world).pages:
             return [Entry("expired", "lease", 3, is_firm=False)]
         return super().entries(name, world)
 
