@@ -10,26 +10,28 @@ from distlib.browser._board.displays.story import Story
 from distlib.consistency.broadcast.protocol import Post
 from distlib.node import World
 
-_DISHES = {"bob": "Pizza", "cat": "Sushi"}
+DISHES = {"bob": "Pizza", "cat": "Sushi"}
 """What each friend suggests."""
 
 
 def _leaves_for(step: Happening) -> str:
     """Return the dish for which a step sends a friend off, or an empty string."""
-    return "" if _dinner(step.before.nodes[step.name]) else _dinner(step.after.nodes[step.name])
+    return "" if dinner_of(step.before.nodes[step.name]) else dinner_of(step.after.nodes[step.name])
 
 
 def _ann_compares(step: Happening) -> bool:
     """Return whether Ann leaves with both suggestions on her phone."""
     phone = step.after.nodes["ann"]
-    return step.name == "ann" and bool(_leaves_for(step)) and _has_seen(phone, "bob") and _has_seen(phone, "cat")
+    return step.name == "ann" and bool(_leaves_for(step)) and has_seen(phone, "bob") and has_seen(phone, "cat")
 
 
 def _bob_misses_the_sushi(step: Happening) -> bool:
-    return step.name == "bob" and bool(_leaves_for(step)) and not _has_seen(step.after.nodes["bob"], "cat")
+    return step.name == "bob" and bool(_leaves_for(step)) and not has_seen(step.after.nodes["bob"], "cat")
 
 
-class _Chat(Story):
+class Chat(Story):
+    """Three phones, each with what it has heard from the other two."""
+
     title = "Everyone has acknowledged"
     story = (
         "Ann, Bob and Cat are choosing dinner. Bob texts “Pizza”, Cat texts “Sushi”, and phones answer “Got it”. The "
@@ -67,7 +69,7 @@ class _Chat(Story):
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        if dinner := _dinner(node):
+        if dinner := dinner_of(node):
             return Label("off for pizza" if dinner == "Pizza" else "off for sushi", "good")
         missing = _awaited(node)
         if not missing:
@@ -80,10 +82,10 @@ class _Chat(Story):
         boxes = []
         for shade, friend in enumerate(world.nodes):
             tag = "my idea" if friend == name else f"from {friend.title()}"
-            if friend == "bob" and _dinner(node) == "Sushi" and _has_seen(node, friend):
+            if friend == "bob" and dinner_of(node) == "Sushi" and has_seen(node, friend):
                 boxes.append(Entry("Pizza", "too late", shade, is_firm=False))
-            elif _has_seen(node, friend):
-                boxes.append(Entry(_DISHES[friend], tag, shade))
+            elif has_seen(node, friend):
+                boxes.append(Entry(DISHES[friend], tag, shade))
             elif friend in node.heard:
                 boxes.append(Entry("Got it", tag, shade))
             elif friend != name:
@@ -96,19 +98,19 @@ class _Chat(Story):
     def message(self, message: Any) -> Label:
         sent = f"sent 6:0{message.time}"  # the Lamport timestamp
         if isinstance(message, Post):
-            return Label(_DISHES[message.sender], "wait", sent)
+            return Label(DISHES[message.sender], "wait", sent)
         return Label("Got it", detail=sent)
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         new: Any = step.after.nodes[step.name]
         friend, sender = step.name.title(), str(step.source).title()
-        if _dinner(old):
+        if dinner_of(old):
             return f"Too late: {friend} has already left for dinner."
-        if _dinner(new) == "Sushi":
+        if dinner_of(new) == "Sushi":
             return f"{friend} has heard from both friends, with not a word about pizza, and leaves for sushi."
-        if _dinner(new):
-            if _has_seen(new, "cat"):
+        if dinner_of(new):
+            if has_seen(new, "cat"):
                 return f"Both ideas were sent at 6:01, and Bob wins ties, so {friend} leaves for pizza."
             return f"{friend} has heard from both friends but knows only about pizza. Off to the pizzeria!"
         if not _awaited(new):
@@ -118,14 +120,14 @@ class _Chat(Story):
             return f"The phone answers “Got it” to both friends. {waiting}"
         if step.source in old.heard:
             return f"That’s nothing new. {waiting}"
-        if step.source in _DISHES:
-            return f"It overtook “{_DISHES[str(step.source)]}”, but it counts as hearing from {sender}. {waiting}"
+        if step.source in DISHES:
+            return f"It overtook “{DISHES[str(step.source)]}”, but it counts as hearing from {sender}. {waiting}"
         return f"That counts as hearing from {sender}. {waiting}"
 
     def stake(self, world: World) -> Stake:
-        pizza, sushi = _diners(world, "Pizza"), _diners(world, "Sushi")
+        pizza, sushi = diners(world, "Pizza"), diners(world, "Sushi")
         figures = [("Pizzeria", ", ".join(pizza) or "nobody"), ("Sushi bar", ", ".join(sushi) or "nobody")]
-        misled = [name.title() for name, phone in world.nodes.items() if _is_misled(phone) and not _dinner(phone)]
+        misled = [name.title() for name, phone in world.nodes.items() if _is_misled(phone) and not dinner_of(phone)]
         if pizza and sushi:
             return Stake(f"{sushi[0]} got Bob’s “Got it” before his “Pizza”.", "bad", figures)
         if sushi:
@@ -134,27 +136,28 @@ class _Chat(Story):
             return Stake(f"{misled[0]} has heard from Bob, but not about pizza…", "wait", figures)
         if len(pizza) == len(world.nodes):
             return Stake("Pizza for three. Nobody eats alone this time.", "good", figures)
-        if all(_has_seen(phone, "bob") for phone in world.nodes.values()):
+        if all(has_seen(phone, "bob") for phone in world.nodes.values()):
             return Stake("Everyone has seen “Pizza”, so sushi can’t win.", "good", figures)
         if pizza:
             return Stake("Pizza is on. Will everyone else follow?", "good", figures)
         return Stake("Everyone is hungry, and nobody has left yet.", "good", figures)
 
     def harm(self, world: World) -> str:
-        pizza, sushi = _diners(world, "Pizza"), _diners(world, "Sushi")
+        pizza, sushi = diners(world, "Pizza"), diners(world, "Sushi")
         if not (pizza and sushi):
             return ""
         have_all_left = len(pizza) + len(sushi) == len(world.nodes)
         return f"{min(sushi, pizza, key=len)[0]} eats alone" if have_all_left else "The friends split up"
 
 
-def _dinner(phone: Any) -> str:
+def dinner_of(phone: Any) -> str:
     """Return the first suggestion that a phone has shown, or an empty string."""
-    return _DISHES[phone.delivered[0].sender] if phone.delivered else ""
+    return DISHES[phone.delivered[0].sender] if phone.delivered else ""
 
 
-def _diners(world: World, dish: str) -> list[str]:
-    return [name.title() for name, phone in world.nodes.items() if _dinner(phone) == dish]
+def diners(world: World, dish: str) -> list[str]:
+    """Return the friends who have left for a dish."""
+    return [name.title() for name, phone in world.nodes.items() if dinner_of(phone) == dish]
 
 
 def _awaited(phone: Any) -> list[str]:
@@ -162,14 +165,14 @@ def _awaited(phone: Any) -> list[str]:
     return [other.title() for other in phone.others if other not in phone.heard]
 
 
-def _has_seen(phone: Any, friend: str) -> bool:
+def has_seen(phone: Any, friend: str) -> bool:
     """Return whether a phone has a friend's suggestion."""
     return any(post.sender == friend for post in (*phone.held, *phone.delivered))
 
 
 def _is_misled(phone: Any) -> bool:
     """Return whether a phone has Bob's acknowledgement, but not the suggestion that he sent before it."""
-    return "bob" in phone.heard and not _has_seen(phone, "bob")
+    return "bob" in phone.heard and not has_seen(phone, "bob")
 
 
-DISPLAYS: dict[str, Display] = {"everyone has acknowledged": _Chat()}
+DISPLAYS: dict[str, Display] = {"everyone has acknowledged": Chat()}

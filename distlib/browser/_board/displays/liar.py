@@ -10,14 +10,16 @@ from distlib.browser._board.displays.story import Story
 from distlib.fault_tolerance.byzantine.protocol import Voter, same_decision
 from distlib.node import World
 
-_OWNERS = {"x": "Ann", "y": "Bob"}
-_VOTERS = {"a": "Ann", "b": "Bob", "liar": "Mal"}
-_HONEST_VOTES = {"a": "x", "b": "y"}
+OWNERS = {"x": "Ann", "y": "Bob"}
+"""The person whom each vote would pay."""
+VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
+"""Everyone who may vote. Cat and Dan join only in the second round."""
+_HONEST_VOTES = {"a": "x", "b": "y", "c": "x", "d": "y"}
 
 
 def _payees(world: World) -> list[str]:
     """Return the person whom each server has paid, leaving out a server that is undecided."""
-    return [_OWNERS[server.decided] for server in world.of(Voter) if server.decided]
+    return [OWNERS[server.decided] for server in world.of(Voter) if server.decided]
 
 
 def _repeats_bobs_vote(step: Happening) -> bool:
@@ -32,10 +34,12 @@ def _outvotes_the_owner(step: Happening) -> bool:
 
 
 def _brings_agreement(step: Happening) -> bool:
-    return len(_payees(step.before)) < len(_payees(step.after)) == len(_OWNERS) and same_decision(step.after)
+    return len(_payees(step.before)) < len(_payees(step.after)) == len(OWNERS) and same_decision(step.after)
 
 
-class _Liar(Story):
+class Liar(Story):
+    """Two servers that count votes, and the liar for whom the player speaks."""
+
     title = "A majority with a liar"
     story = (
         "Mal owes his only coin to both Ann and Bob, so the three vote on who gets it. Ann and Bob each run a server "
@@ -65,7 +69,7 @@ class _Liar(Story):
         "Each server saw two votes out of three, but the two majorities had only the liar in common. To survive one "
         "liar (a Byzantine fault), use four voters and require three votes: any two such groups share an honest voter."
     )
-    top = ("liar",)
+    top: Sequence[str] = ("liar",)
     names: ClassVar = {"a": "Ann’s server", "b": "Bob’s server", "liar": "Mal"}
 
     def status(self, name: str, world: World) -> Label:
@@ -78,38 +82,40 @@ class _Liar(Story):
         node = world.nodes[name]
         if not isinstance(node, Voter):
             return ""
-        return f"Pays {_OWNERS[node.decided]}" if node.decided else "Pays …"
+        return f"Pays {OWNERS[node.decided]}" if node.decided else "Pays …"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a slot for each voter, with ticks on the two votes that have made a majority."""
+        """Return a slot for each voter, with ticks on the votes that have made a majority."""
         node = world.nodes[name]
         if not isinstance(node, Voter):
             return None
-        # A server discards its votes when it decides, so from then on only the two that made the majority are known.
+        # A server discards its votes when it decides, so from then on only those that made the majority are known.
         votes = {**_HONEST_VOTES, "liar": node.decided} if node.decided else dict(node.votes)
         slots = []
-        for voter, person in _VOTERS.items():
-            value, tag = str(votes.get(voter, "")), f"{person} says"
+        for voter in sorted(world.nodes):
+            value, tag = str(votes.get(voter, "")), f"{VOTERS[voter]} says"
             if not value:
                 slots.append(Entry("?", tag, 2, is_firm=False))
+            elif all((voter, each) in node.votes for each in OWNERS):
+                slots.append(Entry("Both", tag, 2))
             elif value == node.decided:
-                slots.append(Entry(f"✓{_OWNERS[value]}", tag, [*_OWNERS].index(value)))
+                slots.append(Entry(f"✓{OWNERS[value]}", tag, [*OWNERS].index(value)))
             elif not node.decided:
-                slots.append(Entry(_OWNERS[value], tag, [*_OWNERS].index(value)))
+                slots.append(Entry(OWNERS[value], tag, [*OWNERS].index(value)))
         return slots
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return f"To {_VOTERS[target]}: “Pay {_OWNERS[message.value]}”" if source == "liar" else ""
+        return f"To {VOTERS[target]}: “Pay {OWNERS[message.value]}”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
-        return Label(f"Pay {_OWNERS[message.value]}")
+        return Label(f"Pay {OWNERS[message.value]}")
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]
         after: Any = step.after.nodes[step.name]
-        owner = _OWNERS[step.subject.value]
+        owner = OWNERS[step.subject.value]
         if before.decided:
-            return f"It has already paid {_OWNERS[before.decided]}, and never changes its mind."
+            return f"It has already paid {OWNERS[before.decided]}, and never changes its mind."
         if after.decided and step.source == "liar" and any(voter == "liar" for voter, _ in before.votes):
             return f"Mal has voted both ways, but the server doesn’t notice. With two votes for {owner}, it pays."
         if _brings_agreement(step):
@@ -138,4 +144,4 @@ class _Liar(Story):
         return "" if same_decision(world) else "One coin, spent twice"
 
 
-DISPLAYS: dict[str, Display] = {"a majority with a liar": _Liar()}
+DISPLAYS: dict[str, Display] = {"a majority with a liar": Liar()}

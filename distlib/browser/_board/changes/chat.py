@@ -1,0 +1,260 @@
+"""Three patches for the group chat in which an acknowledgement overtakes a suggestion."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, Self
+
+from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.chat import DISHES, Chat, diners, dinner_of, has_seen
+from distlib.consistency.broadcast.ordering import Ack, LamportMember
+from distlib.consistency.broadcast.protocol import Post
+from distlib.consistency.broadcast.runs import RACE, group
+from distlib.node import Effects, Map, Message, Send, Step, World
+
+
+@dataclass(frozen=True)
+class _Receipt(Ack):
+    """An acknowledgement that names the sender of the post that it answers."""
+
+    author: str
+
+
+@dataclass(frozen=True)
+class _ReceiptMember(LamportMember):
+    """A member that has posted sends no acknowledgement until another member has acknowledged its own post."""
+
+    has_receipt: bool = False
+    owed: tuple[_Receipt, ...] = ()
+
+    def on_message(self, source: str, message: Post | Ack) -> Step[Self]:
+        node, effects = super().on_message(source, message)
+        effects = tuple(effect for effect in effects if not isinstance(effect, Send))  # receipts replace the acks
+        if isinstance(message, Post):
+            node = replace(node, owed=(*node.owed, _Receipt(message.time + 1, source)))
+        elif isinstance(message, _Receipt) and message.author == self.name:
+            node = replace(node, has_receipt=True)
+        if node.sent and not node.has_receipt:
+            return node, effects
+        receipts = (send for receipt in node.owed for send in self.to_others(receipt))
+        return replace(node, owed=()), (*receipts, *effects)
+
+
+@dataclass(frozen=True)
+class _Numbered(Message):
+    """A message with its sender's sequence number."""
+
+    number: int
+    content: Any
+
+
+@dataclass(frozen=True)
+class _NumberingMember(LamportMember):
+    """A member that numbers its messages, and handles each sender's messages in the order of their numbers."""
+
+    handled: Map = field(default_factory=Map)  # the last sequence number handled, by sender
+    early: frozenset[tuple[str, _Numbered]] = frozenset()
+
+    def to_others(self, message: Message) -> Effects:
+        already_sent = len(self.held) + len(self.delivered)  # one message for each post: the post itself, or an ack
+        return super().to_others(_Numbered(already_sent + 1, message))
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        if message.number > self.handled.get(source, 0) + 1:
+            return replace(self, early=self.early | {(source, message)}), ()
+        node, effects = super().on_message(source, message.content)
+        node = replace(node, handled=node.handled | {source: message.number}, early=node.early - {(source, message)})
+        for sender, waiting in node.early:
+            if (sender, waiting.number) == (source, message.number + 1):
+                node, more = node.on_message(sender, waiting)
+                return node, (*effects, *more)
+        return node, effects
+
+
+@dataclass(frozen=True)
+class _Seconded(Message):
+    """A vote for a post, which makes a majority of three together with the post's sender."""
+
+    post: Post
+
+
+class _VotingMember(LamportMember):
+    """A member that votes for each post that is the best so far, and delivers the first one that it gets a vote for."""
+
+    def is_ready(self, post: Post) -> bool:
+        return False  # only a vote delivers a post
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        if isinstance(message, _Seconded):
+            return (self, ()) if self.delivered else self.deliver(message.post)
+        node = self if message in self.delivered else self.hold(message)
+        favourite = (*node.delivered, *node.held)[0]
+        return node, self.to_others(_Seconded(message)) if message == favourite else ()
+
+
+class _Receipts(Chat):
+    """Shows which idea each acknowledgement answers, and when a phone holds one back."""
+
+    def status(self, name: str, world: World) -> Label:
+        phone: Any = world.nodes[name]
+        status = super().status(name, world)
+        return Label("needs a receipt", "wait") if phone.owed and not dinner_of(phone) else status
+
+    def message(self, message: Any) -> Label:
+        if isinstance(message, _Receipt):
+            return Label("Got it", detail=f"for “{DISHES[message.author]}”")
+        return super().message(message)
+
+    def explain(self, step: Happening) -> str:
+        old: Any = step.before.nodes[step.name]
+        new: Any = step.after.nodes[step.name]
+        friend = step.name.title()
+        if new.has_receipt and not old.has_receipt:
+            news = f"One receipt is enough, so {friend}’s phone is now free to say “Got it”."
+        elif len(new.owed) > len(old.owed):
+            news = f"{friend}’s own idea has no receipt yet, so the phone holds back its “Got it”."
+        else:
+            return super().explain(step)
+        if dinner_of(old) or not dinner_of(new):
+            return news
+        leaving = f"{friend} leaves for pizza." if dinner_of(new) == "Pizza" else f"{friend} leaves for sushi."
+        return f"{news} {leaving}"
+
+
+class _Numbers(Chat):
+    """Shows each text's number, and the texts that a phone has set aside."""
+
+    triumph = "Nobody eats alone"
+
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        phone: Any = world.nodes[name]
+        early = {f"from {sender.title()}" for sender, _ in phone.early}
+        return [box._replace(text="#1?") if box.tag in early else box for box in super().entries(name, world)]
+
+    def message(self, message: Any) -> Label:
+        return super().message(message.content)._replace(detail=f"text #{message.number}")
+
+    def explain(self, step: Happening) -> str:
+        phone: Any = step.after.nodes[step.name]
+        if (step.source, step.subject) in phone.early:
+            return "This text has arrived early, so the phone sets it aside."
+        return super().explain(step._replace(subject=step.subject.content))
+
+
+class _Votes(Chat):
+    """Shows the ideas that each friend has seen, and the votes for them."""
+
+    def status(self, name: str, world: World) -> Label:
+        phone: Any = world.nodes[name]
+        if dinner_of(phone):
+            return super().status(name, world)
+        if not phone.held:
+            return Label("no suggestion yet", "wait")
+        return Label("backs pizza" if has_seen(phone, "bob") else "backs sushi", "wait")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        boxes = []
+        for shade, friend in enumerate(world.nodes):
+            if friend in DISHES:
+                is_seen = has_seen(world.nodes[name], friend)
+                tag = "my idea" if friend == name else f"from {friend.title()}"
+                boxes.append(Entry(DISHES[friend] if is_seen else "?", tag, shade, is_firm=is_seen))
+        return boxes
+
+    def message(self, message: Any) -> Label:
+        if isinstance(message, _Seconded):
+            return Label("I’m in", "good", f"for “{DISHES[message.post.sender]}”")
+        return super().message(message)
+
+    def explain(self, step: Happening) -> str:
+        old: Any = step.before.nodes[step.name]
+        friend = step.name.title()
+        if isinstance(step.subject, _Seconded):
+            if dinner_of(old):
+                return f"Too late: {friend} has already left for dinner."
+            if step.subject.post.sender == "bob":
+                return f"Counting Bob, that’s two votes out of three, so {friend} leaves for pizza."
+            return f"Counting Cat, that’s two votes out of three, so {friend} leaves for sushi."
+        if dinner_of(old):
+            if dinner_of(old) == DISHES[step.subject.sender]:
+                return f"{friend} is already on the way there, and texts “I’m in”."
+            return f"Too late: {friend} has already left for dinner."
+        if not old.held:
+            return f"It’s the only idea that {friend} has seen, so she texts “I’m in”."
+        if step.subject.sender == "bob":
+            return f"Pizza wins the tie, so {friend} changes her mind and texts “I’m in”."
+        return f"Pizza wins the tie, so {friend} doesn’t vote for sushi."
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        if self.harm(world):
+            return stake._replace(note="Three friends, and a majority for each restaurant.")
+        votes = {
+            text.post.sender
+            for _, target, text in world.in_flight
+            if isinstance(text, _Seconded) and not dinner_of(world.nodes[target])
+        }
+        if "cat" in votes and not diners(world, "Sushi"):
+            return stake._replace(note="A vote for sushi is in flight…", tone="wait")
+        if not votes and diners(world, "Sushi") == ["Bob", "Cat"]:
+            return stake._replace(note="Bob and Cat agree on sushi, and Ann is still at home.", tone="good")
+        return stake
+
+
+CHANGES: dict[str, tuple[Change, ...]] = {
+    "everyone has acknowledged": (
+        Change(
+            title="Wait for a receipt",
+            symbol="check",
+            rule="Bob and Cat hold back their “Got it” until a friend has acknowledged their own idea.",
+            hint="One friend has acknowledged “Pizza”. What does that tell Bob about the other friend?",
+            why=(
+                "Bob’s receipt proved that “Pizza” had reached one friend, but his “Got it” could still overtake it on "
+                "the way to the other. Order has to be kept on every link."
+            ),
+            display=_Receipts(),
+            arguments={"nodes": group(_ReceiptMember, RACE)},
+        ),
+        Change(
+            title="Number the texts",
+            symbol="ticket",
+            rule="Each phone numbers its own texts, and reads each friend’s texts in that order.",
+            why=(
+                "Sequence numbers make each link a FIFO channel, so Bob’s “Got it” can’t count before his “Pizza”. The "
+                "friends never split up, although a lost text could keep one waiting."
+            ),
+            display=_Numbers(),
+            arguments={"nodes": group(_NumberingMember, RACE)},
+            rematch=(
+                Move("deliver cat>ann", "Ann gets “Sushi” first. Now she only needs to hear from Bob."),
+                Move("deliver cat>bob", "Bob answers “Got it”. It’s his text #2, because “Pizza” was #1."),
+                Move(
+                    "deliver bob>ann _Numbered(number 2", "It overtakes “Pizza” again! But where’s #1? Ann stays put."
+                ),
+                Move("deliver ann>bob", "Bob has heard from both friends, and leaves for pizza."),
+                Move("deliver bob>ann", "Here’s #1 at last. Ann reads “Pizza”, then “Got it”, and follows Bob."),
+                Move("deliver ann>cat _Numbered(number 1", "Cat has heard from Ann, and is waiting for Bob."),
+                Move(
+                    "deliver bob>cat _Numbered(number 1", "His #1 is “Pizza” on every phone. A table for three, please!"
+                ),
+            ),
+        ),
+        Change(
+            title="Let the majority decide",
+            symbol="person",
+            rule=(
+                "Friends answer “I’m in” if an idea is the best they’ve seen. That’s two votes of three, so whoever "
+                "gets that answer leaves."
+            ),
+            hint="Pizza beats sushi. What does a friend do who sees sushi first and pizza second?",
+            why=(
+                "One friend backed sushi and then switched to pizza, so she counted in both majorities. A majority "
+                "settles a question only if each voter votes once."
+            ),
+            display=_Votes(),
+            arguments={"nodes": group(_VotingMember, RACE)},
+        ),
+    )
+}
