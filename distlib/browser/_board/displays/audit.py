@@ -9,10 +9,18 @@ from distlib.browser._board.display import Display, Entry, Experiment, Happening
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.transactions.isolation import sharded as snapshots
+from distlib.transactions.isolation.protocol import Ok
 
 _OPENING = 100
 _TOTAL = 2 * _OPENING
 _OWNERS = {"x": "Alice", "y": "Bob"}
+
+
+def _answers(world: World) -> dict[str, int]:
+    """Return the balance that each bank has reported, whether or not it has reached the auditor."""
+    (auditor,) = world.of(snapshots.Reader)
+    replies = (each for each in world.in_flight if isinstance(each[2], Ok))
+    return {**auditor.values, **{source: message.value for source, _, message in replies}}
 
 
 def _new_answer(step: Happening) -> int | None:
@@ -20,8 +28,8 @@ def _new_answer(step: Happening) -> int | None:
     return None if step.name in _answers(step.before) else _answers(step.after).get(step.name)
 
 
-class _Audit(Story):
-    """The timestamps are left to `why`, because every run dates the payment before the audit."""
+class Audit(Story):
+    """The timestamps aren't shown, because every run dates the payment before the audit."""
 
     title = "An audit without locks"
     story = (
@@ -52,14 +60,14 @@ class _Audit(Story):
     hint = "Each bank answers either before the payment or after it. Must both banks do the same?"
     why = (
         "One bank answered before it heard of the payment, and the other after committing, so the auditor saw half a "
-        "payment. Snapshot reads fix this with timestamps: once a bank has answered, the payment must be dated after "
-        "the audit, so both banks leave it out."
+        "payment. Each answer was true when it was given, but the two were never true at the same moment."
     )
     top = ("writer", "reader")
     names: ClassVar = {"writer": "Alice’s app", "reader": "Auditor", "x": "Alice’s bank", "y": "Bob’s bank"}
     symbols: ClassVar = {"writer": "phone", "reader": "lens", "x": "bank", "y": "bank"}
 
     def status(self, name: str, world: World) -> Label:
+        """Return how far a node has got with the payment or the audit."""
         node: Any = world.nodes[name]
         if name in self.top:
             heard = node.votes if name == "writer" else node.values
@@ -72,12 +80,14 @@ class _Audit(Story):
         return Label("committed", "good") if len(node.versions) > 1 else Label("no payment yet")
 
     def figure(self, name: str, world: World) -> str:
+        """Return a bank's balance, the payment or the auditor's sum."""
         node: Any = world.nodes[name]
         if name == "reader":
             return " + ".join(f"${node.values[bank]}" if bank in node.values else "?" for bank in node.shards)
         return "$10 to Bob" if name == "writer" else f"${node.versions[max(node.versions)]}"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Return what a bank has told the auditor, and its half of the payment."""
         if name in self.top:
             return None
         node: Any = world.nodes[name]
@@ -90,6 +100,7 @@ class _Audit(Story):
         return [told, Entry(change, "done", writer)] if len(node.versions) > 1 else [told]
 
     def message(self, message: Any) -> Label:
+        """Return the label of an envelope."""
         match message:
             case snapshots.Prepare():
                 return Label("Get ready", detail="to take $10" if message.value < _OPENING else "to add $10")
@@ -102,10 +113,13 @@ class _Audit(Story):
         return Label(f"${message.value}", "wait", "before payment" if message.value == _OPENING else "after payment")
 
     def explain(self, step: Happening) -> str:
+        """Return what a step means for the audit."""
         old: Any = step.before.nodes[step.name]
         node: Any = step.after.nodes[step.name]
         answers = _answers(step.after)
         answer = answers.get(step.name)
+        if self.harm(step.before):
+            return f"The payment is complete: the banks hold $90 + $110, but the audit says ${_counted(step.after)}."
         if _new_answer(step) and sum(answers.values()) != _TOTAL and len(answers) == len(_OWNERS):
             other = next(bank for bank in _OWNERS if bank != step.name)
             action = "commits and answers" if isinstance(step.subject, snapshots.CommitAt) else "answers"
@@ -140,15 +154,18 @@ class _Audit(Story):
         return f"The auditor writes down {_OWNERS[str(step.source)]}’s balance, and won’t ask again."
 
     def stake(self, world: World) -> Stake:
+        """Return the auditor's total, beside the correct one."""
         figures = [("Correct total", f"${_TOTAL}"), ("Audit total", f"${_counted(world)}")]
         coins = [Token("$", is_missing=dollars >= _counted(world)) for dollars in range(0, _TOTAL, 10)]
         answers = _answers(world)
         early = [_OWNERS[bank] for bank, answer in answers.items() if answer == _OPENING]
         late = [_OWNERS[bank] for bank, answer in answers.items() if answer != _OPENING]
+        if self.harm(world) and any(bank.prepared for bank in world.of(snapshots.Shard)):
+            return Stake("The audit is wrong. The last “Commit” will show the real balances.", "bad", figures, coins)
         if self.harm(world):
             return Stake(f"{early[0]} was counted before the payment, {late[0]} after it.", "bad", figures, coins)
         if early and late:
-            return Stake("The answers don’t make $200. Get both to the auditor.", "wait", figures, coins)
+            return Stake("The answers don’t make $200. Now deliver both to the auditor.", "wait", figures, coins)
         if len(answers) == len(_OWNERS):
             return Stake("These answers add up to $200. Try another order.", "good", figures, coins)
         if early:
@@ -158,20 +175,15 @@ class _Audit(Story):
         return Stake("Neither bank has answered the auditor yet.", "good", figures, coins)
 
     def harm(self, world: World) -> str:
+        """Return by how much the audit is wrong."""
         if snapshots.consistent_snapshot(world):
             return ""
         gap = _TOTAL - _counted(world)
         return f"${gap} vanished" if gap > 0 else f"${-gap} out of thin air"
 
     def brings_bad_news(self, target: str, message: Any) -> bool:
-        return isinstance(message, snapshots.CommitAt)  # the real balances then add up, unlike the auditor's
-
-
-def _answers(world: World) -> dict[str, int]:
-    """Return the balance that each bank has reported, whether or not it has reached the auditor."""
-    (auditor,) = world.of(snapshots.Reader)
-    in_flight = {source: message.value for source, target, message in world.in_flight if target == "reader"}
-    return {**auditor.values, **in_flight}
+        """Return whether this is a “Commit”, after which the real balances add up, unlike the auditor's."""
+        return isinstance(message, snapshots.CommitAt)
 
 
 def _counted(world: World) -> int:
@@ -179,4 +191,4 @@ def _counted(world: World) -> int:
     return sum(auditor.values.values())
 
 
-DISPLAYS: dict[str, Display] = {"an audit without locks": _Audit()}
+DISPLAYS: dict[str, Display] = {"an audit without locks": Audit()}

@@ -13,11 +13,28 @@ from distlib.node import World
 snapshot: Any = import_module("distlib.fault_tolerance.checkpointing.protocol")
 
 _TOTAL = 300
+_PAYERS = {"b": "a", "c": "b"}
+"""The one branch that pays each payee. No other branch's marker can end the catching of a payment."""
 
 
 def _uncounted(world: World) -> list[str]:
     """Return the branches that haven't noted their balances."""
     return [name for name, node in world.nodes.items() if getattr(node, "recorded", None) is None]
+
+
+def _moving(world: World) -> int:
+    """Return the amount of money in flight."""
+    return sum(message.amount for _, _, message in world.in_flight if isinstance(message, snapshot.Money))
+
+
+def _has_result(world: World) -> bool:
+    """Return whether the count is complete, or would be at the same total once the remaining markers had arrived."""
+    return snapshot.complete(world) or not (_uncounted(world) or _moving(world))
+
+
+def adds_up(world: World) -> bool:
+    """Return whether the audit finds $300, if it has a result."""
+    return not _has_result(world) or snapshot.adds_up(world) == _TOTAL
 
 
 def _is_late_money(step: Happening, *, is_caught: bool) -> bool:
@@ -27,14 +44,15 @@ def _is_late_money(step: Happening, *, is_caught: bool) -> bool:
     return is_late and (step.source in node.awaiting_marker) == is_caught
 
 
-class _Branches(Story):
+class Branches(Story):
+    """The result is shown as soon as it is known, so that the player needn't deliver markers that change nothing."""
+
     title = "Money in flight"
     story = (
-        "A bank has $300 in all, and Sid the cashier will pocket whatever its audit misses. A branch counts its cash "
-        "and says “Counted”, which makes the others count too. They count at different moments, with payments still "
-        "in flight. A payment that arrives ahead of its payer’s “Counted” is added to the count."
+        "Three branches hold $300, and Sid the cashier will pocket whatever their audit misses. A branch counts its "
+        "cash and says “Counted”, which makes the others count too. Each link delivers in order. A late payment is "
+        "still added to the count if it arrives ahead of its payer’s “Counted”."
     )
-    key_sentence = -2
     goal = "Fool the audit: get a final count that isn’t $300."
     normal = "Leeds pays York $10, and then the branches count $90, $110 and $100."
     experiments = (
@@ -61,53 +79,58 @@ class _Branches(Story):
         "“Counted” is a marker: it separates the payments that a branch made before counting from those that it made "
         "afterwards. Each link delivers in order, so every dollar is counted once. This is the Chandy–Lamport snapshot."
     )
-    triumph = "The count adds up"
+    triumph = "Nothing for Sid"
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
     symbols: ClassVar = dict.fromkeys(names, "bank")
     timers: ClassVar = {"look": "Start the count", ("b", 10): "Pay York $10", ("c", 20): "Pay Hull $20"}
     normal_timers = (("a", ("b", 10)), ("a", "look"))
 
     def status(self, name: str, world: World) -> Label:
+        """Return whether a branch has counted, and whether it may still catch a payment."""
         node: Any = world.nodes[name]
         if node.recorded is None:
             return Label("hasn’t counted")
-        if len(node.awaiting_marker) == len(node.others):
-            return Label("waits for the others", "wait")
-        if node.awaiting_marker:
-            return Label(f"waits for {self.name(min(node.awaiting_marker))}", "wait")
+        if _PAYERS.get(name) in node.awaiting_marker:
+            return Label(f"waits for {self.name(_PAYERS[name])}", "wait")
         return Label("count is final", "good")
 
     def figure(self, name: str, world: World) -> str:
+        """Return a branch's cash."""
         node: Any = world.nodes[name]
         return f"${node.balance}"
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
+        """Return a branch's part of the count."""
         node: Any = world.nodes[name]
         shade = [*self.names].index(name)
         if node.recorded is None:
             return [Entry("$?", "counted", shade, is_firm=False)]
-        caught = [Entry(f"+${node.in_flight}", "caught in flight", shade)] if node.in_flight else []
+        caught = [Entry(f"+${node.in_flight}", "caught", shade)] if node.in_flight else []
         return [Entry(f"${node.recorded}", "counted", shade), *caught]
 
     def message(self, message: Any) -> Label:
+        """Return the label of a payment or a marker."""
         if isinstance(message, snapshot.Money):
             return Label(f"${message.amount}", "good", "payment")
         return Label("Counted")
 
     def explain(self, step: Happening) -> str:
+        """Return what a step does to the count."""
         node: Any = step.before.nodes[step.name]
         branch, sender = self.name(step.name), self.names.get(str(step.source))
         match step.subject:
             case snapshot.Money(amount=amount) if node.recorded is None:
                 return f"{branch} hasn’t counted yet, so the ${amount} will be part of its cash when it does."
             case snapshot.Money(amount=amount) if step.source in node.awaiting_marker:
-                return f"Caught! The ${amount} arrived before {sender}’s “Counted”, so {branch} adds it to its count."
+                return f"Caught in flight! The ${amount} beat {sender}’s “Counted”, so {branch} adds it to its count."
             case snapshot.Money(amount=amount):
                 return f"The ${amount} came after “Counted”: {sender} has counted it, so {branch} doesn’t."
             case snapshot.Marker() | "look" if node.recorded is None:
                 return f"{branch} counts ${node.balance} in cash, and tells the other two branches."
+            case snapshot.Marker() if step.source == _PAYERS.get(step.name):
+                return f"{branch} won’t count any more money from {sender}, so its count is final."
             case snapshot.Marker():
-                return f"{branch} won’t count any more money from {sender}."
+                return f"{sender} never pays {branch}, so this “Counted” changes nothing."
             case (_, amount) if node.recorded is None:
                 return f"The ${amount} is now in an envelope, and in nobody’s balance."
             case (_, amount):
@@ -115,23 +138,28 @@ class _Branches(Story):
         return ""
 
     def stake(self, world: World) -> Stake:
-        figures = [("Real total", f"${_TOTAL}"), ("Audit finds", f"${snapshot.adds_up(world)}")]
-        coins = [Token("$", is_missing=dollars >= snapshot.adds_up(world)) for dollars in range(0, _TOTAL, 20)]
-        moving = sum(message.amount for _, _, message in world.in_flight if isinstance(message, snapshot.Money))
+        """Return the count so far, beside the real total."""
+        found = snapshot.adds_up(world)
+        figures = [("Real total", f"${_TOTAL}"), ("Audit finds", f"${found}")]
+        coins = [Token("$", is_missing=dollars > found) for dollars in range(20, _TOTAL + 1, 20)]
         waiting = [self.name(name) for name in _uncounted(world)]
-        if harm := self.harm(world):
-            return Stake(harm, "bad", figures, coins)
-        if snapshot.complete(world):
-            return Stake("Exactly $300. Nothing for Sid, this time.", "good", figures, coins)
-        if moving:
+        if self.harm(world):
+            note = "The audit missed a payment." if found < _TOTAL else "The audit counted a payment twice."
+            return Stake(note, "bad", figures, coins)
+        if _has_result(world):
+            return Stake("All three have counted: exactly $300. Nothing for Sid.", "good", figures, coins)
+        if moving := _moving(world):
             return Stake(f"${moving} is in flight, and Sid has his eye on it.", "wait", figures, coins)
         if len(waiting) == len(self.names):
             return Stake("Sid is waiting for the count to start.", "good", figures, coins)
-        note = f"{waiting[0]} hasn’t counted yet." if waiting else "The count is final once every “Counted” arrives."
-        return Stake(note, "wait", figures, coins)
+        return Stake(f"{waiting[0]} hasn’t counted yet.", "wait", figures, coins)
 
     def harm(self, world: World) -> str:
-        return "" if snapshot.conserves(_TOTAL)(world) else "The count is wrong"
+        """Return by how much the audit is wrong."""
+        if adds_up(world):
+            return ""
+        gap = _TOTAL - snapshot.adds_up(world)
+        return f"Sid pockets ${gap}" if gap > 0 else f"${-gap} out of thin air"
 
 
-DISPLAYS: dict[str, Display] = {"money in flight": _Branches()}
+DISPLAYS: dict[str, Display] = {"money in flight": Branches()}

@@ -1,0 +1,256 @@
+"""Three patches for the audit that can see half a payment."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Any, Self
+
+from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.audit import Audit
+from distlib.node import Map, Message, Send, Step, World
+from distlib.transactions.isolation import runs
+from distlib.transactions.isolation.mistakes import ForgetfulShard
+from distlib.transactions.isolation.protocol import OPENING, Ok
+from distlib.transactions.isolation.sharded import (
+    CommitAt,
+    Prepare,
+    PreparedAt,
+    ReadAt,
+    Reader,
+    Shard,
+    consistent_snapshot,
+    read_finished,
+)
+
+_NODES: dict[str, Any] = runs.shards(ForgetfulShard)
+_AUDIT_TIMESTAMP = _NODES["reader"].timestamp
+
+# Freeze after answering -----------------------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class _Release(Message):
+    """The reader's notice that it has finished."""
+
+
+@dataclass(frozen=True)
+class _FreezingShard(ForgetfulShard):
+    """A shard that holds a read lock from the moment at which it answers a read until the reader has finished."""
+
+    is_frozen: bool = False
+    held: tuple[str, int] | None = None  # the coordinator and the value of a write that waits for the lock
+
+    def on_read_at(self, reader: str, timestamp: int) -> Step[Self]:
+        node, answers = super().on_read_at(reader, timestamp)
+        return replace(node, is_frozen=bool(answers)), answers
+
+    def on_commit_at(self, coordinator: str, timestamp: int) -> Step[Self]:
+        node, answers = super().on_commit_at(coordinator, timestamp)
+        return replace(node, is_frozen=bool(answers)), answers
+
+    def on_prepare(self, coordinator: str, value: int) -> Step[Self]:
+        if self.is_frozen:
+            return replace(self, held=(coordinator, value)), ()
+        return super().on_prepare(coordinator, value)
+
+    def on_message(self, source: str, message: Message) -> Step[Self]:
+        if not isinstance(message, _Release):
+            return super().on_message(source, message)
+        node = replace(self, is_frozen=False, held=None)
+        return node.on_prepare(*self.held) if self.held else (node, ())
+
+
+class _ReleasingReader(Reader):
+    """A reader that releases its locks once it has every value."""
+
+    def on_ok(self, shard: str, value: int) -> Step[Self]:
+        node, _ = super().on_ok(shard, value)
+        is_finished = len(node.values) == len(self.shards)
+        return node, tuple(Send(each, _Release()) for each in self.shards if is_finished)
+
+
+def _no_deadlock(world: World) -> bool:
+    """The payment and the audit aren't each waiting for the other."""
+    banks = world.of(_FreezingShard)
+    return not (any(bank.held for bank in banks) and any(bank.delayed for bank in banks))
+
+
+class _Frozen(Audit):
+    """The banks that freeze."""
+
+    goal = "Get the payment and the audit stuck forever."
+
+    def status(self, name: str, world: World) -> Label:
+        node = world.nodes[name]
+        if isinstance(node, _FreezingShard) and node.is_frozen:
+            return Label("frozen, app waits" if node.held else "frozen", "wait")
+        return super().status(name, world)
+
+    def message(self, message: Any) -> Label:
+        return Label("Audit over", "good") if isinstance(message, _Release) else super().message(message)
+
+    def explain(self, step: Happening) -> str:
+        old: Any = step.before.nodes[step.name]
+        node: Any = step.after.nodes[step.name]
+        match step.subject:
+            case Prepare() if node.held:
+                return "It is frozen, so it won’t get ready until the audit is over."
+            case Prepare() if read_finished(step.before):
+                return "The audit is over, so it gets ready as usual."
+            case ReadAt() if node.is_frozen:
+                return f"It answers ${node.versions[max(node.versions)]}, and freezes until the audit is over."
+            case _Release():
+                return "It thaws, and finally gets ready for the payment." if old.held else "It thaws."
+        return super().explain(step)
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        if _no_deadlock(world):
+            return stake
+        return stake._replace(note="The payment waits for the audit, which waits for the payment.", tone="bad")
+
+    def harm(self, world: World) -> str:
+        return super().harm(world) if _no_deadlock(world) else "Deadlock"
+
+
+# Postdate the payment -------------------------------------------------------------------------------------------------
+
+
+class _Postdated(Audit):
+    """The banks that advance their clocks when they answer, so that timestamps matter."""
+
+    triumph = "The books balance"
+
+    def message(self, message: Any) -> Label:
+        label = super().message(message)
+        if isinstance(message, PreparedAt | CommitAt) and message.timestamp > _AUDIT_TIMESTAMP:
+            return label._replace(detail="date: after audit")
+        return label
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        if stake.tone != "good" or not any(bank.clock > _AUDIT_TIMESTAMP for bank in world.of(Shard)):
+            return stake
+        return stake._replace(note="Both answers leave the payment out, and add up to $200.")
+
+
+# Double-check ---------------------------------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class _RecheckingReader(Reader):
+    """A reader that, once both shards have answered, reads the shard whose answer arrived first again."""
+
+    doubted: Map = Map()  # the first answer, by shard, once the shard has been asked again
+
+    def on_ok(self, shard: str, value: int) -> Step[Self]:
+        if self.doubted or not self.values:
+            return super().on_ok(shard, value)
+        (first,) = self.values
+        return replace(self, values=Map({shard: value}), doubted=self.values), (Send(first, ReadAt(self.timestamp)),)
+
+
+def _bobs_bank_is_ready() -> dict[str, Any]:
+    """Return the nodes with a rechecking reader, once Bob's bank has voted and is making the reader wait."""
+    nodes = {**_NODES, "reader": _RecheckingReader(("x", "y"), _AUDIT_TIMESTAMP)}
+    writer, reader = nodes["writer"], nodes["reader"]
+    bank, (vote,) = nodes["y"].on_prepare("writer", writer.writes["y"])
+    start = {
+        "y": bank.on_read_at("reader", reader.timestamp),
+        "writer": (writer.on_message("y", vote.message)[0], (Send("x", Prepare(writer.writes["x"])),)),
+        "reader": (reader, (Send("x", ReadAt(reader.timestamp)),)),
+    }
+    return {"nodes": nodes, "start": start}
+
+
+class _Rechecked(Audit):
+    """The auditor that asks one bank twice."""
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "reader" and node.doubted and not read_finished(world):
+            return Label("double-checking", "wait")
+        return super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        entries = super().entries(name, world)
+        (auditor,) = world.of(_RecheckingReader)
+        if entries and name in auditor.doubted and not entries[0].is_firm:
+            return [entries[0]._replace(text=f"${auditor.doubted[name]}"), *entries[1:]]
+        return entries
+
+    def explain(self, step: Happening) -> str:
+        (auditor,) = step.before.of(_RecheckingReader)
+        if isinstance(step.subject, Ok) and not auditor.values:
+            return "This answer arrived first, so this is the bank that the auditor will ask again."
+        if isinstance(step.subject, Ok) and not auditor.doubted:
+            return "The auditor trusts this answer because it arrived last, and asks the other bank again."
+        return super().explain(step)
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        (auditor,) = world.of(_RecheckingReader)
+        if not auditor.doubted:
+            answers = {*auditor.values.values(), *(each.value for *_, each in world.in_flight if isinstance(each, Ok))}
+            is_mixed = OPENING in answers and len(answers) > 1
+            return stake._replace(note="The answers don’t make $200. Which should arrive first?") if is_mixed else stake
+        if read_finished(world):
+            return stake
+        return stake._replace(note="The audit ends when the double-check comes back.", tone="wait")
+
+
+CHANGES: dict[str, tuple[Change, ...]] = {
+    "an audit without locks": (
+        Change(
+            title="Freeze after answering",
+            symbol="lock",
+            rule="Once a bank has answered, it freezes: it won’t get ready for a payment until the audit is over.",
+            why=(
+                "The total can’t be wrong now, but freezing is a lock. The audit holds one bank and the payment holds "
+                "the other, and each waits for the other to finish: a deadlock."
+            ),
+            hint="A frozen bank makes the app wait, and a ready bank makes the auditor wait. Can you have one of each?",
+            display=_Frozen(),
+            arguments={
+                "nodes": {**runs.shards(_FreezingShard), "reader": _ReleasingReader(("x", "y"), _AUDIT_TIMESTAMP)},
+                "always": {"whole transfer": consistent_snapshot, "no deadlock": _no_deadlock},
+            },
+        ),
+        Change(
+            title="Postdate the payment",
+            symbol="timer",
+            rule="Once a bank has answered, it has the payment dated after the audit. Answers omit such payments.",
+            why=(
+                "The payment has one timestamp, so both banks put it on the same side of the audit. Each keeps its old "
+                "balance to answer with, and the auditor needs no locks. This is a snapshot read."
+            ),
+            display=_Postdated(),
+            arguments={"nodes": runs.shards()},
+            rematch=(
+                Move("deliver writer>y Prepare"),
+                Move("deliver y>writer"),
+                Move("deliver reader>x", "Your old trick: Alice’s bank answers $100 before it hears of the payment."),
+                Move("deliver writer>x Prepare", "It gets ready, on one condition: date the payment after the audit."),
+                Move("deliver x>writer", "The app puts that date on both “Commit” messages."),
+                Move("deliver writer>y Commit", "Bob now has $110. Last time, this was where the audit went wrong."),
+                Move("deliver reader>y", "But the $10 is dated after the audit, so Bob’s bank answers $100."),
+                Move("deliver x>reader", "The auditor writes down Alice’s $100."),
+                Move("deliver y>reader", "$100 + $100. The payment slipped right past, and the total is still exact."),
+            ),
+        ),
+        Change(
+            title="Double-check an answer",
+            symbol="lens",
+            rule="The first answer to arrive may be stale, so once both are in, the auditor asks that bank again.",
+            why=(
+                "The answer that arrives first needn’t be the one that was given first. You delayed the stale answer, "
+                "so the auditor trusted it and double-checked the wrong bank."
+            ),
+            hint="The auditor trusts the answer that arrives last. Who decides which one that is?",
+            display=_Rechecked(),
+            arguments=_bobs_bank_is_ready(),
+        ),
+    )
+}
