@@ -26,7 +26,9 @@ def _backs_off(step: Happening) -> bool:
     return isinstance(step.subject, paxos.Promise) and bool(step.subject.accepted[0]) and not step.is_ignored
 
 
-class _Seat(Story):
+class Seat(Story):
+    """The story of a box office that saves its bookings, but not its promises."""
+
     title = "A promise in memory"
     story = (
         "Ann and Bob both bid for the last seat, and his bid (2) outranks hers (1). When the box office says “Seat is "
@@ -57,8 +59,7 @@ class _Seat(Story):
     hint = "Suppose that both apps have heard “Seat is free”. What keeps Ann’s booking out, and how long will it last?"
     why = (
         "Bob’s “Seat is free” was only as good as the promise behind it. The crash erased that promise, so Ann booked, "
-        "and Bob’s booking then replaced hers. In Paxos, where a bid is called a ballot, a promise must be on disk "
-        "before it is sent."
+        "and Bob’s booking then replaced hers."
     )
     top = ("p", "q")
     names: ClassVar = {"p": "Ann’s app", "q": "Bob’s app", "a1": "Box office"}
@@ -127,13 +128,17 @@ class _Seat(Story):
         tickets = [Token("ticket")] * len(owners) or [Token("ticket", is_missing=True)]
         if self.harm(world):
             return Stake("Ann and Bob will have to share.", "bad", figures, tickets)
-        if warning := _warning(world):
+        if warning := self.warning(world):
             return Stake(warning, "wait", figures, tickets)
         note = f"The seat is {_OWNERS[min(owners)]}’s alone." if owners else "Nobody has a ticket yet."
         return Stake(note, "good", figures, tickets)
 
     def harm(self, world: World) -> str:
         return "" if paxos.one_value(world) else "One seat, sold twice"
+
+    def warning(self, world: World) -> str:
+        """Describe how close the seat is to being sold twice, or return an empty string."""
+        return _warning(world)
 
 
 def _sent(world: World) -> list[Any]:
@@ -148,7 +153,6 @@ def _forgotten(world: World) -> int:
 
 
 def _warning(world: World) -> str:
-    """Describe how close the seat is to being sold twice, or return an empty string."""
     sent = _sent(world)
     told_free = [bid for bid in _BIDDERS if paxos.Promise(bid, (0, "")) in sent]
     booked = [bid for bid in _BIDDERS if paxos.Accepted(bid) in sent]
@@ -202,4 +206,4 @@ def _explain_crash(step: Happening) -> str:
     return f"With no booking on its disk to remind it, it has forgotten its promise to {_BIDDERS[forgotten]}."
 
 
-DISPLAYS: dict[str, Display] = {"a promise in memory": _Seat()}
+DISPLAYS: dict[str, Display] = {"a promise in memory": Seat()}

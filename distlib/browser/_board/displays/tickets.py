@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Callable, Hashable
 from importlib import import_module
 from typing import Any, ClassVar
 
@@ -20,7 +20,9 @@ def _is_refused(step: Happening) -> bool:
     return isinstance(step.subject, office.Write) and step.subject.token < tally.newest
 
 
-class _Tickets(Story):
+class Tickets(Story):
+    """The story of a tally that checks fencing tokens on writes, but not on reads."""
+
     title = "A lock with fencing tokens"
     story = (
         "Ann and Bob each add a ticket sale to a tally: take the lock, read the tally, add 1, and write it back. The "
@@ -51,8 +53,7 @@ class _Tickets(Story):
     hint = "Ann and Bob must both read the same number. When does the tally start to refuse the older token?"
     why = (
         "Both read the same number, so the second write erased the first: a lost update. The expired token still "
-        "worked because the tally compares fencing tokens only with those of earlier writes. It must remember the "
-        "tokens of reads too."
+        "worked because the tally compares fencing tokens only with those of earlier writes."
     )
     top = ("ann", "bob")
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Tally"}
@@ -72,7 +73,7 @@ class _Tickets(Story):
         if name == "lock":
             return Label(f"leased to {node.holder.title()}", "wait") if node.holder else Label("free")
         if name == "disk":
-            return Label(f"writes need token {node.written}+" if node.written > 1 else "takes any token")
+            return Label(f"writes need token {node.newest}+" if node.newest > 1 else "takes any token")
         if node.done:
             return Label("finished", "good")
         if not _has_token(node):
@@ -84,7 +85,7 @@ class _Tickets(Story):
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
         if name in _OTHER:
-            value = _value_read(name, world)
+            value = self.value_read(name, world)
             return "" if value is None else f"Saw {value} sold"
         if name == "lock":
             return f"Token {node.token}" if node.holder else ""
@@ -126,7 +127,7 @@ class _Tickets(Story):
             first = _OTHER[_last_writer(world)].title()
             note = f"Both read {tally.count - 1} and wrote {tally.count}, so {first}’s sale vanished."
             return Stake(note, "bad", figures, tickets)
-        if warning := _warning(world):
+        if warning := _warning(world, self.value_read):
             return Stake(warning, "wait", figures, tickets)
         if tally.count > len(_OTHER):
             return Stake("A retry added a sale twice, but none was lost.", "wait", figures, tickets)
@@ -135,9 +136,19 @@ class _Tickets(Story):
     def harm(self, world: World) -> str:
         return "" if office.nothing_lost(world) else "Lost update: a sale vanished"
 
+    def value_read(self, name: str, world: World) -> int | None:
+        """Return the tally that a desk has read and is working from, or None if that isn't known."""
+        desk: Any = world.nodes[name]
+        if desk.asks:
+            return desk.asks[1].count - 1 if isinstance(desk.asks[1], office.Write) else None
+        # The value is in a timer, which a world doesn't show, but the reply stays in flight, as it can be resent.
+        replies = [message for _, _, message in world.in_flight if isinstance(message, office.Count)]
+        values = [reply.count for reply in replies if reply.token == desk.token]
+        return values[0] if len(values) == 1 and not desk.done else None
+
 
 def _has_token(desk: Any) -> bool:
-    return not desk.done and not (desk.asks and isinstance(desk.asks[1], office.Acquire))
+    return desk.done < desk.jobs and not (desk.asks and isinstance(desk.asks[1], office.Acquire))
 
 
 def _both_have_tokens(world: World) -> bool:
@@ -151,28 +162,17 @@ def _has_expired(name: str, world: World) -> bool:
     return _has_token(desk) and (lock.holder, lock.token) != (name, desk.token)
 
 
-def _value_read(name: str, world: World) -> int | None:
-    """Return the tally that a desk has read and is working from, or None if there is none or it can't be told."""
-    desk: Any = world.nodes[name]
-    if desk.asks:
-        return desk.asks[1].count - 1 if isinstance(desk.asks[1], office.Write) else None
-    # The value is in a timer, which a world doesn't show, but the reply stays in flight because it can be resent.
-    replies = [message for _, _, message in world.in_flight if isinstance(message, office.Count)]
-    values = [reply.count for reply in replies if reply.token == desk.token]
-    return values[0] if len(values) == 1 and not desk.done else None
-
-
 def _last_writer(world: World) -> str:
     tally: Any = world.nodes["disk"]
     return next(target for _, target, message in world.in_flight if message == office.Written(tally.written))
 
 
-def _warning(world: World) -> str:
+def _warning(world: World, value_read: Callable[[str, World], int | None]) -> str:
     """Describe the most advanced threat to the tally, or return an empty string."""
     tally: Any = world.nodes["disk"]
     desks: dict[str, Any] = {name: world.nodes[name] for name in _OTHER}
     writing = [name for name, desk in desks.items() if _has_token(desk) and desk.token > tally.written]
-    values = {name: value for name in writing if (value := _value_read(name, world)) is not None}
+    values = {name: value for name in writing if (value := value_read(name, world)) is not None}
     for name, value in values.items():
         if value < tally.count:
             return f"{name.title()} still thinks that the tally is {value}."
@@ -234,4 +234,4 @@ def _explain_tally(step: Happening) -> str:
     return f"The token is good, so {clerk}’s sale is counted."
 
 
-DISPLAYS: dict[str, Display] = {"a lock with fencing tokens": _Tickets()}
+DISPLAYS: dict[str, Display] = {"a lock with fencing tokens": Tickets()}

@@ -1,0 +1,280 @@
+"""Three patches for the tally that checks fencing tokens only on writes.
+
+The two that can be broken start in the middle of a run, and their desks give up when refused. That keeps their games
+small enough to compute in advance, and neither attack depends on it.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from importlib import import_module
+from typing import Any
+
+from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.displays.tickets import Tickets, office
+from distlib.node import CancelTimer, Message, Send, Step, World
+
+mistakes: Any = import_module("distlib.consistency.leader_election.mistakes")
+runs: Any = import_module("distlib.consistency.leader_election.runs")
+
+
+@dataclass(frozen=True)
+class _Check(Message):
+    """A worker's question whether its lease is still valid."""
+
+    token: int
+
+
+@dataclass(frozen=True)
+class _Verdict(Message):
+    """The lock service's answer to that question."""
+
+    token: int
+    is_valid: bool
+
+
+class _OneShotDesk(office.Worker):  # type: ignore[misc]
+    """A worker that writes as soon as it has read, and gives up if it is refused."""
+
+    def on_count(self, disk: str, token: int, count: int) -> Any:
+        return self.ask("disk", office.Write(token, count + 1)) if self.waits_for(office.Read, token) else (self, ())
+
+    def on_refused(self, disk: str, token: int) -> Step[Any]:
+        return self.give_up() if self.waits_for(office.Write, token) else (self, ())
+
+    def give_up(self) -> Step[Any]:
+        node: Any = self
+        return replace(node, jobs=0, asks=None), (CancelTimer("again"),)
+
+
+class _AnsweringLock(office.Lock):  # type: ignore[misc]
+    """A lock service that tells a worker whether its lease is still valid."""
+
+    def on_message(self, source: str, message: Message) -> Any:
+        if not isinstance(message, _Check):
+            return super().on_message(source, message)
+        is_valid = (source, message.token) == (self.holder, self.token)
+        return self, (Send(source, _Verdict(message.token, is_valid)),)
+
+
+@dataclass(frozen=True)
+class _CheckingDesk(_OneShotDesk):
+    """A worker that checks its lease between reading and writing, and gives up if the lease has expired."""
+
+    seen: int = 0
+
+    def on_count(self, disk: str, token: int, count: int) -> Any:
+        if not self.waits_for(office.Read, token):
+            return self, ()
+        return replace(self, seen=count).ask("lock", _Check(token))
+
+    def on_message(self, source: str, message: Message) -> Any:
+        if not isinstance(message, _Verdict):
+            return super().on_message(source, message)
+        if not self.waits_for(_Check, message.token):
+            return self, ()
+        return self.ask("disk", office.Write(self.token, self.seen + 1)) if message.is_valid else self.give_up()
+
+
+@dataclass(frozen=True)
+class _LastReaderTally(mistakes.WriteDisk):  # type: ignore[misc]
+    """A disk that also refuses a new write unless it comes from the worker whose read arrived last."""
+
+    reader: str = ""
+
+    def on_read(self, worker: str, token: int) -> Step[Any]:
+        return replace(self, reader=worker), (Send(worker, office.Count(token, self.count)),)
+
+    def on_write(self, worker: str, token: int, count: int) -> Any:
+        if worker != self.reader and token != self.written:
+            return self, (Send(worker, office.Refused(token)),)
+        return super().on_write(worker, token, count)
+
+
+def _holder_is_up_to_date(world: World) -> bool:
+    """The lease's holder hasn't been sent a stale tally that it can still add to and write back."""
+    lock: Any = world.nodes["lock"]
+    tally: Any = world.nodes["disk"]
+    if not lock.holder or lock.token <= tally.written:
+        return True
+    desk: Any = world.nodes[lock.holder]
+    if desk.waits_for(office.Read, lock.token):
+        return all(message != office.Count(lock.token, tally.count - 1) for _, _, message in world.in_flight)
+    return not desk.waits_for(_Check | office.Write, lock.token) or bool(desk.seen == tally.count)
+
+
+def _ann_is_checking() -> dict[str, Any]:
+    """Return a game that starts when Ann has read the tally, and is won as soon as a lost update is within reach."""
+    nodes = runs.office(mistakes.WriteDisk, _AnsweringLock, _CheckingDesk)
+    lock, _ = nodes["lock"].on_acquire("ann", 0)
+    start = {"ann": replace(nodes["ann"], token=1).ask("lock", _Check(1)), "lock": (lock, (lock.expiry(),))}
+    claims = {"nothing lost": office.nothing_lost, "no stale read": _holder_is_up_to_date}
+    return {"nodes": nodes, "start": start, "always": claims}
+
+
+def _both_are_reading() -> dict[str, Any]:
+    """Return a game that starts when Ann's lease has expired, Bob has the next one, and both reads are in flight."""
+    nodes = runs.office(_LastReaderTally, worker=_OneShotDesk)
+    start = {
+        "ann": replace(nodes["ann"], token=1).ask("disk", office.Read(1)),
+        "bob": replace(nodes["bob"], token=2).ask("disk", office.Read(2)),
+        "lock": (replace(nodes["lock"], token=2, holder="bob"), ()),
+    }
+    return {"nodes": nodes, "start": start}
+
+
+class _OneShotTickets(Tickets):
+    """Shows a desk that has given up."""
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        return Label("gave up") if isinstance(node, _OneShotDesk) and not node.jobs else super().status(name, world)
+
+    def explain(self, step: Happening) -> str:
+        if isinstance(step.subject, office.Refused) and not step.is_ignored:
+            return f"{step.name.title()} hears that the write was refused, and gives up."
+        return super().explain(step)
+
+
+class _CheckedTickets(_OneShotTickets):
+    """Shows the desks' questions to the lock, and its answers."""
+
+    def value_read(self, name: str, world: World) -> int | None:
+        desk: Any = world.nodes[name]
+        return int(desk.seen) if desk.waits_for(_Check | office.Write, desk.token) else None
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        if stake.tone == "good" and not _holder_is_up_to_date(world):
+            return stake._replace(note="The answer in flight to Bob is now stale.", tone="wait")
+        return stake
+
+    def message(self, message: Any) -> Label:
+        token = f"token\N{NO-BREAK SPACE}{getattr(message, 'token', '')}"
+        if isinstance(message, _Verdict):
+            return Label("Still yours", "good", token) if message.is_valid else Label("Expired", "bad", token)
+        return Label("Still mine?", detail=token) if isinstance(message, _Check) else super().message(message)
+
+    def explain(self, step: Happening) -> str:
+        lock: Any = step.before.nodes["lock"]
+        clerk = step.name.title()
+        match step.subject:
+            case _Check(token=token) if lock.holder and token == lock.token:
+                return f"At this moment, the lease is still {lock.holder.title()}’s, and the lock says so."
+            case _Check():
+                return "That lease has ended, and the lock says so."
+            case _ if step.is_ignored:
+                return super().explain(step)
+            case _Verdict(is_valid=False):
+                return f"The check pays off: {clerk} writes nothing, and gives up."
+            case _Verdict(token=token) if not lock.holder or token != lock.token:
+                return f"That was true when the lock said it. {clerk} believes it, and sends the write."
+            case _Verdict():
+                return f"Reassured, {clerk} sends the write."
+            case office.Count(count=value):
+                return f"{clerk} works out that {value} + 1 = {value + 1}, but checks with the lock before writing."
+        return super().explain(step)
+
+
+class _LastReaderTickets(_OneShotTickets):
+    """Shows who read the tally last."""
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "disk":
+            return Label(f"last read by {node.reader.title()}" if node.reader else "not read yet")
+        return super().status(name, world)
+
+    def value_read(self, name: str, world: World) -> int | None:
+        desk: Any = world.nodes[name]
+        return super().value_read(name, world) if desk.asks else None
+
+    def explain(self, step: Happening) -> str:
+        tally: Any = step.before.nodes["disk"]
+        clerk, sender = step.name.title(), str(step.source).title()
+        match step.subject:
+            case _ if step.is_ignored:
+                return super().explain(step)
+            case office.Read():
+                return f"It answers {tally.count}, and notes that {sender} is now the last reader."
+            case office.Write(token=token) if step.source != tally.reader and token != tally.written:
+                return f"{tally.reader.title()} read the tally last, so {sender}’s write is refused."
+            case office.Write(token=token, count=count) if token > tally.written and count <= tally.count:
+                return "Bob is the last reader, but his write comes from an earlier read. It erases Ann’s sale."
+            case office.Write(token=token) if token > tally.written:
+                return f"{sender} read the tally last, so the sale is counted."
+            case office.Count(count=value):
+                return f"{clerk} works out that {value} + 1 = {value + 1}, and sends the write."
+        return super().explain(step)
+
+
+class _FencedTickets(Tickets):
+    """The story of the chapter's own disk, which records the tokens of reads."""
+
+    triumph = "No accepted sale is lost"
+
+    def explain(self, step: Happening) -> str:
+        tally: Any = step.before.nodes["disk"]
+        if isinstance(step.subject, office.Read | office.Write) and step.subject.token < tally.newest:
+            return f"It has seen a higher token, so token {step.subject.token} is fenced off."
+        if isinstance(step.subject, office.Read):
+            return f"It answers {tally.count}, and notes the token."
+        return super().explain(step)
+
+
+CHANGES: dict[str, tuple[Change, ...]] = {
+    "a lock with fencing tokens": (
+        Change(
+            title="Check the lease first",
+            symbol="lock",
+            rule="Just before writing, Ann and Bob each ask the lock, “Still mine?” They write only if it says yes.",
+            hint="How long does “Still yours” stay true?",
+            why=(
+                "Ann’s lease was valid when the lock answered, but it expired before her write arrived. However late "
+                "you check, there is a gap between the check and the write."
+            ),
+            display=_CheckedTickets(),
+            arguments=_ann_is_checking(),
+        ),
+        Change(
+            title="Trust the last reader",
+            symbol="person",
+            rule="The tally remembers who read it last, and refuses a write from anyone else.",
+            hint="You can deliver a message twice. Could Bob become the last reader without learning anything new?",
+            why=(
+                "A duplicate of Bob’s read made him the last reader again, but his write came from the first answer. "
+                "The tally knew who had asked last, and not what he had seen."
+            ),
+            display=_LastReaderTickets(),
+            arguments=_both_are_reading(),
+        ),
+        Change(
+            title="Note tokens on reads too",
+            symbol="shield",
+            rule="Once the tally has answered a read, it refuses anything that has a lower token.",
+            why=(
+                "Bob’s read fences off Ann’s token, so she can’t change the tally behind his back. That prevents lost "
+                "updates, although a retry can still count a sale twice."
+            ),
+            display=_FencedTickets(),
+            arguments={"nodes": runs.office()},
+            rematch=(
+                Move("deliver ann>lock Acquire"),
+                Move("deliver lock>ann Granted"),
+                Move("deliver ann>disk Read"),
+                Move("deliver disk>ann Count"),
+                Move("timer lock"),
+                Move("deliver bob>lock Acquire"),
+                Move("deliver lock>bob Granted"),
+                Move("deliver bob>disk Read", "Bob reads 0, just as Ann did, but this time the tally notes his token."),
+                Move("timer ann 0", "Ann has no idea that her lease has expired, and sends her write."),
+                Move("deliver ann>disk Write", "Last time, this write slipped in. Now token 1 is fenced off."),
+                Move("deliver disk>ann Refused", "Ann’s sale wasn’t accepted, so she asks for the lock to try again."),
+                Move("deliver disk>bob Count", "Bob hears that the tally is 0, and it still is."),
+                Move("timer bob 0", "Here comes the write that erased Ann’s sale last time."),
+                Move("deliver bob>disk Write", "It finds nothing to erase: one sale accepted, one sale on the tally."),
+            ),
+        ),
+    ),
+}
