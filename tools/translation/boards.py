@@ -7,13 +7,13 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from random import Random
 
-from distlib.browser._board import cover, displays
+from distlib.browser._board import changes, cover, displays, games
 from distlib.browser._board.board import Board, _steps_in
-from distlib.browser._board.displays.puzzles import for_puzzle
+from distlib.browser._board.changes.change import scripted_frames
+from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.browser._board.replays import REPLAYS
 from distlib.browser._board.scene import Json, translated
 from distlib.browser.translation import FIELD, Pattern
-from distlib.puzzles import puzzle
 from tools.translation.segments import Finder, hints
 
 GAMES, MOVES = 12, 14
@@ -31,8 +31,11 @@ def missing(known: Iterable[str], puzzles: Iterable[str]) -> list[str]:
             needed.append(part)
 
     translated([replay.script().film() for replay in REPLAYS.values()], note)
-    boards = [cover.hasty(), cover.careful(), *(Board(display=for_puzzle(name), **puzzle(name)) for name in puzzles)]
-    translated([scene for board in boards for scene in _played(board)], note)
+    for name in (*cover.DISPLAYS, *puzzles):
+        translated([*_played(games.board(name))], note)
+        for change in CHANGES.get(name, ()):
+            board = change.board(games.arguments(name))
+            translated([*_played(board), *scripted_frames(board, change.rematch)], note)
     for text in _in_displays():  # An edited cell can reach states that no replay or puzzle does.
         pattern = Pattern(text, text)
         if any(text in other or pattern.parts(other) for other in finder.table):  # such as one sentence of a story
@@ -60,5 +63,7 @@ def _played(board: Board) -> Iterator[Json]:
 
 def _in_displays() -> Iterator[str]:
     """Yield the sentences and the templates in the displays' source. Other strings there are mostly keys."""
-    for module in sorted(Path(displays.__file__).parent.rglob("*.py")):
+    for module in (
+        path for package in (displays, changes) for path in sorted(Path(package.__file__).parent.glob("*.py"))
+    ):
         yield from (text for text in hints(module) if re.match("[A-Z]", text) or FIELD.search(text))

@@ -25,36 +25,29 @@ book.levels = {};
       (await show(place, other))?.view.bringIntoView();
       place.querySelector("button.db-letter")?.focus({ preventScroll: true });
     };
-    if (name === hasty) return { opensNormally: true, showsDeadEnds: true, onward: { label: "Now try the fix", go: open(careful) } };
+    if (name === hasty) return { opensNormally: true, showsDeadEnds: true, onward: { label: "Level 2", go: open(careful) } };
     const chapter = document.querySelector(".cover-note a");
-    const reading = chapter && { label: "Read the chapter", go: () => chapter.click() };
-    return { isPuzzle: true, reading, onward: { label: "More puzzles", go: () => location.assign("puzzles.html") } };
+    const aside = chapter && { label: "Read the chapter", go: () => chapter.click() };
+    return { isPuzzle: true, aside, onward: { label: "More puzzles", go: () => location.assign("puzzles.html") } };
   };
 
-  /* A solved puzzle leads to the next unsolved one, to the chapter that its explanation links to, and perhaps to
-   * the same protocol without its safeguard. */
-  const afterPuzzle = (place, level) => {
+  /* A solved puzzle leads to the next unsolved one, and to the chapter that its explanation links to. */
+  const afterPuzzle = (place) => {
     const here = places.indexOf(place);
     const others = [...places.slice(here + 1), ...places.slice(0, here)].map((other) => other.closest("section"));
     const next = () => others.find((section) => !section.matches(".solved")) ?? others[0];
     const chapter = place.closest("section").querySelector(".why a[href*='chapters/']");
-    const twin = places.find((other) => other.dataset.boards === level.unguarded?.replace(/\W+/g, "-"));
-    const openTwin = async () => {
-      await show(twin, twin.dataset.boards);
-      location.assign(`#${twin.closest("section").id}`);
-      twin.querySelector("button.db-letter, .db-timer")?.focus({ preventScroll: true });
-    };
     return {
-      unguarded: twin && { go: openTwin, isNew: () => !twin.closest(".solved") },
+      isSolved: Boolean(place.closest(".solved")),
       onward: others[0] && { label: "Next puzzle", go: () => location.assign(`#${next().id}`) },
-      reading: chapter && { label: "Read the chapter", go: () => chapter.click() },
+      aside: chapter && { label: "Read the chapter", go: () => chapter.click() },
     };
   };
 
   const tabs = (place, current) => {
     const list = Object.assign(document.createElement("div"), { className: "board-levels" });
     namesOf(place).forEach((name, number) => {
-      const button = Object.assign(document.createElement("button"), { textContent: ["The bug", "The fix"][number] });
+      const button = Object.assign(document.createElement("button"), { textContent: ["Level 1", "Level 2"][number] });
       button.classList.toggle("is-solved", Boolean(book.store.get(SOLVED + name)));
       button.ariaCurrent = name === current;
       button.onclick = async () => {
@@ -74,12 +67,13 @@ book.levels = {};
     const cell = place.closest(".cell");
     const number = book.cells.all.indexOf(cell);
     const options = { run, ticks: [book.store.get(TRIED + name) ?? []].flat(), link: (steps) => book.link.write("d", { board: name, run: steps }) };
+    options.load = async (change) => load(`${name}-${change}`);
     if (!level.scenes) {
       options.source = book.game.source({ code: book.cells.originals[number], number });
       options.notice = "Your first move starts Python, which is a download of 16 MB the first time.";
     }
     if (cell.matches(".puzzle")) {
-      return dsBoard.play(place, { ...level, title: "" }, { ...options, ...afterPuzzle(place, level), isPuzzle: true }); // the heading has the title
+      return dsBoard.play(place, { ...level, title: "" }, { ...options, ...afterPuzzle(place), isPuzzle: true }); // the heading has the title
     }
     const game = dsBoard.play(place, level, { ...options, ...onTheCover(place, name) });
     place.prepend(tabs(place, name));

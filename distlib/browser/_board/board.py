@@ -368,8 +368,13 @@ class Board(Game):
         return frames
 
     def _normal_run(self) -> list[Json]:
-        """Return the frames of a run that delivers messages in order, and fires the display's timers when idle."""
+        """Return the frames of the display's normal run, which by default fires its timers whenever it is idle."""
         state, taken = self._initial, list[Step]()
+        if self.display.normal_moves:
+            for key in self.display.normal_moves:
+                taken.append(next(step for step in self._steps(state) if self._key(step.move) == key))
+                state = taken[-1].state
+            return self._frames(self._initial, taken)
         waiting, timers = deque(self.space.in_flight(state)), deque(self.display.normal_timers)
         while (waiting or timers) and len(taken) < LONGEST_NORMAL_RUN:
             if waiting:

@@ -125,6 +125,8 @@ class Display:
     """A caption for a run without faults. If there is one, the board offers to show that run first."""
     normal_timers: Sequence[tuple[str, Hashable]] = ()
     """The (node, timer) pairs that fire in that run, one each time that no message is in flight."""
+    normal_moves: Sequence[str] = ()
+    """The keys of that run's moves, such as "timer a look", if it needs a particular order."""
     experiments: Sequence[Experiment] = ()
     """Three things to try, which the board calls bonus tasks, in an order that teaches the protocol's rules."""
     hint: str = ""

@@ -7,6 +7,7 @@ from typing import Any
 
 from distlib.browser._board import cover
 from distlib.browser._board.board import Board
+from distlib.browser._board.changes.change import search
 from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.browser._board.displays.puzzles import for_puzzle
 from distlib.browser._board.scene import Json
@@ -29,5 +30,6 @@ def levels(name: str, most_scenes: int) -> Iterator[Json]:
     The first round has no `scenes` if there are more than `most_scenes` of them.
     """
     first, changes = board(name), CHANGES.get(name, ())
-    yield {**first.level(), "scenes": first.every_scene(most_scenes), "changes": [each.card() for each in changes]}
+    level = {**first.level(), "scenes": first.every_scene(most_scenes), "search": search(first)}
+    yield {**level, "changes": [each.card() for each in changes]}
     yield from (each.level(arguments(name)) for each in changes)

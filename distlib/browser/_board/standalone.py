@@ -16,6 +16,7 @@ from distlib.browser._board.scene import Json, pack
 SCRIPTS = (
     *("words", "dom", "cast", "cards", "mail", "diagram", "view", "watch"),
     *("run", "adviser", "experiments", "panels", "play"),
+    *("search", "rematch", "workshop"),
 )
 """The scripts in `static/board`, in the order in which they must run."""
 MOST_SCENES = 20_000

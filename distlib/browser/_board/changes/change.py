@@ -57,7 +57,7 @@ class Change:
         """Return the board of the changed protocol, given the puzzle's arguments for `explore`."""
         display = copy(self.display)
         display.title, display.story, display.why, display.hint = self.title, self.rule, self.why, self.hint
-        display.key_sentence, display.normal, display.experiments = None, "", ()
+        display.normal, display.experiments = "", ()
         return Board(display=display, **{**original, **self.arguments})
 
     def card(self) -> Json:
@@ -67,9 +67,9 @@ class Change:
     def level(self, original: Mapping[str, Any]) -> Json:
         """Return the level, with the model checker's result and either every scene or the frames of the rematch."""
         board = self.board(original)
-        level = {**board.level(), "search": search(board)}
+        level = {**board.level(), "search": search(board), "isChange": True}
         if level["search"]["distance"] is None:
-            return {**level, "rematch": [*_frames(board, self.rematch)]}
+            return {**level, "rematch": [*scripted_frames(board, self.rematch)]}
         if (scenes := board.every_scene(MOST_SCENES)) is None:
             raise ValueError(f"“{self.title}” has more than {MOST_SCENES:,} states, so allow it fewer faults")
         return {**level, "scenes": scenes}
@@ -87,7 +87,7 @@ def search(board: Board) -> Json:
     return {"layers": [depths[depth] for depth in sorted(depths)], "distance": len(way) - 1 if way else None}
 
 
-def _frames(board: Board, script: Sequence[Move]) -> Iterator[Json]:
+def scripted_frames(board: Board, script: Sequence[Move]) -> Iterator[Json]:
     """Yield the event of each scripted move, and the scene after it."""
     run, scene, is_shown = "", board.scene(""), False
     for wanted in script:

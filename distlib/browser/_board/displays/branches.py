@@ -54,7 +54,7 @@ class Branches(Story):
         "still added to the count if it arrives ahead of its payer’s “Counted”."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
-    normal = "Leeds pays York $10, and then the branches count $90, $110 and $100."
+    normal = "York’s $20 is in flight during the count, and Hull catches it."
     experiments = (
         Experiment(
             "Start the count, and get all three branches to join in.",
@@ -83,7 +83,14 @@ class Branches(Story):
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
     symbols: ClassVar = dict.fromkeys(names, "bank")
     timers: ClassVar = {"look": "Start the count", ("b", 10): "Pay York $10", ("c", 20): "Pay Hull $20"}
-    normal_timers = (("a", ("b", 10)), ("a", "look"))
+    normal_moves = (
+        "timer b c, 20",
+        "timer a look",
+        "deliver a>b Marker",
+        "deliver a>c Marker",
+        "deliver b>c Money(amount 20)",
+        "deliver b>c Marker",
+    )
 
     def status(self, name: str, world: World) -> Label:
         """Return whether a branch has counted, and whether it may still catch a payment."""

@@ -66,8 +66,8 @@ class Liar(Story):
     )
     hint = "Each server starts one vote short of a majority. What does it know about the votes that the other one gets?"
     why = (
-        "Each server saw two votes out of three, but the two majorities had only the liar in common. To survive one "
-        "liar (a Byzantine fault), use four voters and require three votes: any two such groups share an honest voter."
+        "Each server saw two votes out of three, but the two majorities had only the liar in common. A node that tells "
+        "different stories to different peers is called Byzantine."
     )
     top: Sequence[str] = ("liar",)
     names: ClassVar = {"a": "Ann’s server", "b": "Bob’s server", "liar": "Mal"}

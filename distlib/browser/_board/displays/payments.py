@@ -161,7 +161,7 @@ class _OneYes(Payment):
     hint = "What if one bank is told to commit without ever getting “Prepare”?"
     why = (
         "The coordinator committed on one yes, so “Commit” could overtake “Prepare” on its way to the other bank, "
-        "which didn’t know the amount yet. A commit needs a yes from every bank."
+        "which didn’t know the amount yet."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:

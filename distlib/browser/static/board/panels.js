@@ -4,6 +4,7 @@
   const { el, icon, button, say, text } = dsBoard;
   const LESSONS = 2; // how many to-do lists come with an explanation
   const STEPS_OF_SUSPENSE = 12;
+  const MOST_PIPS = 12;
   const MOVES_BEFORE_HELP = 25; // then the Hint button draws attention to itself, or sooner in a tutorial's dead end
 
   /* Return a button that queues one of the game's actions. */
@@ -14,9 +15,16 @@
     return [el("b", {}, text("role")), " ", goal || aims.join(" ") || text("noClaim")];
   };
 
-  /* Return an answer to "What saves it?", with the objection to it if the player has wrongly chosen it. */
-  dsBoard.reasonOf = ({ text: words, objection }, isRefuted) =>
-    isRefuted ? [el("s.blank", {}, words), el("br"), el("b.alarm", {}, "−1★ ", objection)] : words;
+  /* Return the buttons that lead on from a finished game. `isSecondary` leaves the limelight to another button. */
+  dsBoard.exits = ({ onward, aside }, isSecondary = false) =>
+    el(
+      ".actions",
+      {},
+      onward && button("onward", onward.go, { look: !isSecondary && "primary", symbol: "next" }, onward.label),
+      aside && button("aside", aside.go, {}, aside.label),
+    );
+
+  const secondRound = ({ workshop }, look) => workshop && button("round 2", () => workshop.show(), { look, symbol: "next" }, workshop.invitation);
 
   const cardButtons = (game, { id, name, timers }) => {
     const { run } = game;
@@ -46,7 +54,7 @@
     const isTargetUp = run.now.scene.nodes.find((node) => node.id === message.to).isUp;
     const attributes = { type: "button", "data-do": `deliver ${id}`, "aria-label": text("deliver", about), "aria-disabled": isOff ? true : null };
     const looks = { look: "lose", symbol: "cross", label: text("lose", about) };
-    const isCoached = run.frames.length === 1 && !run.job && !isOff && run.now.flying[0].id === id && (run.now.flying.length === 1 || !game.experiments.list.length);
+    const isCoached = run.frames.length === 1 && !run.job && !isOff && run.now.flying[0].id === id && !game.options.par && (run.now.flying.length === 1 || !game.experiments.list.length);
     return [
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
       mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
@@ -55,17 +63,14 @@
     ];
   };
 
-  /* Return an envelope of a game that is already won, in which only the moves that show the harm are left to make. */
-  const finalEnvelope = (game, message) => {
-    const { run, view } = game;
+  /* Return an envelope of a run whose next event is settled. Only that event's envelope can be pressed, which calls `go`. */
+  dsBoard.scriptedEnvelope = (view, message, { kind, envelope }, go) => {
     const about = view.cast.about(message, { inFull: true });
-    const { kind, envelope } = run.now.finale.event;
     const picture = { role: "img", "aria-label": text("inFlight", about) };
-    if (message.id !== envelope.id) return el(".letter.spent", picture, view.face(message));
+    if (message.id !== envelope?.id) return el(".letter.spent", picture, view.face(message));
     const cross = { look: "lose", symbol: "cross", label: text("lose", about) };
-    if (kind === "lose") return [el(".letter", picture, view.face(message)), offer(game, "finale", () => game.deliverFinale(), cross)];
-    const attributes = { type: "button", "data-do": "finale", "aria-label": text("deliver", about) };
-    return el("button.letter", { ...attributes, click: () => game.act(() => game.deliverFinale()) }, view.face(message));
+    if (kind === "lose") return [el(".letter", picture, view.face(message)), button("finale", go, cross)];
+    return el("button.letter", { type: "button", "data-do": "finale", "aria-label": text("deliver", about), click: go }, view.face(message));
   };
 
   const todo = (game) => {
@@ -92,6 +97,7 @@
     const isAtStart = run.frames.length === 1 && !run.job && !game.proof;
     const [symbol, word] = game.hasEnded && game.experiments.open.length ? ["star", "untried"] : ["reset", "startOver"];
     const back = [
+      options.back && button("back", options.back.go, { symbol: "previous" }, options.back.label),
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
       offer(game, "reset", () => game.startOver(), { symbol, isOff: isAtStart }, text(word)),
     ];
@@ -117,39 +123,29 @@
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
       run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend),
       hasClaims && tool("hint", () => game.hint(), "hint", hintWord, isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
-      hasClaims && !options.showsDeadEnds && declare,
+      hasClaims && !options.showsDeadEnds && !options.par && declare,
     ];
   };
 
   /* Return whether the third star is still to be earned, by the shortest win or by all the experiments. */
-  const lacksBonus = ({ won, run, shortest, experiments }) => experiments.open.length > 0 && !(won && run.length === shortest);
+  const lacksBonus = ({ won, run, shortest, experiments }) => !experiments.areFinished && !(won && run.length === shortest);
 
-  /* Return three stars, minus two for the gold ring, one for each wrong answer and one without the bonus, but at least one. */
+  /* Return three stars, minus two for the gold ring, one for a wrong guess and one without the bonus, but at least one. */
   const stars = (game) => {
-    const { wasGuided, hasGuessedWrongly, wrongReasons } = game;
-    const count = Math.max(1, 3 - 2 * wasGuided - hasGuessedWrongly - wrongReasons.size - lacksBonus(game));
+    const count = Math.max(1, 3 - 2 * game.wasGuided - game.hasGuessedWrongly - lacksBonus(game));
     const star = (place) => el(place < count ? "span.star.earned" : "span.star", {}, icon("star"));
     return el("span.stars", { role: "img", "aria-label": text("stars", { count }) }, [0, 1, 2].map(star));
   };
 
-  const hasNamedSafeguard = ({ proof, options, level }) => proof && options.isPuzzle && level.reasons?.length > 0;
-
-  /* Return the verdict on the stage. A player who has named the safeguard gets the stars there too. */
+  /* Return the verdict on the stage, and the invitation to the second round. */
   const stamp = (game) => {
     const { won, level } = game;
-    if (won) return el(".verdict", {}, won.harm || text("broken"));
-    const verdict = el(".verdict.held", {}, level.triumph || text("held"));
-    if (!hasNamedSafeguard(game)) return verdict;
-    const prize = stars(game);
-    Object.assign(prize.style, { justifyContent: "center", marginTop: "8px", fontSize: "clamp(30px, 7cqi, 48px)" });
-    return [verdict, prize];
+    const verdict = won ? el(".verdict", {}, won.harm || text("broken")) : el(".verdict.held", {}, level.triumph || text("held"));
+    return [verdict, secondRound(game, "invitation")];
   };
 
   const ending = (game) => {
-    const { won, proof, level, options, run, wrongReasons } = game;
-    const isNamed = hasNamedSafeguard(game);
-    const unguarded = proof && options.unguarded?.isNew() && button("unguarded", options.unguarded.go, { look: "primary" }, text("removeSafeguard"));
-    const onward = options.onward && button("onward", options.onward.go, { look: !unguarded && "primary", symbol: "next" }, options.onward.label);
+    const { won, proof, level, options, run, shortest } = game;
     const failure = (id) => {
       const { name, isGoal } = level.claims.find((claim) => claim.id === id);
       return text(isGoal ? "stuck" : "violated", { name });
@@ -158,20 +154,26 @@
     const isTold = level.goal && won?.harm; // the story has its own goal, and never mentions the claims
     const facts = won
       ? [text(run.length === 1 ? "wonInOne" : "wonIn", { count: run.length }), ...(isTold ? [] : won.claims.map(failure))]
-      : [text("checked", { count: proof.states.toLocaleString("en") }), assumes, wrongReasons.size > 0 && text("choseWrongly", { count: wrongReasons.size })];
-    const remark = game.message ?? (options.isPuzzle && game.wasGuided && !options.run && text("usedHint"));
-    const { shortest } = game;
+      : [text("checked", { count: level.search ? dsBoard.statesIn(level.search) : proof.states.toLocaleString("en") }), assumes];
+    const remark = game.message ?? (options.isPuzzle && game.wasGuided && !options.run && !options.par && text("usedHint"));
     const isScored = options.isPuzzle && !options.run && (proof || shortest);
-    const mayEarnStar = isScored && !game.wasGuided && lacksBonus(game);
+    const mayEarnStar = isScored && !game.wasGuided && lacksBonus(game) && game.experiments.list.length > 0;
     const shorter = mayEarnStar ? "starEitherWay" : "shorter";
     const record = isScored && (won ? text(run.length === shortest ? "shortest" : shorter, { count: shortest }) : mayEarnStar && text("anotherStar"));
     return [
-      el(".headline", {}, text(won ? "won" : isNamed ? "foundSafeguard" : "right"), isScored && !isNamed && stars(game)),
+      el(".headline", {}, text(won ? "won" : "right"), isScored && stars(game)),
       level.why && el(".said", {}, level.why),
       el(".facts", {}, [...facts, record, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
       remark && el(".remark", {}, remark),
-      el(".actions", {}, unguarded, onward, options.reading && button("reading", options.reading.go, {}, options.reading.label)),
+      dsBoard.exits(options, Boolean(game.workshop)),
     ];
+  };
+
+  /* Return the race against the model checker: a pip for each step of its win, filled as the player takes steps. */
+  const race = ({ run, options: { par } }) => {
+    const pip = (_, place) => el(place >= run.length ? "span.pace" : place < par ? "span.pace.used" : "span.pace.over");
+    const pips = Array.from({ length: Math.min(Math.max(par, run.length), MOST_PIPS) }, pip);
+    return el(".race", {}, el("span", {}, say("race", { par, count: run.length })), el("span.paces", { "aria-hidden": true }, pips));
   };
 
   /* Say that this run can't be won, without revealing whether another can. While the run still has an experiment to
@@ -187,7 +189,7 @@
   const guidance = (game) => {
     const { advice, isGuided, run } = game;
     if (advice?.verdict === "safe" && (isGuided || !run.job)) {
-      const isKnownBreakable = game.options.showsDeadEnds || game.hasGuessedWrongly;
+      const isKnownBreakable = game.options.showsDeadEnds || game.options.par || game.hasGuessedWrongly;
       if (!isGuided && !isKnownBreakable) return deadEnd(game);
       if (advice.isHopeless) return el(".remark", {}, text("noWay"));
       const rewind = offer(game, "rewind", () => game.rewind(), { look: "primary", symbol: "undo" }, text("rewind"));
@@ -220,7 +222,8 @@
       const normal = level.normalRun.length > 0 && button("normal", () => game.showNormalRun().play(), { symbol: "play" }, text("normalRun"));
       const prompt = el(".said", {}, el("b", {}, text(now.flying.length ? "begin" : "beginWithoutMail")));
       const guided = guidance(game);
-      return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), key(game), options.notice && el(".facts", {}, options.notice)];
+      const shortcut = options.isSolved && el(".actions", {}, secondRound(game));
+      return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || key(game), options.notice && el(".facts", {}, options.notice)];
     }
     if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale"))];
     const { effects, done } = now.event;
@@ -238,6 +241,7 @@
     const { scene, flying } = run.picture;
     const isOver = Boolean(won || proof);
     const { finale } = run.now;
+    const finalEnvelope = (message) => dsBoard.scriptedEnvelope(view, message, finale.event, () => game.act(() => game.deliverFinale()));
     const isFresh = run.frames.length === 1 && !run.job;
     view.draw({
       mode: "play",
@@ -247,13 +251,13 @@
       working: hasEnded ? undefined : (run.job ?? run.now).event?.node,
       isLively,
       buttons: isOver ? undefined : (node) => cardButtons(game, node),
-      envelope: finale ? (message) => finalEnvelope(game, message) : isOver ? undefined : (message) => envelope(game, message),
+      envelope: finale ? finalEnvelope : isOver ? undefined : (message) => envelope(game, message),
       goal: dsBoard.goalOf(game.level),
       stamp: hasEnded && stamp(game),
       note: hasEnded ? ending(game) : commentary(game),
       todo: run.job && todo(game),
       tools: tools(game, isOver),
-      experiments: !isOver && experiments.draw(run.now, () => game.draw()),
+      experiments: !isOver && (game.options.par ? race(game) : experiments.draw(run.now, () => game.draw())),
       badge: !hasEnded && !run.job && experiments.badge(run.now),
     });
     if (isLively && !run.job) experiments.flash(run.now, view.experiments);

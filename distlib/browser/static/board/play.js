@@ -29,7 +29,7 @@
       this.shortest = null; // the length of the shortest win, which is looked up after a puzzle's first win
       this.isGuided = this.wasGuided = this.wasNudged = this.awaitsApplause = this.hasGuessedWrongly = false;
       this.movesMade = 0; // including those that have been undone
-      this.wrongReasons = new Set(); // the wrong answers to "What saves it?" that the player has chosen
+      this.workshop = options.load && level.changes?.length > 0 ? new dsBoard.Workshop(this) : null;
     }
 
     /* The steps taken so far, as a link encodes them. */
@@ -90,7 +90,7 @@
     async applaud() {
       if (this.view.isInSight) this.view.bringIntoView();
       this.view.celebrate();
-      for (const [place, star] of this.view.stamp.querySelectorAll(".db-earned").entries()) {
+      for (const [place, star] of this.view.note.querySelectorAll(".db-earned").entries()) {
         const pop = { scale: [0, 1.6, 1], rotate: ["-90deg", "10deg", "0deg"] };
         if (!isStill()) star.animate(pop, { duration: 450, delay: 400 * (place + 1), fill: "backwards" }).onfinish = () => place === 2 && this.view.celebrate();
       }
@@ -241,7 +241,7 @@
 
     report() {
       this.awaitsApplause = true;
-      const detail = { isSolved: !this.wasGuided, run: this.steps };
+      const detail = { isSolved: !this.wasGuided, run: this.steps, harm: this.won?.harm };
       this.place.dispatchEvent(new CustomEvent("boardwon", { bubbles: true, detail }));
     }
 
@@ -325,10 +325,7 @@
     }
 
     startOver() {
-      if (this.won || this.proof) {
-        this.hasGuessedWrongly = false;
-        this.wrongReasons.clear();
-      }
+      if (this.won || this.proof) this.hasGuessedWrongly = false;
       this.run.truncate(0);
       this.proof = null;
       this.isGuided = this.wasGuided = false;
@@ -357,7 +354,8 @@
         this.message = dsBoard.el("b.remark", {}, text("tryFirst"));
         return undefined;
       }
-      const advice = await this.adviser.search("");
+      const { search } = this.level;
+      const [advice] = await Promise.all([this.adviser.search(""), search && this.view.showSearch(search)]);
       this.message = null;
       if (advice.verdict === "breakable") {
         const cost = isPuzzle && !this.hasGuessedWrongly && [text("lostStar"), " "];
@@ -365,7 +363,7 @@
         this.hasGuessedWrongly = true;
       }
       if (advice.verdict === "unknown") this.message = say("unknown", { count: advice.states.toLocaleString("en") });
-      if (advice.verdict !== "safe" || !(await this.askWhatSavesIt())) return undefined;
+      if (advice.verdict !== "safe") return undefined;
       this.proof = advice;
       this.run.job = null;
       try {
@@ -374,26 +372,6 @@
         this.report();
       }
       return undefined;
-    }
-
-    /* Ask until the player names the safeguard, and return true, or goes back to the board, and return false. */
-    async askWhatSavesIt() {
-      const { view, wrongReasons } = this;
-      const reasons = (this.options.isPuzzle && this.level.reasons) || [];
-      let chosen;
-      while (reasons.length && (!chosen || chosen.reason.objection)) {
-        if (this.waiting > 1) return false;
-        this.tell(say("chooseReason"));
-        const option = (reason, place) => ({ action: `reason ${place}`, content: dsBoard.reasonOf(reason, wrongReasons.has(reason)), reason });
-        const choice = view.choose(text("whatSavesIt"), reasons.map(option));
-        view.keepInView();
-        if (chosen) view.control(chosen.action).focus({ preventScroll: true }); // so that a screen reader reads the objection
-        chosen = await choice;
-        this.message = null;
-        if (!chosen) return false;
-        if (chosen.reason.objection) wrongReasons.add(chosen.reason);
-      }
-      return true;
     }
 
     /* Return the next move of the recovery and its outcome, or nothing if the recovery is complete. */
@@ -513,8 +491,11 @@
    * notice         a sentence to show before the first move
    * link           takes a run, and returns a promise of an address that shares it
    * onward         a button {label, go} to offer after a win
-   * reading        a second such button, which leads to the chapter
-   * unguarded      {go, isNew}: opens the puzzle with the same protocol but no safeguard, if that is still unsolved
+   * aside          a second such button
+   * load           takes the number of a change, and returns a promise of its level; this enables the second round
+   * isSolved       whether the second round is open from the start
+   * par            the length of the shortest win, if the player is to be told that there is one
+   * back           a button that leaves such a game at any time
    *
    * Once its consequences have been shown, a win dispatches the event "boardwon", whose detail says whether
    * it `isSolved` without hints. An experiment dispatches "boardticked", with the new `ticks`. */

@@ -6,7 +6,25 @@
   const [NARROW_PIXELS, WIDE_PIXELS] = [640, 960]; // as in board.css
   const TALLEST_PIXELS = 760; // the most that a narrow board's table is stretched to
   const CONFETTI = 36;
+  const VERDICT_MILLISECONDS = 1400;
   const [HEADER_PIXELS, FOOT_PIXELS] = [54, 6]; // the parts of the window that the board keeps clear of
+
+  /* Throw confetti from the middle of an element. */
+  dsBoard.confetti = (element) => {
+    if (isStill()) return;
+    for (let piece = 0; piece < CONFETTI; piece++) {
+      const scrap = el(".confetti", { "data-hue": piece % 6 });
+      const [angle, reach] = [2.4 * piece, (0.15 + 0.3 * (piece / CONFETTI)) * Math.min(element.offsetWidth, 600)];
+      const [x, y] = [reach * Math.cos(angle), 0.7 * reach * Math.sin(angle) - 30];
+      const flight = [
+        { translate: "0 0", easing: "cubic-bezier(.1, .8, .3, 1)" },
+        { translate: `${x}px ${y}px`, opacity: 1, offset: 0.45, easing: "ease-in" },
+        { translate: `${x}px ${y + 90}px`, rotate: `${300 + 20 * piece}deg`, opacity: 0 },
+      ];
+      element.prepend(scrap);
+      scrap.animate(flight, 1600).onfinish = () => scrap.remove();
+    }
+  };
 
   dsBoard.View = class {
     /* Build an empty board in `place`. `level` has the texts and the upper row, and `scene` names the nodes. */
@@ -44,7 +62,7 @@
     /* From now on, a press of any button brings the board onto the screen. */
     followClicks() {
       const follow = ({ target }) => {
-        if (!target.closest?.("[data-do]:not([data-do=onward], [data-do=reading])")) return;
+        if (!target.closest?.("[data-do]:not([data-do=onward], [data-do=aside])")) return;
         this.isPressed = true;
         if (this.player || target.closest("[data-do=normal], [data-do=replay]")) requestAnimationFrame(() => this.keepInView());
       };
@@ -99,6 +117,7 @@
     story() {
       const { story, keySentence } = this.level;
       if (!story) return null;
+      if (this.level.isChange) return el(".story", {}, el("span.rule", {}, story));
       const sentences = story.split(/(?<=\. |。)/);
       const key = Number.isInteger(keySentence) && sentences.at(keySentence);
       const [opening, ...rest] = sentences.map((sentence) => (sentence === key ? el("span.rule", {}, sentence) : sentence));
@@ -107,19 +126,7 @@
 
     /* Throw confetti from the verdict. */
     celebrate() {
-      if (isStill()) return;
-      for (let piece = 0; piece < CONFETTI; piece++) {
-        const scrap = el(".confetti", { "data-hue": piece % 6 });
-        const [angle, reach] = [2.4 * piece, (0.15 + 0.3 * (piece / CONFETTI)) * Math.min(this.stage.offsetWidth, 600)];
-        const [x, y] = [reach * Math.cos(angle), 0.7 * reach * Math.sin(angle) - 30];
-        const flight = [
-          { translate: "0 0", easing: "cubic-bezier(.1, .8, .3, 1)" },
-          { translate: `${x}px ${y}px`, opacity: 1, offset: 0.45, easing: "ease-in" },
-          { translate: `${x}px ${y + 90}px`, rotate: `${300 + 20 * piece}deg`, opacity: 0 },
-        ];
-        this.stamp.before(scrap);
-        scrap.animate(flight, 1600).onfinish = () => scrap.remove();
-      }
+      dsBoard.confetti(this.network);
     }
 
     /* Draw everything. The focus stays on the same button if that still exists, and otherwise moves to a likely one. */
@@ -172,7 +179,7 @@
 
     refocus() {
       if (document.activeElement !== document.body && !this.root.contains(document.activeElement)) return;
-      const likely = [".db-todo .db-primary", ".db-note .db-primary", "[data-do=replay]", ".db-toggle", "button.db-letter", ".db-card button", ".db-tools button"];
+      const likely = [".db-todo .db-primary", ".db-stamp .db-invitation", ".db-note .db-primary", "[data-do=replay]", ".db-toggle", "button.db-letter", ".db-card button", ".db-tools button"];
       const others = likely.map((selector) => this.root.querySelector(selector)).filter((one) => one?.offsetParent);
       (this.control(this.wanted) ?? others[0])?.focus({ preventScroll: true });
     }
@@ -211,6 +218,17 @@
     /* Tell a screen reader what the given elements say. */
     announce(...parts) {
       this.reader.textContent = parts.filter(Boolean).map((part) => part.innerText ?? part).join(" ");
+    }
+
+    /* Show the model checker's search over the stage, and return a promise that is fulfilled when it has gone. */
+    async showSearch(search) {
+      if (isStill()) return;
+      const { sheet } = this;
+      sheet.setAttribute("aria-label", text("checker"));
+      sheet.hidden = false;
+      await dsBoard.drawSearch(sheet, search, { isLively: true });
+      await dsBoard.sleep(VERDICT_MILLISECONDS);
+      sheet.hidden = true;
     }
 
     /* Ask the player to choose among options of the form {action, content}. Return the chosen one, or undefined. */
