@@ -11,7 +11,8 @@ from distlib.browser._board.changes import (
     essay,
     liar,
     photo,
-    scores,
+    scores_lease,
+    scores_lock,
     seat,
     shop,
     tickets,
@@ -19,5 +20,20 @@ from distlib.browser._board.changes import (
 )
 from distlib.browser._board.changes.change import Change
 
-_FAMILIES = (cover, coordinators, voters, shop, essay, scores, branches, tickets, seat, chat, audit, liar, photo)
+_FAMILIES = (
+    cover,
+    coordinators,
+    voters,
+    shop,
+    essay,
+    scores_lock,
+    scores_lease,
+    branches,
+    tickets,
+    seat,
+    chat,
+    audit,
+    liar,
+    photo,
+)
 CHANGES: dict[str, tuple[Change, ...]] = {name: own for family in _FAMILIES for name, own in family.CHANGES.items()}

@@ -213,7 +213,9 @@ class Scores(Story):
         )
 
 
-class _Locked(Scores):
+class Locked(Scores):
+    """The story of a lock that never expires."""
+
     title = "A page for two"
     story = _SETTING + "Only storing the score unlocks the cache."
     experiments = (
@@ -242,7 +244,7 @@ class _Locked(Scores):
     hint = "The cache is counting on the fan with the lock. Which fan could let it down, and how early?"
     why = (
         "The cache gave its lock to Ann, who left without fetching the score. Nothing else frees the lock, so Bob will "
-        "hear “Wait” forever. A lock needs a time limit, because its holder may disappear."
+        "hear “Wait” forever. Whoever holds a lock may disappear with it."
     )
     lock_button = "Wait an hour"
     when_time_passes = "An hour later, it is still locked, because this lock has no time limit."
@@ -258,7 +260,9 @@ class _Locked(Scores):
         return target == "r2" and isinstance(message, site.Wait)
 
 
-class _Leased(Scores):
+class Leased(Scores):
+    """The story of a lock that does expire."""
+
     title = "A page for two, for a while"
     story = _SETTING + "This lock is called a lease. Ann can walk off with it, and the cache will never be told."
     experiments = (
@@ -317,4 +321,4 @@ class _Leased(Scores):
         return None
 
 
-DISPLAYS: dict[str, Display] = {"a page for two": _Locked(), "a page for two, for a while": _Leased()}
+DISPLAYS: dict[str, Display] = {"a page for two": Locked(), "a page for two, for a while": Leased()}
