@@ -4,26 +4,34 @@ from __future__ import annotations
 
 from distlib.browser._board.changes import (
     audit,
+    bank_timeout,
     branches,
     chat,
-    coordinators,
     cover,
+    deaf_bank,
     essay,
+    in_doubt,
     liar,
+    one_yes,
     photo,
     scores_lease,
     scores_lock,
     seat,
     shop,
+    short_log,
     tickets,
-    voters,
+    vote_then_save,
 )
 from distlib.browser._board.changes.change import Change
 
 _FAMILIES = (
     cover,
-    coordinators,
-    voters,
+    one_yes,
+    short_log,
+    deaf_bank,
+    vote_then_save,
+    bank_timeout,
+    in_doubt,
     shop,
     essay,
     scores_lock,

@@ -79,6 +79,7 @@ class Payment(Banks):
     key_sentence = -1
     goal = "Make money vanish, or appear out of thin air."
     normal = HastyBanks.normal
+    triumph = "Every dollar is safe"
     bank_timer = "Time out: ask"
     shows_bank_memory = False
     """Whether the puzzle turns on a difference between a bank's memory and its disk."""
@@ -243,7 +244,6 @@ class DeafPayment(Payment):
         "A bank that missed the abort may vote yes, but a vote moves no money. The coordinator has the abort on disk "
         "and never changes it, so the bank hears the same answer when it asks."
     )
-    triumph = "Every dollar is safe"
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Decision) and step.is_ignored and not before:
@@ -268,7 +268,7 @@ class _ImpatientBank(Payment):
     hint = "A yes can still be in flight after its sender has timed out. What will the coordinator do with it?"
     why = (
         "A bank voted yes and then cancelled, but the coordinator counted that yes and committed. A yes is a promise, "
-        "so a bank that has given one must wait for the decision, however long it takes."
+        "and a timeout doesn’t release a bank from it."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:

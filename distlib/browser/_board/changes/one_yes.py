@@ -1,0 +1,143 @@
+"""Patches for the coordinator that commits after a single yes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.payments import (
+    AmountBank,
+    AmountCoordinator,
+    WithAmount,
+    is_yes,
+    same_outcome,
+)
+from distlib.browser._board.display import Happening
+from distlib.browser._board.displays.banks import OWNERS, state_of, tpc
+from distlib.browser._board.displays.payments import Payment
+from distlib.node import World
+from distlib.puzzles import banks as mistakes
+from distlib.puzzles import tpc as chapter
+
+
+def _unpromised(world: World) -> str:
+    """Name a bank that hasn't voted although the coordinator has committed."""
+    for bank, owner in OWNERS.items():
+        if state_of("coordinator", world) == tpc.COMMITTED and not state_of(bank, world):
+            return f"Committed, but {owner}’s bank hasn’t voted!"
+    return ""
+
+
+@dataclass(frozen=True)
+class _CountingCoordinator(tpc.Coordinator):  # type: ignore[misc]
+    """A coordinator that commits once it has received as many yes votes as there are banks."""
+
+    count: int = 0  # in memory; supports only one transfer
+
+    def on_vote(self, bank: str, transfer: str, answer: str) -> Any:
+        if transfer not in self.missing or answer == "no":
+            return super().on_vote(bank, transfer, answer)
+        node = replace(self, count=self.count + 1)
+        return node.decide(transfer, tpc.COMMITTED) if node.count == len(self.banks) else (node, ())
+
+
+class _Counting(Payment):
+    verdict = "The yes from {moved} counted twice, and {idle} had promised nothing."
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if name == "coordinator" and node.missing:
+            return [("", f"yes votes: {node.count}")]
+        return super().memory(name, node, changing)
+
+    def twist(self, step: Happening, before: str, after: str) -> str:
+        if not is_yes(step) or step.is_ignored:
+            return ""
+        if not after:
+            return "That’s one yes. It needs one more."
+        if all(state_of(bank, step.after) == tpc.IN_DOUBT for bank in OWNERS):
+            return "That’s two, so it commits. Luckily, both banks really have promised."
+        return "That’s two, so it commits. It never noticed that they were the same yes!"
+
+    def warning(self, world: World) -> str:
+        return _unpromised(world) or super().warning(world)
+
+
+class _EagerAmountCoordinator(AmountCoordinator, mistakes.EagerCoordinator):  # type: ignore[misc]
+    """A coordinator that commits after one yes, and includes each bank's amount in the announcement."""
+
+
+class _EagerWithAmount(WithAmount):
+    verdict = "{idle} promised nothing and cancelled, but one yes made {moved} commit."
+
+    def twist(self, step: Happening, before: str, after: str) -> str:
+        if before or after != tpc.COMMITTED:
+            return ""
+        if step.name in OWNERS:
+            return "“Commit” has overtaken “Prepare”, but it carries the amount, so the bank books the full $40."
+        return "One yes is still enough, so it commits without hearing from the other bank."
+
+    def warning(self, world: World) -> str:
+        if not state_of("coordinator", world):
+            for bank in OWNERS:
+                if state_of(bank, world) == tpc.ABORTED:
+                    return f"{self.name(bank)} has cancelled, and the coordinator has no idea!"
+        return _unpromised(world) or super().warning(world)
+
+
+_ONE_YES = (
+    Change(
+        title="Count to two",
+        symbol="check",
+        rule="The coordinator counts the yes votes as they arrive, and commits only when the count reaches two.",
+        hint="Two yes votes have arrived. Does that mean that two banks have voted? “Resend” may help.",
+        why=(
+            "The network delivered one yes twice, and a counter can’t tell a duplicate from a second bank. "
+            "Count voters, not votes."
+        ),
+        display=_Counting(),
+        arguments={"nodes": chapter.banks(2, coordinator=_CountingCoordinator), "crashes": 0},
+    ),
+    Change(
+        title="Wait for the other bank",
+        symbol="timer",
+        rule="After one bank’s yes, the coordinator waits for the other bank’s. If that takes too long, it aborts.",
+        why=(
+            "A bank votes yes only after saving the amount, and then it can’t back out. With a yes from each bank, "
+            "“Commit” can’t take either of them by surprise."
+        ),
+        display=Payment(),
+        arguments={"nodes": chapter.banks(2)},
+        rematch=(
+            Move("deliver customer"),
+            Move("deliver coordinator>p1 Prepare", "It votes yes. As in your old trick, Bob’s bank hears nothing."),
+            Move(
+                "deliver p1>coordinator Vote", "This yes used to be enough. Now the coordinator waits for Bob’s bank."
+            ),
+            Move("lose coordinator>p2 Prepare", "Bob’s bank never learns the amount, so it never votes."),
+            Move("timer coordinator", "The coordinator gives up waiting and aborts."),
+            Move("deliver coordinator>p2 Decision", "It doesn’t need to know the amount to cancel."),
+            Move("deliver coordinator>p1 Decision", "Alice keeps her $40. The payment failed, but nothing vanished."),
+        ),
+    ),
+    Change(
+        title="Put the amount in “Commit”",
+        symbol="send",
+        rule="One yes is still enough, but “Commit” now carries the amount, in case a bank has missed “Prepare”.",
+        hint="A bank that times out asks the other bank for news. What if that bank has never heard of the payment?",
+        why=(
+            "A bank that hasn’t voted is free to cancel, and this one did. “Prepare” does more than deliver the "
+            "amount: it asks for a promise, and a commit needs one from every bank."
+        ),
+        display=_EagerWithAmount(),
+        arguments={
+            "nodes": chapter.banks(2, coordinator=_EagerAmountCoordinator, bank=AmountBank),
+            "always": {"all or nothing": same_outcome},  # a bank may now commit without having prepared
+            "crashes": 0,
+        },
+    ),
+)
+
+
+CHANGES: dict[str, tuple[Change, ...]] = {"one yes": _ONE_YES}

@@ -1,0 +1,101 @@
+"""What the second rounds of the payment puzzles share: openings, checks and a commit that repeats the amount."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Any, Self
+
+from distlib.browser._board.changes.change import Move
+from distlib.browser._board.display import Happening, Label
+from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
+from distlib.browser._board.displays.payments import Payment
+from distlib.node import Map, Save, Send, Step, World
+from distlib.puzzles import tpc as chapter
+from distlib.runtimes.trace import Kind
+
+AMOUNTS = Map(p1=-1, p2=1)
+BOTH_VOTE = (Move("deliver customer"), Move("deliver coordinator>p1 Prepare"), Move("deliver coordinator>p2 Prepare"))
+
+
+def voting(coordinator: Any, bank: Any, *, counted: Sequence[str] = ()) -> dict[str, Any]:
+    """Return nodes of the given classes in the middle of the vote.
+
+    Both yes votes are in flight, unless some banks have been `counted`. Then the others have yet to receive `Prepare`.
+    """
+    nodes = chapter.banks(2, coordinator=coordinator, bank=bank)
+    del nodes["customer"]
+    counting, (*requests, timer) = nodes["coordinator"].on_begin("customer", TRANSFER, AMOUNTS)
+    start = {}
+    for name in counted or OWNERS:
+        start[name] = nodes[name].on_prepare("coordinator", TRANSFER, AMOUNTS[name])
+    for name in counted:
+        counting, _ = counting.on_vote(name, TRANSFER, "yes")
+        voter, effects = start[name]
+        start[name] = voter, tuple(effect for effect in effects if not isinstance(effect, Send))
+    unread = [request for request in requests if request.target not in start]
+    return {"nodes": nodes, "start": {"coordinator": (counting, (Save(Map()), *unread, timer)), **start}}
+
+
+class MidVote(Payment):
+    """The display of a game that starts with both yes votes in flight."""
+
+    goal = "Both banks have voted yes. Make money vanish or appear."
+
+
+def is_yes(step: Happening) -> bool:
+    """Return whether a step delivers a yes vote."""
+    return step.kind is Kind.DELIVER and isinstance(step.subject, tpc.Vote) and step.subject.answer == "yes"
+
+
+def ticks(banks: frozenset[str]) -> str:
+    """Return a checklist in which the given banks are ticked."""
+    return ", ".join(f"{owner} {'✓' if bank in banks else '?'}" for bank, owner in OWNERS.items())
+
+
+def same_outcome(world: World) -> bool:
+    """Check that no node has aborted the transfer if another has committed it."""
+    return not {tpc.COMMITTED, tpc.ABORTED} <= {state_of(name, world) for name in ("coordinator", *OWNERS)}
+
+
+@dataclass(frozen=True)
+class CommitWithAmount(tpc.Decision):  # type: ignore[misc]
+    """A decision to commit that repeats the bank's amount."""
+
+    amount: int
+
+
+@dataclass(frozen=True)
+class AmountCoordinator(tpc.Coordinator):  # type: ignore[misc]
+    """A coordinator that includes each bank's amount when it announces a commit."""
+
+    amounts: Map = Map()  # in memory; supports only one transfer
+
+    def on_begin(self, customer: str, transfer: str, amounts: Map) -> Step[Self]:
+        node, effects = super().on_begin(customer, transfer, amounts)
+        return replace(node, amounts=amounts), effects
+
+    def decide(self, transfer: str, state: str) -> Step[Self]:
+        node, (cancel, save, *tell) = super().decide(transfer, state)
+        if state == tpc.COMMITTED:
+            tell = [Send(bank, CommitWithAmount(transfer, state, self.amounts[bank])) for bank in self.banks]
+        return node, (cancel, save, *tell)
+
+
+class AmountBank(tpc.Bank):  # type: ignore[misc]
+    """A bank that takes the amount from `Commit` if it has no record of the transfer."""
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if not isinstance(message, CommitWithAmount):
+            return super().on_message(source, message)
+        log = Map({message.transfer: tpc.Entry(tpc.IN_DOUBT, message.amount)}) | self.log
+        return replace(self, log=log).settle(message.transfer, message.state)
+
+
+class WithAmount(Payment):
+    """Shows the amount on a `CommitWithAmount`."""
+
+    def message(self, message: Any) -> Label:
+        if isinstance(message, CommitWithAmount):
+            return Label("Commit", "good", "pay $40" if message.amount < 0 else "receive $40")
+        return super().message(message)

@@ -1,0 +1,298 @@
+"""Patches for the coordinator that keeps its aborts only in memory."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Any, Self
+
+from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.payments import (
+    AMOUNTS,
+    ticks,
+)
+from distlib.browser._board.display import Happening, Label
+from distlib.browser._board.displays.banks import OWNERS, TRANSFER, HastyBanks, state_of, tpc
+from distlib.browser._board.displays.payments import Payment, contradiction
+from distlib.node import Map, Message, Save, Send, SetTimer, Step, World
+from distlib.puzzles import banks as mistakes
+from distlib.puzzles import tpc as chapter
+from distlib.runtimes.trace import Kind
+
+_STARTED = "started"
+
+
+@dataclass(frozen=True)
+class _NumberedPrepare(tpc.Prepare):  # type: ignore[misc]
+    """A request to prepare that says which attempt it belongs to."""
+
+    attempt: int
+
+
+@dataclass(frozen=True)
+class _NumberedVote(tpc.Vote):  # type: ignore[misc]
+    """A vote that repeats the attempt of the request that it answers."""
+
+    attempt: int
+
+
+@dataclass(frozen=True)
+class _NumberingCoordinator(mistakes.ThriftyCoordinator):  # type: ignore[misc]
+    """A coordinator that starts a new attempt at every restart, and ignores votes from earlier attempts."""
+
+    log: Map = Map()  # on disk: the commits
+    attempt: int = 0  # on disk, beside the log
+
+    def on_start(self, saved: Map | None) -> Step[Self]:
+        saved = saved or Map(attempt=0)
+        node = replace(self, log=saved - {"attempt"}, attempt=saved["attempt"] + 1)
+        return node, (node.save(), *(Send(bank, tpc.Recover()) for bank in self.banks))
+
+    def save(self) -> Save:
+        return Save(self.log | {"attempt": self.attempt})
+
+    def on_begin(self, customer: str, transfer: str, amounts: Map) -> Step[Self]:
+        node, effects = super().on_begin(customer, transfer, amounts)
+        requests = [Send(bank, _NumberedPrepare(transfer, amounts[bank], self.attempt)) for bank in self.banks]
+        return node, (*requests, SetTimer(transfer, self.timeout)) if effects else ()
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if not isinstance(message, _NumberedVote):
+            return super().on_message(source, message)
+        return self.on_vote(source, message.transfer, message.answer) if message.attempt == self.attempt else (self, ())
+
+    def decide(self, transfer: str, state: str) -> Step[Self]:
+        node, effects = super().decide(transfer, state)
+        return node, tuple(node.save() if isinstance(effect, Save) else effect for effect in effects)
+
+
+class _NumberingBank(tpc.Bank):  # type: ignore[misc]
+    """A bank that copies the attempt of a request into its vote."""
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if not isinstance(message, _NumberedPrepare):
+            return super().on_message(source, message)
+        node, effects = self.on_prepare(source, message.transfer, message.amount)
+        return node, tuple(
+            Send(source, _NumberedVote(message.transfer, each.message.answer, message.attempt))
+            if isinstance(each, Send)
+            else each
+            for each in effects
+        )
+
+
+def _after_abort(coordinator: Any, bank: Any, saved: Map, yes: Any) -> dict[str, Any]:
+    """Return a game that starts with both banks' yes votes and the coordinator's aborts in flight.
+
+    `coordinator` is the class of a coordinator that starts from `saved`, and `bank` is the class of the banks.
+    """
+    nodes = chapter.banks(2, coordinator=coordinator, bank=bank)
+    restarted, effects = nodes["coordinator"].on_start(saved)
+    saves = [effect for effect in effects if isinstance(effect, Save)] or [Save(saved)]
+    aborts = [Send(name, tpc.Decision(TRANSFER, tpc.ABORTED)) for name in OWNERS]
+    start = {"coordinator": (restarted, (*saves, *aborts))}
+    for name in OWNERS:
+        log = Map({TRANSFER: tpc.Entry(tpc.IN_DOUBT, AMOUNTS[name])})
+        start[name] = replace(nodes[name], log=log), (Save(log), Send("coordinator", yes))
+    return {"nodes": nodes, "start": start, "timers": 0}
+
+
+class _AfterAbort(Payment):
+    """The display of a game that starts after an abort, with a duplicate of Alice's request in flight."""
+
+    def message(self, message: Any) -> Label:
+        label = super().message(message)
+        return label._replace(detail="duplicate") if isinstance(message, tpc.Begin) else label
+
+
+class _Numbered(_AfterAbort):
+    goal = HastyBanks.goal
+    verdict = "{idle} obeyed the old “Abort”, and {moved} obeyed the new “Commit”."
+
+    def message(self, message: Any) -> Label:
+        label = super().message(message)
+        is_numbered = isinstance(message, _NumberedPrepare | _NumberedVote)
+        return label._replace(detail=f"attempt {message.attempt}") if is_numbered else label
+
+    def disk(self, name: str, saved: Any) -> str:
+        return super().disk(name, saved) or (f"attempt {saved['attempt']}" if saved and "attempt" in saved else "")
+
+    def twist(self, step: Happening, before: str, after: str) -> str:
+        match step.subject:
+            case tpc.Begin() if not step.is_ignored:
+                return "It has forgotten this payment, so it calls another vote: attempt 2."
+            case _NumberedVote(attempt=1):
+                return "This yes is from attempt 1, so it no longer counts."
+            case _NumberedVote() if (before, after) == ("", tpc.COMMITTED):
+                return "That makes two fresh yes votes, so it commits a payment that it has already aborted!"
+            case _NumberedPrepare() if after == tpc.IN_DOUBT:
+                return "It hasn’t heard “Abort”, so it sends a fresh yes for attempt 2."
+            case _NumberedPrepare() if after == tpc.ABORTED:
+                return "It has cancelled, so this time it votes no."
+            case tpc.Decision() if (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
+                return "“Abort” carries no attempt number, so the bank obeys it and cancels its half."
+        return ""
+
+    def warning(self, world: World) -> str:
+        if not state_of("coordinator", world):
+            return "The coordinator aborted, crashed and forgot."
+        return contradiction(world) or super().warning(world)
+
+
+@dataclass(frozen=True)
+class _Acknowledgement(Message):
+    """A bank's report that it has logged an abort."""
+
+    transfer: str
+
+
+class _AcknowledgingBank(tpc.Bank):  # type: ignore[misc]
+    """A bank that acknowledges every abort."""
+
+    def on_decision(self, source: str, transfer: str, state: str) -> Step[Self]:
+        node, effects = super().on_decision(source, transfer, state)
+        is_due = source == "coordinator" and state == tpc.ABORTED
+        return node, (*effects, Send(source, _Acknowledgement(transfer))) if is_due else effects
+
+
+@dataclass(frozen=True)
+class _TidyCoordinator(tpc.Coordinator):  # type: ignore[misc]
+    """A coordinator that logs an abort, and erases it once every bank has acknowledged it."""
+
+    log: Map = Map()  # on disk: the commits, and the aborts that a bank has yet to acknowledge
+    acknowledged: frozenset[str] = frozenset()  # in memory; supports only one transfer
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if not isinstance(message, _Acknowledgement):
+            return super().on_message(source, message)
+        if self.log.get(message.transfer) != tpc.ABORTED:
+            return self, ()
+        acknowledged = self.acknowledged | {source}
+        if acknowledged != {*self.banks}:
+            return replace(self, acknowledged=acknowledged), ()
+        log = self.log - {message.transfer}
+        return replace(self, log=log, acknowledged=frozenset()), (Save(log),)
+
+
+class _Tidy(_AfterAbort):
+    goal = "Get the coordinator to commit the aborted payment."
+
+    def message(self, message: Any) -> Label:
+        if isinstance(message, _Acknowledgement):
+            return Label("Got it", detail="I’ve cancelled")
+        return super().message(message)
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if name == "coordinator" and node.acknowledged:
+            return [("got it", ticks(node.acknowledged))]
+        return super().memory(name, node, changing)
+
+    def twist(self, step: Happening, before: str, after: str) -> str:
+        match step.subject:
+            case _ if step.kind is Kind.START:
+                return "The abort is still there, so your old trick has failed." if after else ""
+            case tpc.Decision():
+                return "It has cancelled its half for good, and acknowledges the abort."
+            case _Acknowledgement() if before and not after:
+                return "Both banks have acknowledged the abort, so it erases its only record of the payment."
+            case _Acknowledgement() if before:
+                return "It keeps the abort on disk until the other bank has acknowledged it too."
+            case _Acknowledgement():
+                return "It has already erased the abort."
+            case tpc.Begin() if step.is_ignored:
+                return "It still has a record of this payment, so it ignores the duplicate. You can resend it later."
+            case tpc.Begin():
+                return "It has no record of this payment, so it takes the duplicate for a new one and calls a vote."
+            case tpc.Prepare():
+                return "It has cancelled, so this time it votes no."
+            case tpc.Vote(answer="yes") if step.is_ignored:
+                return "It isn’t waiting for this vote right now. You can resend it later."
+            case tpc.Vote(answer="yes") if after == tpc.COMMITTED:
+                return "That makes two stale yes votes, so it commits a payment that both banks have cancelled!"
+            case tpc.Vote(answer="yes"):
+                return "This yes is stale, because that bank has since cancelled, but the coordinator counts it!"
+        return ""
+
+    def warning(self, world: World) -> str:
+        if not state_of("coordinator", world):
+            return "The coordinator has erased the abort."
+        is_opening = all(state_of(bank, world) == tpc.IN_DOUBT for bank in OWNERS)
+        return "The votes were late, so the coordinator aborted." if is_opening else super().warning(world)
+
+
+class _JournalCoordinator(mistakes.ThriftyCoordinator):  # type: ignore[misc]
+    """A coordinator that logs the start of a transfer, and counts it as aborted if a restart finds no commit."""
+
+    def on_start(self, saved: Map | None) -> Any:
+        if saved:
+            saved = Map({transfer: tpc.ABORTED if state == _STARTED else state for transfer, state in saved.items()})
+        return super().on_start(saved)
+
+    def on_begin(self, customer: str, transfer: str, amounts: Map) -> Step[Self]:
+        node, effects = super().on_begin(customer, transfer, amounts)
+        if not effects:
+            return node, ()
+        log = self.log | {transfer: _STARTED}
+        return replace(node, log=log), (Save(log), *effects)
+
+
+_SHORT_LOG = (
+    Change(
+        title="Count only fresh votes",
+        symbol="ticket",
+        rule="Each restart begins a new, numbered attempt at voting. A yes from an earlier attempt doesn’t count.",
+        hint="The old yes votes are harmless now. What else is left over from attempt 1?",
+        why=(
+            "The votes were fresh, but the old “Abort” was still in flight, and a bank obeyed it after voting yes "
+            "again. The coordinator can’t take back a decision by forgetting it."
+        ),
+        display=_Numbered(),
+        arguments={
+            **_after_abort(_NumberingCoordinator, _NumberingBank, Map(attempt=1), _NumberedVote(TRANSFER, "yes", 1)),
+            "crashes": 0,
+        },
+    ),
+    Change(
+        title="Save aborts, then tidy up",
+        symbol="check",
+        rule="The coordinator writes each abort to disk, and erases it only when both banks have acknowledged it.",
+        hint="Once the abort has been erased, how would the coordinator recognize Alice’s request, or an old yes?",
+        why=(
+            "Both banks were done with the payment, but the network wasn’t. With the abort erased, a duplicate "
+            "request looked new, and two stale yes votes committed it."
+        ),
+        display=_Tidy(),
+        arguments={
+            **_after_abort(
+                _TidyCoordinator, _AcknowledgingBank, Map({TRANSFER: tpc.ABORTED}), tpc.Vote(TRANSFER, "yes")
+            ),
+            "crashes": {"coordinator": 1},
+        },
+    ),
+    Change(
+        title="Save the request instead",
+        symbol="disk",
+        rule="Aborts still stay in memory, but the coordinator writes “started” to disk before it calls a vote.",
+        why=(
+            "After a crash, “started” without “commit” can only mean abort, so the coordinator never calls a second "
+            "vote. That one record does the same job as saving the abort."
+        ),
+        display=Payment(),
+        arguments={"nodes": chapter.banks(2, coordinator=_JournalCoordinator)},
+        rematch=(
+            Move("deliver customer"),
+            Move("deliver coordinator>p1 Prepare"),
+            Move("deliver coordinator>p2 Prepare"),
+            Move("timer coordinator", "The coordinator aborts, in memory only. Its disk just says “started”."),
+            Move("crash coordinator", "Your old trick: the crash erases the abort."),
+            Move("start coordinator", "It finds “started” but no “commit”, so it counts the payment as aborted."),
+            Move("deliver customer", "This time it recognizes the duplicate, and ignores it."),
+            Move("deliver p1>coordinator Vote", "There’s no second vote, so this stale yes counts for nothing."),
+            Move("deliver coordinator>p1 Decision", "It cancels its half."),
+            Move("deliver coordinator>p2 Decision", "Both banks have cancelled, and the abort never touched the disk."),
+        ),
+    ),
+)
+
+
+CHANGES: dict[str, tuple[Change, ...]] = {"a short log": _SHORT_LOG}
