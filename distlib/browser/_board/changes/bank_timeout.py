@@ -135,7 +135,7 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Take the yes back first",
         symbol="undo",
-        rule="A bank that times out asks to withdraw its yes, and cancels only once the coordinator has crossed it out.",
+        rule="A bank that times out asks to withdraw its yes, and cancels only when the coordinator crosses it out.",
         why=(
             "The coordinator crossed out the yes but kept the vote open, so a duplicate of that yes counted again. "
             "Before it lets a bank go, it must abort the whole payment."
