@@ -75,10 +75,12 @@ class _Versions(Photo):
     def outlook(self, world: World) -> tuple[str, str]:
         phone: Any = world.nodes["a"]
         laptop: Any = world.nodes["b"]
+        if phone.data.value and laptop.data.value:
+            return "Both devices have the photo, and Ann wants it gone.", "good"
         if not phone.covers(Map(a=2)):
             return super().outlook(world)
         if laptop.data.value:
-            return "The phone is at version 2, but the laptop still has the photo.", "wait"
+            return "The laptop still has its old copy.", "wait"
         return "The photo is gone from both devices.", "good"
 
 
@@ -116,7 +118,7 @@ class _SharedTombstone(Photo):
 
 
 class _Acknowledgement(_SharedTombstone):
-    cause = "Both devices had deleted the photo, but an old sync still carried it."
+    cause = "An old sync was still carrying the photo."
 
     def explain(self, step: Happening) -> str:
         if step.name != "a" or isinstance(step.subject, str) or not _is_tombstone(step.subject.data):
@@ -128,7 +130,7 @@ class _Acknowledgement(_SharedTombstone):
 
 class _GracePeriod(_SharedTombstone):
     cause = "An old copy outlasted the tombstone."
-    timers: ClassVar = {**Photo.timers, "expire": "30 days pass"}
+    timers: ClassVar = {**Photo.timers, "expire": "Skip 30 days"}
 
     def explain(self, step: Happening) -> str:
         if step.subject == "expire":
@@ -142,10 +144,10 @@ _PATCHES = (
     Change(
         title="Number the changes",
         symbol="ticket",
-        rule="The tombstone is still dropped, but each change gets a version number, and the higher one wins a sync.",
+        rule="The phone still drops the tombstone, but gives each change a version number. The higher version wins.",
         why=(
             "The phone forgets the photo but remembers that it is at version 2, so a copy from version 1 is always "
-            "stale. One counter does the work of any number of tombstones."
+            "stale. That one number does the tombstone’s job."
         ),
         display=_Versions(),
         arguments={"nodes": deletion(_VersionedReplica)},
@@ -156,7 +158,7 @@ _PATCHES = (
             Move("timer a update", "Taking the photo was version 1, so deleting it is version 2."),
             Move("timer a gossip", "The phone drops its tombstone, just as before. All it keeps is the number."),
             Move("timer b gossip", "Here comes the laptop’s old copy, as helpful as ever."),
-            Move("deliver b>a", "Version 1? The phone is at version 2, so it ignores the photo."),
+            Move("deliver b>a", "Version 1 is no match for version 2."),
             Move(
                 "deliver a>b State(data LwwRegister(value nothing",
                 "Even an empty sync wins with a higher number. The party never happened.",
@@ -164,7 +166,7 @@ _PATCHES = (
         ),
     ),
     Change(
-        title="Keep it for 30 days",
+        title="Wait for 30 days",
         symbol="timer",
         rule="The phone keeps the tombstone for 30 days, and sends it with every sync until then.",
         why=(
@@ -178,7 +180,7 @@ _PATCHES = (
     Change(
         title="Wait for the laptop",
         symbol="laptop",
-        rule="The phone sends the tombstone with every sync, and drops it only when the laptop has synced it back.",
+        rule="The phone sends the tombstone with every sync, and keeps it until the laptop sends it back as proof.",
         why=(
             "Both devices had seen the tombstone, but an older sync was still in flight with the photo inside. "
             "The network holds copies too, and it never acknowledges anything."

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Move
-from distlib.browser._board.display import Entry
 from distlib.browser._board.displays.scores import FANS, Scores, site
 from distlib.node import CancelTimer, Send, World
 
@@ -66,15 +64,13 @@ class ChangedScores(Scores):
         cache: Any = world.nodes["cache"]
         return FANS.get(cache.holder, "")
 
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        node: Any = world.nodes[name]
-        refused = sorted(node.refused) if name == "cache" and node.leases else ()
-        return [Entry(FANS[fan], "refused", 3) for fan in refused] or None
+    def entries(self, name: str, world: World) -> None:
+        return None  # beside the lock's button, a list of refused fans would crowd the cache's card
 
     def outlook(self, world: World) -> str:
         nodes: Any = world.nodes
         if nodes["cache"].pages:
-            return "The score is cached, so Bob can get it. Try “Undo”."
+            return "The cache has the score, so Bob can get it."
         if self.holder(world) == "Bob":
             return "Bob has been sent to fetch the score himself."
         if not self.holder(world):

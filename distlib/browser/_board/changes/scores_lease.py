@@ -89,9 +89,6 @@ class _Expiring(ChangedScores):
 class _Unfilled(_Expiring):
     triumph = "Saved by the lease again"
 
-    def entries(self, name: str, world: World) -> None:
-        return None
-
     def harm(self, world: World) -> str:
         return ""
 

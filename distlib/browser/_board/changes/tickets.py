@@ -148,6 +148,9 @@ class _CheckedTickets(_OneShotTickets):
         stake = super().stake(world)
         if stake.tone == "good" and not _holder_is_up_to_date(world):
             return stake._replace(note="The answer in flight to Bob is now stale.", tone="wait")
+        ann: Any = world.nodes["ann"]
+        if stake.tone == "good" and ann.waits_for(_Check, 1):
+            return stake._replace(note="Ann has read 0, and is checking her lease.")
         return stake
 
     def message(self, message: Any) -> Label:
@@ -185,6 +188,15 @@ class _LastReaderTickets(_OneShotTickets):
         if name == "disk":
             return Label(f"last read by {node.reader.title()}" if node.reader else "not read yet")
         return super().status(name, world)
+
+    def stake(self, world: World) -> Stake:
+        tally: Any = world.nodes["disk"]
+        stake = super().stake(world)
+        if not tally.reader:
+            return stake._replace(note="Ann’s lease has expired, and both are about to read.")
+        if not tally.writes:
+            return stake._replace(note=f"{tally.reader.title()} read last, so only {tally.reader.title()} may write.")
+        return stake
 
     def value_read(self, name: str, world: World) -> int | None:
         desk: Any = world.nodes[name]
@@ -228,7 +240,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Check the lease first",
             symbol="lock",
-            rule="Just before writing, Ann and Bob each ask the lock, “Still mine?” They write only if it says yes.",
+            rule="Just before writing, Ann and Bob check with the lock that their lease hasn’t expired.",
             hint="How long does “Still yours” stay true?",
             why=(
                 "Ann’s lease was valid when the lock answered, but it expired before her write arrived. However late "
@@ -241,18 +253,18 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Trust the last reader",
             symbol="person",
             rule="The tally remembers who read it last, and refuses a write from anyone else.",
-            hint="You can deliver a message twice. Could Bob become the last reader without learning anything new?",
+            hint="“Resend” delivers a message twice. Could Bob become the last reader again with his write in flight?",
             why=(
                 "A duplicate of Bob’s read made him the last reader again, but his write came from the first answer. "
-                "The tally knew who had asked last, and not what he had seen."
+                "The tally knew who had asked last, but not what he had seen."
             ),
             display=_LastReaderTickets(),
             arguments=_both_are_reading(),
         ),
         Change(
-            title="Note tokens on reads too",
+            title="Note the reader’s token",
             symbol="shield",
-            rule="Once the tally has answered a read, it refuses anything that has a lower token.",
+            rule="The tally notes the token on each read, and refuses lower tokens from then on.",
             why=(
                 "Bob’s read fences off Ann’s token, so she can’t change the tally behind his back. That prevents lost "
                 "updates, although a retry can still count a sale twice."
@@ -267,12 +279,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("timer lock"),
                 Move("deliver bob>lock Acquire"),
                 Move("deliver lock>bob Granted"),
-                Move("deliver bob>disk Read", "Bob reads 0, just as Ann did, but this time the tally notes his token."),
-                Move("timer ann 0", "Ann has no idea that her lease has expired, and sends her write."),
-                Move("deliver ann>disk Write", "Last time, this write slipped in. Now token 1 is fenced off."),
-                Move("deliver disk>ann Refused", "Ann’s sale wasn’t accepted, so she asks for the lock to try again."),
-                Move("deliver disk>bob Count", "Bob hears that the tally is 0, and it still is."),
-                Move("timer bob 0", "Here comes the write that erased Ann’s sale last time."),
+                Move("deliver bob>disk Read", "It answers 0, as it did for Ann, but now it notes his token."),
+                Move("timer ann 0", "She has no idea that her lease has expired."),
+                Move("deliver ann>disk Write", "In round 1, this write slipped in. Now it bounces off."),
+                Move("deliver disk>ann Refused", "Her sale isn’t lost: she knows that she must try again."),
+                Move("deliver disk>bob Count", "That’s still true, because Ann’s write was refused."),
+                Move("timer bob 0", "Here comes the write that erased a sale in round 1."),
                 Move("deliver bob>disk Write", "It finds nothing to erase: one sale accepted, one sale on the tally."),
             ),
         ),

@@ -36,8 +36,8 @@ class Photo(Story):
     title = "Back from the dead"
     story = (
         "Ann is about to take a photo that she’ll regret. “Sync” sends what one device has to the other. Deleting the "
-        "photo leaves a “deleted” note on the phone, called a tombstone, which keeps old copies out. To save space, "
-        "the phone’s next “Sync” drops the tombstone instead of sending it."
+        "photo leaves a note, called a tombstone, that keeps old copies out. To save space, the phone’s next “Sync” "
+        "drops the tombstone instead of sending it."
     )
     goal = "Bring the deleted photo back to Ann’s phone."
     normal = "As long as the phone has its tombstone, the laptop’s old copy can’t get back in."
@@ -63,7 +63,7 @@ class Photo(Story):
     hint = "Without its tombstone, how would the phone tell a deleted photo from a new one?"
     why = (
         "The phone dropped its tombstone without telling the laptop. When the laptop sent its old copy, the phone "
-        "took it for a new photo. A tombstone must be kept until every device has seen it."
+        "took it for a new photo. Nothing was left to say that Ann had deleted it."
     )
     cause = "The laptop helpfully restored what Ann deleted."
     """What the stake says once the photo is back."""

@@ -26,8 +26,8 @@ class Tickets(Story):
     title = "A lock with fencing tokens"
     story = (
         "Ann and Bob each add a ticket sale to a tally: take the lock, read the tally, add 1, and write it back. The "
-        "lock is a lease, which means that it can expire. Leases are numbered in order, and the number is called a "
-        "fencing token. The tally refuses a write if it has already accepted one with a higher token."
+        "lock is a lease, so it can expire. Each new lease has a higher number, its fencing token. The tally refuses "
+        "a write if it has accepted one with a higher token."
     )
     goal = "Make the tally lose a sale that it has accepted."
     normal = "When nothing fails, Ann and Bob take turns, and the tally reaches 2."
@@ -53,7 +53,7 @@ class Tickets(Story):
     hint = "Ann and Bob must both read the same number. When does the tally start to refuse the older token?"
     why = (
         "Both read the same number, so the second write erased the first: a lost update. The expired token still "
-        "worked because the tally compares fencing tokens only with those of earlier writes."
+        "worked, because no write with a higher token had arrived yet."
     )
     top = ("ann", "bob")
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Tally"}
@@ -193,8 +193,10 @@ def _explain_lock(step: Happening) -> str:
             return f"{holder} still holds the lease, so {str(step.source).title()} will have to retry."
         case office.Acquire() if old.holder:
             return f"{holder} already holds the lease, so the lock repeats token {old.token}."
+        case office.Acquire() if new.token == 1:
+            return f"{new.holder.title()} gets a lease with fencing token 1. You may expire one lease per game."
         case office.Acquire():
-            return f"{new.holder.title()} gets a lease with fencing token {new.token}. You can expire it at any time."
+            return f"{new.holder.title()} gets the next lease, with fencing token {new.token}."
         case "over" if old.holder:
             return f"The lock is free again. Nobody tells {holder}, who carries on regardless."
     return f"{holder} hands the lock back." if old.holder != new.holder else "That lease had already ended."
