@@ -8,7 +8,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.audit import Audit
+from distlib.browser._board.displays.audit import Audit, given_answers
 from distlib.node import Map, Message, Send, Step, World
 from distlib.transactions.isolation import runs
 from distlib.transactions.isolation.mistakes import ForgetfulShard
@@ -184,18 +184,21 @@ class _Rechecked(Audit):
     def explain(self, step: Happening) -> str:
         (auditor,) = step.before.of(_RecheckingReader)
         if isinstance(step.subject, Ok) and not auditor.values:
-            return "This answer arrived first, so this is the bank that the auditor will ask again."
+            return "This answer arrived first, so it is the one that will be double-checked."
         if isinstance(step.subject, Ok) and not auditor.doubted:
-            return "The auditor trusts this answer because it arrived last, and asks the other bank again."
+            return "It trusts this answer because it arrived last, and asks the other bank again."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         (auditor,) = world.of(_RecheckingReader)
-        if not auditor.doubted:
-            answers = {*auditor.values.values(), *(each.value for *_, each in world.in_flight if isinstance(each, Ok))}
-            is_mixed = OPENING in answers and len(answers) > 1
+        if not (answers := given_answers(world)):
+            return stake._replace(note="Bob’s bank is already making the auditor wait.")
+        if not auditor.values:
+            is_mixed = OPENING in answers.values() and len({*answers.values()}) > 1
             return stake._replace(note="The answers don’t make $200. Which should arrive first?") if is_mixed else stake
+        if not auditor.doubted:
+            return stake._replace(note="The double-check starts once both answers are in.", tone="wait")
         if read_finished(world):
             return stake
         return stake._replace(note="The audit ends when the double-check comes back.", tone="wait")
@@ -221,29 +224,32 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Postdate the payment",
             symbol="timer",
-            rule="Once a bank has answered, it has the payment dated after the audit. Answers omit such payments.",
+            rule="If a bank has already answered, the payment is dated after the audit, and both answers leave it out.",
             why=(
-                "The payment has one timestamp, so both banks put it on the same side of the audit. Each keeps its old "
-                "balance to answer with, and the auditor needs no locks. This is a snapshot read."
+                "The payment has one date, or timestamp, so both banks put it on the same side of the audit. "
+                "Each keeps its old balance to answer with. This is a snapshot read."
             ),
             display=_Postdated(),
             arguments={"nodes": runs.shards()},
             rematch=(
                 Move("deliver writer>y Prepare"),
                 Move("deliver y>writer"),
-                Move("deliver reader>x", "Your old trick: Alice’s bank answers $100 before it hears of the payment."),
-                Move("deliver writer>x Prepare", "It gets ready, on one condition: date the payment after the audit."),
-                Move("deliver x>writer", "The app puts that date on both “Commit” messages."),
-                Move("deliver writer>y Commit", "Bob now has $110. Last time, this was where the audit went wrong."),
-                Move("deliver reader>y", "But the $10 is dated after the audit, so Bob’s bank answers $100."),
-                Move("deliver x>reader", "The auditor writes down Alice’s $100."),
-                Move("deliver y>reader", "$100 + $100. The payment slipped right past, and the total is still exact."),
+                Move("deliver reader>x"),
+                Move("deliver x>reader"),
+                Move(
+                    "deliver writer>x Prepare", "It has already answered $100, so it asks for a date after the audit."
+                ),
+                Move("deliver x>writer", "It puts that date on both “Commit” messages."),
+                Move("deliver writer>x Commit", "Alice is down to $90, so the auditor’s $100 is stale."),
+                Move("deliver writer>y Commit", "Bob now has $110. Will the auditor count the $10 twice?"),
+                Move("deliver reader>y", "The $10 is dated after the audit, so it answers with the old $100."),
+                Move("deliver y>reader", "The payment went through mid-audit, and the total is still exact."),
             ),
         ),
         Change(
             title="Double-check an answer",
             symbol="lens",
-            rule="The first answer to arrive may be stale, so once both are in, the auditor asks that bank again.",
+            rule="Once both answers are in, the auditor double-checks the one that arrived first, as it may be stale.",
             why=(
                 "The answer that arrives first needn’t be the one that was given first. You delayed the stale answer, "
                 "so the auditor trusted it and double-checked the wrong bank."

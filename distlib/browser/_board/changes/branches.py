@@ -7,49 +7,66 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.branches import Branches, adds_up, snapshot
+from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.displays.branches import Branches, adds_up, money_in_flight, snapshot
 from distlib.node import World
 
 checkpointing: Any = import_module("distlib.fault_tolerance.checkpointing")
 mistakes: Any = import_module("distlib.fault_tolerance.checkpointing.mistakes")
 
 
-class _Reordered(Branches):
+class _Sabotaged(Branches):
+    """Branches whose count can go wrong before the last of them has counted."""
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        branches = world.of(snapshot.Branch)
+        total = snapshot.adds_up(world) + sum(branch.balance for branch in branches if branch.recorded is None)
+        if self.harm(world) or money_in_flight(world) or total == sum(branch.balance for branch in branches):
+            return stake
+        return stake._replace(note="It’s going wrong! Now get every branch to count.")
+
+
+class _Reordered(_Sabotaged):
     """The branches on links that may reorder messages, with Leeds's payment as the only one."""
+
+    goal = "Fool the audit, using only Leeds’s $10 payment."
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
-        branch = self.name(step.name)
         match step.subject:
             case snapshot.Money(amount=amount):
                 payer: Any = step.before.nodes[str(step.source)]
                 is_counted_by_payer = payer.recorded == payer.balance + amount
                 is_counted_by_payee = node.recorded is None or step.source in node.awaiting_marker
                 if is_counted_by_payer and is_counted_by_payee:
-                    return f"The ${amount} overtook “Counted”! Its payer has counted it, and {branch} counts it too."
+                    return f"The ${amount} overtook “Counted”! Leeds has counted it, and York will count it too."
                 if not (is_counted_by_payer or is_counted_by_payee):
-                    return f"“Counted” overtook the ${amount}! {branch} assumes that the payer counted it. Nobody did."
-            case (_, amount) if node.recorded is not None:
-                return f"{branch} has already counted this ${amount}, and sent it after “Counted”."
+                    return f"“Counted” overtook the ${amount}! York assumes that Leeds counted it, but nobody did."
+            case (_, amount) if node.recorded is None:
+                return f"No branch has the ${amount} now, and a later message may overtake it."
+            case (_, amount):
+                return f"It has already counted this ${amount}, and sends it after “Counted”."
         return super().explain(step)
 
 
-class _Greedy(Branches):
+class _Greedy(_Sabotaged):
     """The branches that never stop catching payments."""
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        return super().status(name, world) if node.recorded is None else Label("still catching", "wait")
+        is_catching = node.recorded is not None and name != "a"  # no branch pays Leeds
+        return Label("catching payments", "wait") if is_catching else super().status(name, world)
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
-        branch = self.name(step.name)
         match step.subject:
             case snapshot.Money(amount=amount) if node.recorded is not None and step.source not in node.awaiting_marker:
-                return f"{branch} adds the ${amount} to its count, although the payer has counted it already!"
-            case snapshot.Marker() if node.recorded is not None:
-                return f"{branch} has counted already, and keeps catching payments."
+                return f"It adds the ${amount} to its count, although the payer has counted it already!"
+            case snapshot.Marker() if node.recorded is None:
+                return f"It counts its ${node.balance}, and will catch every payment from now on."
+            case snapshot.Marker():
+                return "It has counted already, so this changes nothing."
         return super().explain(step)
 
 
@@ -62,7 +79,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Put nobody in charge",
             symbol="crown",
-            rule="Leeds no longer runs the audit. Any branch may start the count, even if another has already started.",
+            rule="Any branch may start the count, not just Leeds, even if another branch has already started one.",
             why=(
                 "Each branch still counts once and then says “Counted”, so rival starts merge into one snapshot. "
                 "Putting a branch in charge only settles when to count and where to send the results."
@@ -70,10 +87,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             display=Branches(),
             arguments={"nodes": {name: replace(node, looks=0.0) for name, node in _NODES.items()}},
             rematch=(
-                Move("timer b c", "York sends Hull $20, and Sid rubs his hands."),
-                Move("timer c look", "Hull starts a count of its own, without the $20."),
-                Move("timer a look", "Leeds knows nothing of that, and starts a rival count."),
-                Move("deliver a>b Marker", "York joins Leeds’s count with $80. Neither count has the $20!"),
+                Move("timer b c", "The $20 leaves, and Sid rubs his hands."),
+                Move("timer c look", "It starts a count of its own, without the $20."),
+                Move("timer a look", "It hasn’t heard from Hull, so it starts a rival count."),
+                Move("deliver a>b Marker", "It joins Leeds’s count with $80. Neither count has the $20!"),
                 Move("deliver b>c Money", "But the $20 is still ahead of York’s “Counted”, so Hull catches it."),
                 Move("deliver b>c Marker", "The two counts were one all along: $100 + $80 + $120. Poor Sid."),
             ),
@@ -81,10 +98,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Let messages overtake",
             symbol="link",
-            rule="The links no longer keep messages in order. Every message still arrives, exactly once.",
+            rule="A message may overtake an earlier one on the same link. Every message still arrives, exactly once.",
             why=(
-                "“Counted” separates the payments made before a count from those made after it, but only on a FIFO "
-                "link. If it swaps places with a payment, that money is counted twice or not at all."
+                "“Counted” separates payments made before a count from later ones, but only if links keep their "
+                "order (FIFO). Swap it with a payment, and that money is counted twice or not at all."
             ),
             hint="What if a payment and its payer’s “Counted” swap places?",
             display=_Reordered(),
@@ -97,10 +114,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Catch every late payment",
             symbol="lens",
-            rule="A branch that has counted adds every later payment too, even one behind its payer’s “Counted”.",
+            rule="To be safe, a branch counts every payment, even one that arrives after the payer’s “Counted”.",
             why=(
-                "A payment behind “Counted” was still in the payer’s till when the payer counted. Catching it counts "
-                "it twice, which is why the marker tells a branch when to stop."
+                "A payment that arrives after “Counted” left after it too, so the payer has already counted that "
+                "money. “Counted” is what tells a branch to stop catching."
             ),
             hint="Can the same $10 be in Leeds’s count and in York’s?",
             display=_Greedy(),

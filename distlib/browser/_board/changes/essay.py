@@ -7,8 +7,8 @@ from importlib import import_module
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.essay import Essay, disks_with_essay, sharding
+from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.displays.essay import Essay, disks_with_essay, sharding, was_sent
 from distlib.node import Save, Send, SetTimer, Step, World
 
 runs: Any = import_module("distlib.file_systems.sharding.runs")
@@ -131,6 +131,16 @@ class _SavingAhead(Essay):
             return Label("expects the file", "wait")
         return super().status(name, world)
 
+    def disk(self, name: str, saved: Any) -> str:
+        return "" if name == "directory" else super().disk(name, saved)  # Ann no longer asks it for the address
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        new_server: Any = world.nodes["s2"]
+        if disks_with_essay(world) and not new_server.copy.move:
+            return stake._replace(note="The essay is saved, but the move is still to come.", tone="wait")
+        return stake
+
     def explain(self, step: Happening) -> str:
         match step.subject:
             case sharding.Take() if disks_with_essay(step.before) and not disks_with_essay(step.after):
@@ -149,6 +159,8 @@ class _Unfrozen(Essay):
                 return "It sends the file as it is now, and carries on accepting saves."
             case sharding.Write() | sharding.Read() if step.is_ignored:
                 return "It no longer has the file."
+            case sharding.Write() if was_sent(step.before, sharding.Take) and not disks_with_essay(step.before):
+                return "The file has already left without the essay, but it accepts the save anyway."
             case sharding.Take() if not step.before.saved["s2"]:
                 return "It takes charge of the file, although the old server is still in charge too."
             case sharding.Drop() if disks_with_essay(step.before) == ("s1",):
@@ -161,6 +173,12 @@ class _Unfrozen(Essay):
 
 class _Overwriting(Essay):
     cause = "A duplicate of the blank file has overwritten the essay."
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        return (
+            stake if world.saved["s2"] else stake._replace(note="The file left before Ann could save, so it is blank.")
+        )
 
     def explain(self, step: Happening) -> str:
         if not isinstance(step.subject, sharding.Take) or not step.before.saved["s2"]:
@@ -189,7 +207,7 @@ _PATCHES = (
     Change(
         title="Wait for a receipt",
         symbol="check",
-        rule="The old server freezes its copy, and wipes it as soon as the new server sends a receipt for the file.",
+        rule="The old server keeps a frozen, read-only copy, but wipes it as soon as the new one sends a receipt.",
         why=(
             "The receipt proves that the file is on the new disk, and a frozen copy can’t change in the meantime. "
             "If the file or the receipt is lost, the old server just keeps its copy."
@@ -201,16 +219,17 @@ _PATCHES = (
             Move("timer directory"),
             Move("deliver s1>client", "Ann sees “Saved”, just as she did last time."),
             Move("deliver directory>s1", "The essay goes into an envelope, but this time a frozen copy stays on disk."),
-            Move("lose s1>s2", "There goes the envelope. With no receipt, the old server wipes nothing."),
-            Move("deliver directory>s1", "The directory’s order comes again, and there is still a file to send."),
-            Move("deliver s1>s2", "The new server saves the essay first, and then sends its receipt."),
+            Move("lose s1>s2", "With no receipt, the old server wipes nothing."),
+            Move("deliver directory>s1", "The order is a duplicate, and this time there is still a file to send."),
+            Move("deliver s1>s2", "It saves the essay first, and then sends its receipts."),
+            Move("deliver s2>directory", "It records the file’s new address."),
             Move("deliver s2>s1", "Only now does the old server let go. The essay was on a disk the whole time."),
         ),
     ),
     Change(
         title="Keep it for a day",
         symbol="timer",
-        rule="The old server keeps a frozen copy for a whole day, and resends it whenever the directory asks.",
+        rule="The old server keeps a frozen, read-only copy for a whole day, and resends it if the directory asks.",
         why=(
             "A timer tells you that time has passed, not that the file has arrived. However long the old server "
             "waits, the network can be down for longer."
@@ -262,7 +281,7 @@ _SABOTAGES = (
             Move("timer client"),
             Move("deliver client>directory", "The blank file is still in flight, but Ann is sent to the new server."),
             Move("deliver directory>client", "Off goes the essay, to a server that has nowhere to put it."),
-            Move("deliver client>s2", "The new server isn’t in charge yet, so it saves nothing and promises nothing."),
+            Move("deliver client>s2", "It isn’t in charge yet, so it promises Ann nothing."),
             Move("deliver s1>s2", "The blank file lands, and there is no essay for it to overwrite."),
             Move("deliver client>s2", "Ann’s save arrives again, and this time it goes to disk."),
             Move("deliver s2>client", "Ann sees “Saved”, and it’s true. All you cost her was a retry."),

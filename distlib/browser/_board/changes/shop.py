@@ -62,7 +62,7 @@ class _Counting(BikeShop):
         if step.name != "warehouse":
             return super().explain(step)
         if step.kind is Kind.START and parcels:
-            return "Its disk says that one bike has left, but not whose it was."
+            return "It can tell that one bike has left, but not whose it was."
         if step.kind is not Kind.DELIVER:
             return super().explain(step)
         if self.harm(step.after):
@@ -70,6 +70,14 @@ class _Counting(BikeShop):
         if parcels:
             return "It remembers shipping #1, so the second bike stays on the shelf."
         return "It ships the bike, and makes a mental note that #1 is done."
+
+    def stake(self, world: World) -> Stake:
+        stake, (_, parcels) = super().stake(world), outbox.saved(world)
+        if self.harm(world):
+            return stake._replace(note="Mia paid for one bike and got two.")
+        if parcels and not getattr(world.nodes["warehouse"], "shipped", ()):
+            return stake._replace(note="The warehouse forgot #1.", tone="wait")
+        return stake
 
 
 class _RefundingShop(shops.DirectShop):  # type: ignore[misc]
@@ -141,22 +149,24 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="The shop stops checking for duplicates. Whenever an order arrives, it tells the warehouse to ship.",
             why=(
                 "Every duplicate still says #1, and the warehouse ships each number only once. The shop’s check saves "
-                "work, but the check that saves bikes is the one at the door."
+                "work, but the warehouse’s check saves bikes."
             ),
             display=_Trusting(),
             arguments={"nodes": lb.business(shop=_TrustingShop)},
             rematch=(
-                Move("deliver customer>shop Order", "Mia orders, and the shop tells the warehouse to ship."),
+                Move("deliver customer>shop Order", "It saves the order, and tells the warehouse to ship."),
                 Move("deliver shop>warehouse Deliver", "One bike leaves. Now for the free one."),
-                Move("timer customer", "Her phone hasn’t heard back, so it orders again."),
-                Move("deliver customer>shop Order", "The shop falls for it, and tells the warehouse to ship again!"),
+                Move("timer customer", "It hasn’t heard back, so it sends a duplicate."),
+                Move(
+                    "deliver customer>shop Order", "It falls for the duplicate, and tells the warehouse to ship again!"
+                ),
                 Move("deliver shop>warehouse Deliver", "“#1? That left already.” The second bike stays on the shelf."),
             ),
         ),
         Change(
             title="Keep the list in memory",
             symbol="memory",
-            rule="The warehouse keeps its list of shipped orders in memory. Its disk only counts the bikes.",
+            rule="The warehouse remembers shipped orders in memory. Its disk records only how many bikes have left.",
             hint="What would make the warehouse forget order #1? And can “Ship #1” arrive again after that?",
             why=(
                 "The crash erased the list, so a duplicate of “Ship #1” looked like a new order. A record that stops "
@@ -171,7 +181,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="If the warehouse doesn’t answer in time, the shop deletes the order and refunds Mia.",
             hint="The shop has heard nothing from the warehouse. Does that mean that no bike will leave?",
             why=(
-                "The shop took silence to mean that no bike would ship, but a message was only late. A timeout tells "
+                "The shop took silence to mean that no bike would ship, but one shipped anyway. A timeout tells "
                 "you that you have no answer, not that nothing happened."
             ),
             display=_Refunding(),

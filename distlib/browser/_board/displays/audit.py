@@ -16,7 +16,7 @@ _TOTAL = 2 * _OPENING
 _OWNERS = {"x": "Alice", "y": "Bob"}
 
 
-def _answers(world: World) -> dict[str, int]:
+def given_answers(world: World) -> dict[str, int]:
     """Return the balance that each bank has reported, whether or not it has reached the auditor."""
     (auditor,) = world.of(snapshots.Reader)
     replies = (each for each in world.in_flight if isinstance(each[2], Ok))
@@ -25,7 +25,7 @@ def _answers(world: World) -> dict[str, int]:
 
 def _new_answer(step: Happening) -> int | None:
     """Return the balance that a bank reports in this step, if any."""
-    return None if step.name in _answers(step.before) else _answers(step.after).get(step.name)
+    return None if step.name in given_answers(step.before) else given_answers(step.after).get(step.name)
 
 
 class Audit(Story):
@@ -33,9 +33,8 @@ class Audit(Story):
 
     title = "An audit without locks"
     story = (
-        "Alice and Bob have $100 each, and she is paying him $10. Her app tells both banks to get ready. Once both "
-        "are, it tells them to commit, which changes the balances. Meanwhile, an auditor asks each bank for its "
-        "balance. A bank answers immediately, unless it is ready and still waiting for “Commit”."
+        "Alice is paying Bob $10. Her app tells both banks to get ready, and then to commit. Meanwhile, an auditor "
+        "adds up their balances. A bank answers immediately, unless it is ready and waiting for “Commit”."
     )
     goal = "Make the auditor count a total that isn’t $200."
     normal = "When the payment reaches both banks first, the auditor waits for it, and counts $90 + $110."
@@ -54,7 +53,7 @@ class Audit(Story):
         Experiment(
             "Get a bank to answer $100, and then to change its balance.",
             "The bank commits anyway, and never corrects its answer.",
-            lambda step: isinstance(step.subject, snapshots.CommitAt) and step.name in _answers(step.before),
+            lambda step: isinstance(step.subject, snapshots.CommitAt) and step.name in given_answers(step.before),
         ),
     )
     hint = "Each bank answers either before the payment or after it. Must both banks do the same?"
@@ -91,7 +90,7 @@ class Audit(Story):
         if name in self.top:
             return None
         node: Any = world.nodes[name]
-        answer = _answers(world).get(name)
+        answer = given_answers(world).get(name)
         reader, writer = map([*world.nodes].index, ("reader", "writer"))
         told = Entry(f"${answer}" if answer else "nothing", "told auditor", reader, is_firm=bool(answer))
         change = "−$10" if name == "x" else "+$10"
@@ -116,7 +115,7 @@ class Audit(Story):
         """Return what a step means for the audit."""
         old: Any = step.before.nodes[step.name]
         node: Any = step.after.nodes[step.name]
-        answers = _answers(step.after)
+        answers = given_answers(step.after)
         answer = answers.get(step.name)
         if self.harm(step.before):
             return f"The payment is complete: the banks hold $90 + $110, but the audit says ${_counted(step.after)}."
@@ -150,14 +149,14 @@ class Audit(Story):
             case snapshots.CommitAt():
                 return "It changes the balance. From now on, its answer will include the payment."
         if len(node.values) == len(_OWNERS):
-            return f"The auditor adds up the two answers, and gets ${_counted(step.after)}."
-        return f"The auditor writes down {_OWNERS[str(step.source)]}’s balance, and won’t ask again."
+            return f"It adds up the two answers, and gets ${_counted(step.after)}."
+        return f"It writes down {_OWNERS[str(step.source)]}’s balance, and won’t ask again."
 
     def stake(self, world: World) -> Stake:
         """Return the auditor's total, beside the correct one."""
         figures = [("Correct total", f"${_TOTAL}"), ("Audit total", f"${_counted(world)}")]
         coins = [Token("$", is_missing=dollars >= _counted(world)) for dollars in range(0, _TOTAL, 10)]
-        answers = _answers(world)
+        answers = given_answers(world)
         early = [_OWNERS[bank] for bank, answer in answers.items() if answer == _OPENING]
         late = [_OWNERS[bank] for bank, answer in answers.items() if answer != _OPENING]
         if self.harm(world) and any(bank.prepared for bank in world.of(snapshots.Shard)):

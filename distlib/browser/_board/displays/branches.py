@@ -22,14 +22,14 @@ def _uncounted(world: World) -> list[str]:
     return [name for name, node in world.nodes.items() if getattr(node, "recorded", None) is None]
 
 
-def _moving(world: World) -> int:
+def money_in_flight(world: World) -> int:
     """Return the amount of money in flight."""
     return sum(message.amount for _, _, message in world.in_flight if isinstance(message, snapshot.Money))
 
 
 def _has_result(world: World) -> bool:
     """Return whether the count is complete, or would be at the same total once the remaining markers had arrived."""
-    return snapshot.complete(world) or not (_uncounted(world) or _moving(world))
+    return snapshot.complete(world) or not (_uncounted(world) or money_in_flight(world))
 
 
 def adds_up(world: World) -> bool:
@@ -49,20 +49,19 @@ class Branches(Story):
 
     title = "Money in flight"
     story = (
-        "Three branches hold $300, and Sid the cashier will pocket whatever their audit misses. A branch counts its "
-        "cash and says “Counted”, which makes the others count too. Each link delivers in order. A late payment is "
-        "still added to the count if it arrives ahead of its payer’s “Counted”."
+        "Sid will pocket any money that the bank’s audit misses. Each branch counts its cash and tells the others: "
+        "“Counted”. A branch also counts payments that arrive before the payer’s “Counted”."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
     normal = "York’s $20 is in flight during the count, and Hull catches it."
     experiments = (
         Experiment(
-            "Start the count, and get all three branches to join in.",
+            "Start the count, and deliver “Counted” to York and Hull.",
             "A branch counts its cash as soon as it first hears “Counted”.",
             lambda step: _uncounted(step.before) and not _uncounted(step.after),
         ),
         Experiment(
-            "Have York pay before it counts. Deliver the $20 after Hull counts.",
+            "Have York pay. Hold the $20 back until Hull has counted.",
             "The $20 beat York’s “Counted”, so Hull adds it to its count.",
             lambda step: step.name == "c" and _is_late_money(step, is_caught=True),
             is_blocked=True,
@@ -98,7 +97,7 @@ class Branches(Story):
         if node.recorded is None:
             return Label("hasn’t counted")
         if _PAYERS.get(name) in node.awaiting_marker:
-            return Label(f"waits for {self.name(_PAYERS[name])}", "wait")
+            return Label("catching payments", "wait")
         return Label("count is final", "good")
 
     def figure(self, name: str, world: World) -> str:
@@ -106,12 +105,12 @@ class Branches(Story):
         node: Any = world.nodes[name]
         return f"${node.balance}"
 
-    def entries(self, name: str, world: World) -> Sequence[Entry]:
-        """Return a branch's part of the count."""
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Return a branch's part of the count, once it has counted."""
         node: Any = world.nodes[name]
-        shade = [*self.names].index(name)
         if node.recorded is None:
-            return [Entry("$?", "counted", shade, is_firm=False)]
+            return None
+        shade = [*self.names].index(name)
         caught = [Entry(f"+${node.in_flight}", "caught", shade)] if node.in_flight else []
         return [Entry(f"${node.recorded}", "counted", shade), *caught]
 
@@ -124,30 +123,37 @@ class Branches(Story):
     def explain(self, step: Happening) -> str:
         """Return what a step does to the count."""
         node: Any = step.before.nodes[step.name]
-        branch, sender = self.name(step.name), self.names.get(str(step.source))
+        sender, payer = self.names.get(str(step.source)), _PAYERS.get(step.name)
         match step.subject:
             case snapshot.Money(amount=amount) if node.recorded is None:
-                return f"{branch} hasn’t counted yet, so the ${amount} will be part of its cash when it does."
+                return f"It hasn’t counted yet, so the ${amount} will be part of its cash when it does."
             case snapshot.Money(amount=amount) if step.source in node.awaiting_marker:
-                return f"Caught in flight! The ${amount} beat {sender}’s “Counted”, so {branch} adds it to its count."
+                return f"Caught in flight! The ${amount} beat {sender}’s “Counted”, so it goes into the count."
             case snapshot.Money(amount=amount):
-                return f"The ${amount} came after “Counted”: {sender} has counted it, so {branch} doesn’t."
+                return f"The ${amount} came after “Counted”, so it is already in {sender}’s count."
+            case snapshot.Marker() | "look" if node.recorded is None and payer and payer != step.source:
+                return (
+                    f"It counts ${node.balance}, and will catch any payment that beats {self.name(payer)}’s “Counted”."
+                )
             case snapshot.Marker() | "look" if node.recorded is None:
-                return f"{branch} counts ${node.balance} in cash, and tells the other two branches."
-            case snapshot.Marker() if step.source == _PAYERS.get(step.name):
-                return f"{branch} won’t count any more money from {sender}, so its count is final."
+                return f"It counts its ${node.balance}, and tells the other two branches."
+            case snapshot.Marker() if step.source == payer:
+                return f"It won’t count any more money from {sender}, so its count is final."
             case snapshot.Marker():
-                return f"{sender} never pays {branch}, so this “Counted” changes nothing."
-            case (_, amount) if node.recorded is None:
-                return f"The ${amount} is now in an envelope, and in nobody’s balance."
+                return f"It gets no payments from {sender}, so this changes nothing."
+            case (payee, _) if node.recorded is None:
+                return f"Links keep their order, so its next message to {self.name(payee)} will queue behind the money."
             case (_, amount):
-                return f"{branch} has already counted this ${amount}, which will arrive after “Counted”."
+                return f"It has already counted this ${amount}, which can’t overtake its “Counted”."
         return ""
 
     def stake(self, world: World) -> Stake:
         """Return the count so far, beside the real total."""
         found = snapshot.adds_up(world)
-        figures = [("Real total", f"${_TOTAL}"), ("Audit finds", f"${found}")]
+        figures = [
+            ("Real total", f"${_TOTAL}"),
+            ("Audit finds" if _has_result(world) else "Counted so far", f"${found}"),
+        ]
         coins = [Token("$", is_missing=dollars > found) for dollars in range(20, _TOTAL + 1, 20)]
         waiting = [self.name(name) for name in _uncounted(world)]
         if self.harm(world):
@@ -155,7 +161,7 @@ class Branches(Story):
             return Stake(note, "bad", figures, coins)
         if _has_result(world):
             return Stake("All three have counted: exactly $300. Nothing for Sid.", "good", figures, coins)
-        if moving := _moving(world):
+        if moving := money_in_flight(world):
             return Stake(f"${moving} is in flight, and Sid has his eye on it.", "wait", figures, coins)
         if len(waiting) == len(self.names):
             return Stake("Sid is waiting for the count to start.", "good", figures, coins)

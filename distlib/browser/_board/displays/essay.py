@@ -24,7 +24,8 @@ def disks_with_essay(world: World) -> tuple[str, ...]:
     return tuple(name for name in ("s1", "s2") if getattr(world.saved[name], "text", ()))
 
 
-def _was_sent(world: World, kind: type) -> bool:
+def was_sent(world: World, kind: type) -> bool:
+    """Return whether the network holds a message of the given class."""
     return any(isinstance(message, kind) for *_, message in world.in_flight)
 
 
@@ -61,7 +62,7 @@ class Essay(Story):
         """Return a button's label, which says whether the move is starting or being retried."""
         if timer == "move" and world.saved[name]:
             return ""
-        return "Time out: retry" if timer == "move" and _was_sent(world, sharding.Give) else self.timer(name, timer)
+        return "Time out: retry" if timer == "move" and was_sent(world, sharding.Give) else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         """Return what Ann has been told, how far the move has got, or what a server may do with the file."""
@@ -155,11 +156,11 @@ class Essay(Story):
         pages = [Token("page")] * len(holders) or [Token("page", is_missing=True)]
         if self.harm(world):
             return Stake(self.cause, "bad", figures, pages)
-        if not holders and _was_sent(world, sharding.Answer):
+        if not holders and was_sent(world, sharding.Answer):
             return Stake("No disk has the essay, yet Ann is about to be told that it’s safe!", "wait", figures, pages)
         if not holders:
             return Stake("Ann hasn’t been promised anything yet.", "wait", figures, pages)
-        if holders == ("s1",) and _was_sent(world, sharding.Give):
+        if holders == ("s1",) and was_sent(world, sharding.Give):
             return Stake("The only copy is on a server that must give it up.", "wait", figures, pages)
         note = "Two disks have the essay, for now." if holders[1:] else "The essay is safe on one disk."
         return Stake(note, "good", figures, pages)
@@ -198,8 +199,8 @@ class _EagerMove(Essay):
     )
     hint = "Watch both disks during a move. Is the file always on one of them?"
     why = (
-        "The only copy of the essay was in an envelope, and a network may lose any envelope. The old server must keep "
-        "its copy until the new server has the file on disk."
+        "For a moment, the only copy of the essay was in an envelope, and a network may lose any envelope. The old "
+        "server treated “sent” as if it meant “safe”."
     )
 
 
