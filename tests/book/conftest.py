@@ -12,11 +12,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.sync_api import Browser, sync_playwright
+from playwright.sync_api import Browser, Page, sync_playwright
 
 from book.serve import make_server
 from tests.book.firefox import PATIENCE_SECONDS, Firefox
-from tests.book.reader import DESK, Reader
+from tests.book.reader import DESK, SKIP_BETS, Reader
 from tests.platforms import IS_ROOT, exclusive
 from tests.repository import ROOT
 
@@ -80,6 +80,17 @@ def serving(folder: Path) -> Iterator[str]:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield f"http://127.0.0.1:{server.server_port}"
         server.shutdown()
+
+
+@pytest.fixture
+def page(browser: Browser, book: Path) -> Iterator[Page]:
+    """Open a browser page on the book, without animations."""
+    with serving(book) as server:
+        page = browser.new_page(base_url=server, reduced_motion="reduce")
+        page.add_init_script(SKIP_BETS)
+        page.set_default_timeout(PATIENCE_SECONDS * 1000)
+        yield page
+        page.close()
 
 
 Look = Callable[[str], Any]

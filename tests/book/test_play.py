@@ -3,86 +3,27 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Locator, Page, expect
+from playwright.sync_api import Locator, Page, expect
 
 from distlib import explore
 from distlib.browser._board.board import Board
 from distlib.browser._board.cell_to_board import PUZZLE
 from distlib.browser._board.displays.puzzles import DISPLAYS, for_puzzle
 from distlib.puzzles import puzzle
-from tests.book.conftest import serving
 from tests.book.firefox import PATIENCE_SECONDS
-from tests.book.reader import SKIP_BETS
+from tests.book.playing import make_an_attempt, press, win_by_keyboard
 from tests.repository import ROOT
 
 pytestmark = pytest.mark.browser
 
 WON = "Broken in 9 steps. The claim “all or nothing” no longer holds."
-MOST_PRESSES = 150  # A step takes several presses if it has a to-do list or a choice of outcomes.
-MOVES_BEFORE_VERDICT = 12
 SCENES_FROM_THE_TEST = """addEventListener("DOMContentLoaded", () => {
   book.python.ask = async (_, [code, , , asked, run]) => JSON.stringify(await answer(code, asked, run));
 });"""
-
-
-@pytest.fixture
-def page(browser: Browser, book: Path) -> Iterator[Page]:
-    """Open a browser page on the book, without animations."""
-    with serving(book) as server:
-        page = browser.new_page(base_url=server, reduced_motion="reduce")
-        page.add_init_script(SKIP_BETS)
-        page.set_default_timeout(PATIENCE_SECONDS * 1000)
-        yield page
-        page.close()
-
-
-def press(board: Locator, *actions: str) -> None:
-    """Click the buttons whose actions start with the given words."""
-    for action in actions:
-        board.locator(f"[aria-busy=false] [data-do^='{action}']").click()
-
-
-def win_by_keyboard(board: Locator) -> str:
-    """Turn on the hints, press Enter on whatever they focus until the game is won, and return the verdict."""
-    board.locator("[data-do=hint]").press("Enter")
-    board.locator(".db-pointed, .db-said:has-text('again')").first.wait_for()
-    if not board.locator(".db-pointed").count():  # the first hint was a nudge
-        board.page.keyboard.press("Enter")
-    ready = board.locator(".db-pointed:focus, .db-headline")
-    for _ in range(MOST_PRESSES):
-        if not ready.evaluate("next => next.matches('button')"):
-            return str(board.locator(".db-facts").text_content())
-        board.page.keyboard.press("Enter")
-    pytest.fail(f"The hints did not lead to a win in {MOST_PRESSES} presses. The board says:\n{board.inner_text()}")
-
-
-def make_an_attempt(board: Locator) -> None:
-    """Make a move and take it back, as often as a puzzle requires before it accepts a verdict."""
-    for _ in range(MOVES_BEFORE_VERDICT):
-        board.locator("button.db-letter, .db-timer").first.press("Enter")
-        board.locator("[aria-busy=false] [data-do=undo]:not([aria-disabled])").wait_for()
-        if board.locator(".db-todo").is_visible():
-            board.locator("[data-do=all]").press("Enter")
-        board.locator("[data-do=reset]").press("Enter")
-        board.locator("[aria-busy=false] [data-do=undo][aria-disabled]").wait_for()
-
-
-def choose_reason(board: Locator, place: int) -> None:
-    """Answer "What saves it?" by keyboard, starting from the first answer."""
-    board.locator("[data-do='reason 0']:focus").wait_for()
-    for _ in range(place):
-        board.page.keyboard.press("Tab")
-    board.page.keyboard.press("Enter")
-
-
-def right_reason(name: str) -> int:
-    """Return the position of the right answer to a puzzle's "What saves it?"."""
-    return [reason.objection for reason in DISPLAYS[name].reasons].index("")
 
 
 def copied_link(board: Locator) -> str:
@@ -157,7 +98,6 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
         else:
             make_an_attempt(board)
             board.get_by_role("button", name="Nobody can break it").press("Enter")
-            choose_reason(board, right_reason(name))
             board.locator(".db-held").wait_for()
 
 
@@ -173,7 +113,6 @@ def test_a_puzzle_that_nobody_can_break_is_solved_by_trying_and_then_saying_so(p
     make_an_attempt(board)
     stake = board.locator(".db-amounts").text_content()
     declare.click()
-    choose_reason(board, right_reason("a shop and its warehouse"))
     board.locator(".db-held").wait_for()
     assert board.locator(".db-amounts").text_content() != stake  # the order has been carried out
     assert not page.locator(".why:visible").count()  # it would repeat the board's explanation
@@ -181,23 +120,6 @@ def test_a_puzzle_that_nobody_can_break_is_solved_by_trying_and_then_saying_so(p
     assert "You have solved 1 of " in str(page.locator(".solved-count").text_content())
     assert board.locator("xpath=ancestor::section[1]").locator(".why").is_visible()
     assert page.locator(".why").count() > page.locator(".why:visible").count() == 1
-
-
-def test_a_wrong_safeguard_costs_a_star_and_the_right_one_leads_to_the_protocol_without_it(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-file-moves-slowly]")
-    board.scroll_into_view_if_needed()
-    make_an_attempt(board)
-    board.get_by_role("button", name="Nobody can break it").click()
-    choose_reason(board, 1)
-    expect(board.locator(":focus")).to_contain_text(DISPLAYS["a file moves slowly"].reasons[1].objection)
-    page.keyboard.press("Escape")
-    assert "You have solved 0 of " in str(page.locator(".solved-count").text_content())
-    board.get_by_role("button", name="Nobody can break it").click()
-    choose_reason(board, right_reason("a file moves slowly"))
-    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")  # the bonus tasks earn another
-    board.get_by_role("button", name="without the safeguard").press("Enter")
-    expect(page.locator("[data-boards=a-file-moves] :focus")).to_be_in_viewport()
 
 
 def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(page: Page) -> None:
@@ -242,7 +164,6 @@ def test_a_retry_adds_a_second_envelope_and_three_experiments_earn_the_third_sta
     press(board, "deliver customer", "all", "deliver shop>warehouse", "all", "resend")
     board.locator("[data-do^='option shop>warehouse']").click()
     press(board, "deliver shop>warehouse", "declare")
-    choose_reason(board, right_reason("a shop and its warehouse"))
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")
 
 
@@ -263,13 +184,12 @@ def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_
 ) -> None:
     page.goto("/book/index.html")
     board = page.locator(".board-place")
-    board.get_by_role("button", name="The fix").click()
+    board.get_by_role("button", name="Level 2").click()
     board.locator(".db-experiment").first.wait_for()
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
-    expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("counting")
+    expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("deciding")
     press(board, "plug", "reset", "deliver coordinator>p1", "crash p1", "start p1", "reset")
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "declare")
-    choose_reason(board, 2)
     board.locator(".db-held").wait_for()
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # rather than a timeout and an abort
 
@@ -291,7 +211,6 @@ def test_the_recovery_can_be_skipped(page: Page) -> None:
     make_an_attempt(board)
     page.emulate_media(reduced_motion="no-preference")
     press(board, "timer a look", "declare")
-    choose_reason(board, right_reason("money in flight"))
     # Timers are disabled after the click, so the recovery can end only if it doesn't pause again.
     board.locator("[data-do=skip]").evaluate("skip => { skip.click(); window.setTimeout = () => {}; }")
     board.locator(".db-held").wait_for()

@@ -17,8 +17,9 @@ from playwright.sync_api import Browser
 from repository_links import buttons, repository_and_branch
 from sphinx.errors import ConfigError
 
+from tests.book.playing import win_by_keyboard
 from tests.book.reader import DESK, Reader
-from tests.book.test_play import WON, win_by_keyboard
+from tests.book.test_play import WON
 from tests.book.test_try_it import try_it
 from tests.repository import ROOT
 

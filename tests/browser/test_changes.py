@@ -73,6 +73,13 @@ def test_every_win_against_a_change_reaches_a_visible_harm(name):
 
 
 @every_game
+def test_a_change_that_starts_partway_through_a_run_says_what_has_happened(name):
+    for change in CHANGES[name]:
+        has_skipped_moves = not change.rematch[0].note if change.rematch else "start" in change.arguments
+        assert change.so_far or not has_skipped_moves, change.title
+
+
+@every_game
 def test_every_change_has_an_icon_that_the_board_can_draw(name):
     assert {change.symbol for change in CHANGES[name]} <= {*re.findall(r'(?m)^    (\w+): "M', standalone.script())}
 

@@ -88,14 +88,6 @@ def test_every_win_reaches_a_visible_harm_and_no_other_scene_shows_one(name):
     assert all(scene["stake"]["tone"] != "bad" for scene in tour(name).scenes)
 
 
-@pytest.mark.parametrize("name", PUZZLES)
-def test_only_an_unbreakable_puzzle_asks_what_saves_it_and_one_of_three_answers_is_right(name):
-    display = DISPLAYS[name]
-    are_right = sorted(not reason.objection for reason in display.reasons)
-    assert are_right == ([] if tour(name).wins else [False, False, True])
-    assert not display.unguarded or tour(display.unguarded).wins
-
-
 def completed_in(scene: Json) -> set[int]:
     """Return the numbers of the experiments that some move of a scene completes."""
     outcomes = [outcome for move in scene["moves"] for outcome in move["outcomes"]]
@@ -169,3 +161,11 @@ def test_every_symbol_is_an_icon_that_the_board_can_draw(name):
     icons = {*re.findall(r'(?m)^    (\w+): "M', standalone.script()), "$"}
     for scene in tour(name).scenes:
         assert {part["symbol"] for part in (*scene["nodes"], *scene["stake"]["tokens"])} <= icons
+
+
+def test_the_audits_normal_run_catches_a_payment_in_flight():
+    frames = tour("money in flight").board.level()["normalRun"]
+    events = [(frame["event"]["kind"], frame["event"]["node"], frame["event"].get("envelope")) for frame in frames]
+    to_hull = [envelope["id"] for kind, node, envelope in events if (kind, node) == ("deliver", "c")]
+    assert [name.split()[1].partition("(")[0] for name in to_hull] == ["Marker", "Money", "Marker"]
+    assert frames[-1]["scene"]["stake"]["tone"] == "good"

@@ -121,6 +121,8 @@ class Display:
     """The index of the story's sentence that is highlighted, because it states the rule that is under test."""
     goal: str = ""
     """What the player must bring about. By default, the board names the claims."""
+    opening: str = ""
+    """What the board says before the first move, if its usual instructions don't suit."""
     normal: str = ""
     """A caption for a run without faults. If there is one, the board offers to show that run first."""
     normal_timers: Sequence[tuple[str, Hashable]] = ()

@@ -17,7 +17,7 @@ from distlib.node import CancelTimer, Complete, Invoke, Save, Send, SetTimer, Wo
 Json: TypeAlias = dict[str, Any]
 
 PROSE = {"title", "story", "goal", "normal", "hint", "why", "name", "text", "detail", "note", "harm", "label"}
-PROSE |= {"caption", "value", "disk", "tag", "figure", "triumph", "finding", "offer"}
+PROSE |= {"caption", "value", "disk", "tag", "figure", "triumph", "finding", "offer", "prompt"}
 """The keys whose values a reader sees, and which a translated edition therefore translates."""
 
 
@@ -48,6 +48,7 @@ class Painter:
         experiments = [
             {"text": each.text, "finding": each.finding, "isBlocked": each.is_blocked} for each in display.experiments
         ]
+        texts["prompt"] = display.opening
         return {**texts, "experiments": experiments, "top": [*top], "keySentence": display.key_sentence}
 
     def scene(self, world: World, timers: Mapping[str, Iterable[Any]]) -> Json:

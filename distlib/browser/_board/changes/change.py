@@ -48,6 +48,8 @@ class Change:
     """Draws the changed protocol. Its `goal` and `triumph` are used, and its other texts are not."""
     arguments: Mapping[str, Any]
     """The arguments for `explore` that differ from the puzzle's, which usually include `nodes`."""
+    so_far: str = ""
+    """What has already happened, if the game or the rematch starts partway through a run."""
     hint: str = ""
     """A nudge for the player, if the changed protocol can be broken."""
     rematch: Sequence[Move] = ()
@@ -57,7 +59,7 @@ class Change:
         """Return the board of the changed protocol, given the puzzle's arguments for `explore`."""
         display = copy(self.display)
         display.title, display.story, display.why, display.hint = self.title, self.rule, self.why, self.hint
-        display.normal, display.experiments = "", ()
+        display.opening, display.normal, display.experiments = self.so_far, "", ()
         return Board(display=display, **{**original, **self.arguments})
 
     def card(self) -> Json:

@@ -24,6 +24,9 @@
       aside && button("aside", aside.go, {}, aside.label),
     );
 
+  /* Return what has happened before a second-round game begins, or null. */
+  dsBoard.soFar = ({ isChange, prompt }) => (isChange && prompt ? el(".said", {}, el("b", {}, text("soFar")), " ", prompt) : null);
+
   const secondRound = ({ workshop }, look) => workshop && button("round 2", () => workshop.show(), { look, symbol: "next" }, workshop.invitation);
 
   const cardButtons = (game, { id, name, timers }) => {
@@ -220,7 +223,7 @@
     }
     if (!now.event) {
       const normal = level.normalRun.length > 0 && button("normal", () => game.showNormalRun().play(), { symbol: "play" }, text("normalRun"));
-      const prompt = el(".said", {}, el("b", {}, text(now.flying.length ? "begin" : "beginWithoutMail")));
+      const prompt = dsBoard.soFar(level) ?? el(".said", {}, el("b", {}, level.prompt || text(now.flying.length ? "begin" : "beginWithoutMail")));
       const guided = guidance(game);
       const shortcut = options.isSolved && el(".actions", {}, secondRound(game));
       return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || key(game), options.notice && el(".facts", {}, options.notice)];

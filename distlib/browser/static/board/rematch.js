@@ -36,6 +36,7 @@
 
     advance() {
       this.view.mail.hurry();
+      this.view.root.setAttribute("aria-busy", true);
       this.queue = this.queue.then(async () => {
         if (this.rest.length) await this.view.carry(this.rest[0].event, this.run.now.scene);
         if (this.rest.length) this.last = this.take();
@@ -59,7 +60,8 @@
       const { kind, node, envelope, timer, done } = this.rest[0].event;
       const { cast } = this.view;
       const fields = { node: cast.name(node), timer: timer?.text, ...(envelope && cast.about(envelope)) };
-      const key = { deliver: "deliver", lose: "lose", timer: "pressTimer", crash: "unplugNode", start: "plugInNode" }[kind];
+      const isDuplicate = this.run.now.event?.kind === "duplicate" && !envelope.offer;
+      const key = { deliver: isDuplicate ? "deliverAgain" : "deliver", lose: "lose", timer: "pressTimer", crash: "unplugNode", start: "plugInNode" }[kind];
       return el(".remark", {}, text(done === undefined ? "nextMove" : "nextMoveCut", { move: text(key, fields), node: fields.node }));
     }
 
@@ -86,7 +88,7 @@
         envelope: isOver ? undefined : (message) => dsBoard.scriptedEnvelope(view, message, rest[0].event, () => this.advance()),
         goal: [el("b", {}, text("role")), " ", text("rematchGoal")],
         stamp: isOver && el(".verdict.held", {}, level.triumph),
-        note: isOver ? ending() : [told ?? el(".said", {}, text(this.run.frames.length > 1 ? "rematchLater" : "rematchStart")), this.prompt()],
+        note: isOver ? ending() : [told ?? dsBoard.soFar(level), this.prompt()],
         tools: [
           button("back", options.back.go, { symbol: "previous" }, options.back.label),
           button("reset", () => this.start(), { symbol: "reset", isOff: !last }, text("startOver")),

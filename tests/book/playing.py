@@ -1,0 +1,40 @@
+"""Play a game on the board, as a reader would."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import Locator
+
+MOST_PRESSES = 150  # A step takes several presses if it has a to-do list or a choice of outcomes.
+MOVES_BEFORE_VERDICT = 12
+
+
+def press(board: Locator, *actions: str) -> None:
+    """Click the buttons whose actions start with the given words."""
+    for action in actions:
+        board.locator(f"[aria-busy=false] [data-do^='{action}']").click()
+
+
+def win_by_keyboard(board: Locator) -> str:
+    """Turn on the hints, press Enter on whatever they focus until the game is won, and return the verdict."""
+    board.locator("[data-do=hint]").press("Enter")
+    board.locator(".db-pointed, .db-said:has-text('again')").first.wait_for()
+    if not board.locator(".db-pointed").count():  # the first hint was a nudge
+        board.page.keyboard.press("Enter")
+    ready = board.locator(".db-pointed:focus, .db-headline")
+    for _ in range(MOST_PRESSES):
+        if not ready.evaluate("next => next.matches('button')"):
+            return str(board.locator(".db-facts").text_content())
+        board.page.keyboard.press("Enter")
+    pytest.fail(f"The hints did not lead to a win in {MOST_PRESSES} presses. The board says:\n{board.inner_text()}")
+
+
+def make_an_attempt(board: Locator) -> None:
+    """Make a move and take it back, as often as a puzzle requires before it accepts a verdict."""
+    for _ in range(MOVES_BEFORE_VERDICT):
+        board.locator("button.db-letter, .db-timer").first.press("Enter")
+        board.locator("[aria-busy=false] [data-do=undo]:not([aria-disabled])").wait_for()
+        if board.locator(".db-todo").is_visible():
+            board.locator("[data-do=all]").press("Enter")
+        board.locator("[data-do=reset]").press("Enter")
+        board.locator("[aria-busy=false] [data-do=undo][aria-disabled]").wait_for()

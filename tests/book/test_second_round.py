@@ -1,0 +1,134 @@
+"""After a puzzle's first round, a reader can patch or sabotage its protocol and play the result."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from playwright.sync_api import expect
+
+from distlib import explore
+from distlib.browser._board import games
+from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.puzzles import PUZZLES
+from tests.book.playing import make_an_attempt, press, win_by_keyboard
+from tests.book.reader import barriers
+
+pytestmark = pytest.mark.browser
+
+PHONE = {"width": 390, "height": 844}
+LIAR = "a majority with a liar"
+
+
+def board_of(page, name):
+    board = page.locator(f".board-place[data-boards={re.sub(r'[^a-z]+', '-', name)}]")
+    board.scroll_into_view_if_needed()
+    return board
+
+
+def open_solved_puzzles(page):
+    page.goto("/book/puzzles.html")
+    page.locator("section:has(> .puzzle)").evaluate_all(
+        "all => all.map(({id}) => book.store.set(`solved ${id}`, true))"
+    )
+    page.reload()
+
+
+def shortest_attack(name, change):
+    found = explore(**{**games.arguments(name), **change.arguments}, stop_at_violation=True)
+    return min((trace[-1].time_seconds for trace in (*found.violations.values(), *found.stuck.values())), default=None)
+
+
+def play_every_change_by_keyboard(board, name):
+    """Play a second round to its end. Apart from turning on the hints, this only ever presses Enter."""
+    keyboard = board.page.keyboard
+    for place, change in enumerate(CHANGES[name]):
+        board.locator(f"[data-do='change {place}']:focus").wait_for()
+        keyboard.press("Enter")
+        board.locator("[data-do=begin]:focus").wait_for()
+        said = board.locator(".db-said").text_content()
+        keyboard.press("Enter")
+        if steps := shortest_attack(name, change):
+            assert f"in {steps:g} steps" in said, change.title
+            assert f"Broken in {steps:g} steps" in win_by_keyboard(board), change.title
+        else:
+            assert "holds in all" in said, change.title
+            while board.locator("[aria-busy=false] :is(.db-pointed:focus, .db-held)").evaluate(
+                "at => at.matches('button')"
+            ):
+                keyboard.press("Enter")
+        expect(board.locator(".db-note")).to_contain_text(change.why)
+        board.locator("[data-do=onward]:focus").wait_for()
+        keyboard.press("Enter")
+    expect(board.locator(".db-verdict")).to_have_text("Round 2 complete")
+
+
+def test_every_change_can_be_played_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page):
+    open_solved_puzzles(page)
+    for name in [*PUZZLES][1:]:
+        board = board_of(page, name)
+        board.locator("[data-do='round 2']").press("Enter")
+        play_every_change_by_keyboard(board, name)
+
+
+def test_the_covers_second_round_works_from_a_file(page, book):
+    page.goto((book / "book/index.html").as_uri())
+    board = page.locator(".board-place")
+    board.get_by_role("button", name="Your turn").click()
+    win_by_keyboard(board)
+    expect(board.locator(":focus")).to_have_text("Round 2: fix it")
+    page.keyboard.press("Enter")
+    play_every_change_by_keyboard(board, "cover-hasty")
+
+
+def test_the_second_round_stays_hidden_until_the_player_knows_whether_the_protocol_can_be_broken(page):
+    page.goto("/book/puzzles.html")
+    board = board_of(page, "a shop and its warehouse")
+    make_an_attempt(board)
+    assert "Round 2" not in board.text_content()
+    press(board, "declare")
+    expect(board.locator("[data-do='round 2']")).to_have_text("Round 2: sabotage it")
+
+
+def test_a_win_in_the_second_round_neither_solves_the_first_nor_disturbs_it(page):
+    page.goto("/book/puzzles.html")
+    board = board_of(page, LIAR)
+    verdict = win_by_keyboard(board)  # with hints, which doesn't count as solving it
+    board.get_by_role("button", name="Round 2").click()
+    board.get_by_role("button", name="Grow to five voters").click()
+    board.get_by_role("button", name="Break it yourself").click()
+    for server, vote in (("Ann", "Ann"), ("Bob", "Bob")):
+        board.get_by_role("button", name=f"To {server}: “Pay {vote}”").click()
+    while board.locator("[aria-busy=false] :is(button.db-letter, .db-verdict)").first.evaluate(
+        "at => at.matches('button')"
+    ):
+        board.locator("button.db-letter").first.click()
+    assert not page.locator(".solved").count()
+    press(board, "back")
+    board.get_by_role("button", name="Round 1").click()
+    expect(board.locator(".db-facts")).to_contain_text(verdict)
+
+
+def test_a_change_that_fails_to_load_says_so_and_can_be_picked_again(page):
+    open_solved_puzzles(page)
+    board = board_of(page, LIAR)
+    press(board, "round 2")
+    page.route("**/boards/*-1.js", lambda route: route.abort(), times=1)
+    board.locator("[data-do='change 0']").click()
+    expect(board.locator(".db-said")).to_contain_text("couldn’t be loaded")
+    board.locator("[data-do='change 0']").click()
+    expect(board.locator("[data-do=begin]")).to_be_visible()
+
+
+@pytest.mark.parametrize("theme", ["light", "dark"])
+def test_the_choice_of_a_change_fits_on_a_phone_and_is_accessible(page, theme):
+    page.set_viewport_size(PHONE)
+    page.emulate_media(color_scheme=theme)
+    open_solved_puzzles(page)
+    board = board_of(page, "a promise in memory")  # which has the longest rules
+    press(board, "round 2")
+    for place in (0, 1):
+        board.locator(f"[data-do='change {place}']").click()
+        board.locator("[data-do=begin]").wait_for()
+    expect(board.locator(".db-workshop")).to_be_in_viewport(ratio=0.99)
+    assert not barriers(page)
