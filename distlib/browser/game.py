@@ -74,11 +74,11 @@ class Step(NamedTuple):
 class Told(Space):
     """A state space that replays the steps that were actually taken, since others may reach the same states."""
 
-    taken: Iterator[Move]
+    taken: Iterator[Move] = iter(())
 
     def step(self, state: int, following: int) -> Move:
-        """Return the next step that was taken."""
-        return next(self.taken)
+        """Return the next step that was taken or, if a search is reporting a handler's error, any suitable one."""
+        return next(self.taken, None) or super().step(state, following)
 
 
 class Ahead(Search):

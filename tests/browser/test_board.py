@@ -143,3 +143,22 @@ def test_a_film_of_a_counterexample_shows_the_crash():
 
 def test_translation_leaves_identifiers_unchanged():
     assert translated({"id": "bank", "name": "bank"}, {"bank": "银行"}.get) == {"id": "bank", "name": "银行"}
+
+
+@dataclass(frozen=True)
+class Countdown(Node):
+    """A node whose third timeout divides by zero."""
+
+    left: int = 2
+
+    def on_start(self, saved):
+        return self, (SetTimer("tick", (0, 1)),)
+
+    def on_timer(self, name):
+        return replace(self, left=self.left - 1), (SetTimer("tick", (0, 1 / self.left)),)
+
+
+def test_a_search_for_a_hint_reports_the_handlers_own_error():
+    board = Board({"a": Countdown()}, always={"anything goes": lambda world: True})
+    with pytest.raises(ZeroDivisionError):
+        advice_after(board, "")
