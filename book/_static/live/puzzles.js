@@ -18,17 +18,20 @@ book.levels = {};
       document.head.append(script);
     });
 
-  /* The cover has a faulty protocol and then its fix, each of which leads to the other. */
+  /* The cover has a faulty protocol, whose second round leads to a harsher test of its fix. */
   const onTheCover = (place, name) => {
     const [hasty, careful] = namesOf(place);
-    const open = (other) => async () => {
-      (await show(place, other))?.view.bringIntoView();
+    const go = async () => {
+      (await show(place, careful))?.view.bringIntoView();
       place.querySelector("button.db-letter")?.focus({ preventScroll: true });
     };
-    if (name === hasty) return { opensNormally: true, showsDeadEnds: true, onward: { label: "Level 2", go: open(careful) } };
     const chapter = document.querySelector(".cover-note a");
-    const aside = chapter && { label: "Read the chapter", go: () => chapter.click() };
-    return { isPuzzle: true, aside, onward: { label: "More puzzles", go: () => location.assign("puzzles.html") } };
+    const exits = {
+      onward: { label: "More puzzles", go: () => location.assign("puzzles.html") },
+      aside: chapter && { label: "Read the chapter", go: () => chapter.click() },
+    };
+    if (name === hasty) return { ...exits, opensNormally: true, showsDeadEnds: true, sequel: { label: "Stress-test it", go } };
+    return { ...exits, isPuzzle: true };
   };
 
   /* A solved puzzle leads to the next unsolved one, and to the chapter that its explanation links to. */
@@ -47,7 +50,7 @@ book.levels = {};
   const tabs = (place, current) => {
     const list = Object.assign(document.createElement("div"), { className: "board-levels" });
     namesOf(place).forEach((name, number) => {
-      const button = Object.assign(document.createElement("button"), { textContent: ["Level 1", "Level 2"][number] });
+      const button = Object.assign(document.createElement("button"), { textContent: ["The bug", "The fix"][number] });
       button.classList.toggle("is-solved", Boolean(book.store.get(SOLVED + name)));
       button.ariaCurrent = name === current;
       button.onclick = async () => {
@@ -76,7 +79,8 @@ book.levels = {};
       return dsBoard.play(place, { ...level, title: "" }, { ...options, ...afterPuzzle(place), isPuzzle: true }); // the heading has the title
     }
     const game = dsBoard.play(place, level, { ...options, ...onTheCover(place, name) });
-    place.prepend(tabs(place, name));
+    const [first] = namesOf(place);
+    if (name !== first || book.store.get(SOLVED + first)) place.prepend(tabs(place, name)); // a first visit has one path
     return game;
   };
 

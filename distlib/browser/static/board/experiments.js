@@ -59,7 +59,7 @@
     draw(frame, redraw) {
       if (!this.list.length) return null;
       const ahead = this.ahead(frame);
-      const current = this.chosen ?? this.completedBy(frame) ?? ahead[0];
+      const current = this.chosen ?? this.completedBy(frame) ?? ahead[0] ?? this.open[0];
       const mark = (number) => (this.done.has(number) ? icon("check") : String(number + 1));
       const look = (number) => `${this.done.has(number) ? ".tried" : ""}${number === current ? ".current" : ""}`;
       const isLate = (number) => !this.done.has(number) && !ahead.includes(number);
@@ -83,7 +83,7 @@
       return [
         el(".caption", {}, text("experiments", { done: this.done.size, count: this.list.length })),
         el(".experiment-list", { role: "list" }, this.list.map(line)),
-        current === undefined && el(".summary", {}, text(this.areFinished ? "allTried" : "restLater")),
+        current === undefined && el(".summary", {}, text("allTried")),
         el(".pips", {}, this.list.map(tab)),
       ];
     }

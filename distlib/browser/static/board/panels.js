@@ -3,7 +3,6 @@
 (() => {
   const { el, icon, button, say, text } = dsBoard;
   const LESSONS = 2; // how many to-do lists come with an explanation
-  const STEPS_OF_SUSPENSE = 12;
   const MOST_PIPS = 12;
   const MOVES_BEFORE_HELP = 25; // then the Hint button draws attention to itself, or sooner in a tutorial's dead end
 
@@ -179,21 +178,12 @@
     return el(".race", {}, el("span", {}, say("race", { par, count: run.length })), el("span.paces", { "aria-hidden": true }, pips));
   };
 
-  /* Say that this run can't be won, without revealing whether another can. While the run still has an experiment to
-   * offer or some suspense left, say nothing. */
-  const deadEnd = ({ run, experiments, message }) => {
-    const { now } = run;
-    const isTense = now.flying.length > 0 && now.scene.stake?.tone === "wait" && run.length < STEPS_OF_SUSPENSE;
-    const hasMore = experiments.ahead(now).length > 0 && (run.source.isAhead || run.length < STEPS_OF_SUSPENSE);
-    if (message || isTense || hasMore || experiments.completedBy(now) !== undefined) return null;
-    return el(".remark", {}, say(experiments.open.length ? "deadEndNext" : "deadEndVerdict"));
-  };
-
   const guidance = (game) => {
     const { advice, isGuided, run } = game;
     if (advice?.verdict === "safe" && (isGuided || !run.job)) {
       const isKnownBreakable = game.options.showsDeadEnds || game.options.par || game.hasGuessedWrongly;
-      if (!isGuided && !isKnownBreakable) return deadEnd(game);
+      const verdict = game.experiments.open.length ? "deadEndNext" : "deadEndVerdict";
+      if (!isGuided && !isKnownBreakable) return game.isPlayedOut && !game.message && el(".remark", {}, say(verdict));
       if (advice.isHopeless) return el(".remark", {}, text("noWay"));
       const rewind = offer(game, "rewind", () => game.rewind(), { look: "primary", symbol: "undo" }, text("rewind"));
       return el(".actions", {}, el(".remark", {}, el("b", {}, text("deadEnd")), " ", text("deadEndWhy")), rewind);
@@ -228,12 +218,14 @@
       const shortcut = options.isSolved && el(".actions", {}, secondRound(game));
       return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || key(game), options.notice && el(".facts", {}, options.notice)];
     }
-    if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale"))];
+    if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale", { count: run.length }))];
     const { effects, done } = now.event;
+    const isStep = !now.isAftermath && now.run !== run.frames.at(-2).run; // resending a message, for example, is free
+    const step = isStep && [el("span.step", {}, text("stepTaken", { count: run.length })), " "];
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
     const closing = el(".opening", {}, el(".remark", {}, text(game.proof ? "settling" : "aftermath")), skip);
     return [
-      el(".said", {}, view.cast.narrate(now, !now.isAftermath)),
+      el(".said", {}, step, view.cast.narrate(now, !now.isAftermath)),
       effects.length > 0 && view.cast.list(effects, done ?? Infinity),
       game.isInAftermath ? closing : guidance(game) || (!now.flying.length && el(".facts", {}, text("quiet"))),
     ];

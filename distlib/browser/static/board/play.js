@@ -7,9 +7,10 @@
   const SETTLING_MILLISECONDS = 1500;
   const SPEED_UP = 0.8; // each step of a recovery is shorter than the last, so that a long one doesn't drag
   const MOST_SETTLING_STEPS = 40;
-  const MOVES_BEFORE_VERDICT = 12; // unless an experiment has been blocked
+  const MOVES_BEFORE_VERDICT = 12; // unless an experiment has been blocked, or a run has been played out
   const STEPS_BEFORE_QUIET_END = 4;
   const STEPS_BEFORE_DEAD_END = 6;
+  const STEPS_OF_SUSPENSE = 12;
   const IDLE_MILLISECONDS = 2000;
 
   class Game {
@@ -27,7 +28,7 @@
       this.advice = null;
       this.proof = null; // the search's result, once the player has rightly said that nobody can break it
       this.shortest = null; // the length of the shortest win, which is looked up after a puzzle's first win
-      this.isGuided = this.wasGuided = this.wasNudged = this.awaitsApplause = this.hasGuessedWrongly = false;
+      this.isGuided = this.wasGuided = this.wasNudged = this.awaitsApplause = this.hasGuessedWrongly = this.hasFailed = false;
       this.movesMade = 0; // including those that have been undone
       this.workshop = options.load && level.changes?.length > 0 ? new dsBoard.Workshop(this) : null;
     }
@@ -48,7 +49,16 @@
 
     /* Whether a puzzle still needs an attempt before it accepts a verdict. */
     get needsAttempt() {
-      return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT && !this.experiments.haveMetSafeguard;
+      return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT && !this.experiments.haveMetSafeguard && !this.hasFailed;
+    }
+
+    /* Whether this run can't be won, and has neither an experiment to offer nor any suspense left. */
+    get isPlayedOut() {
+      const { run, experiments } = this;
+      const { now } = run;
+      const isTense = now.flying.length > 0 && now.scene.stake?.tone === "wait" && run.length < STEPS_OF_SUSPENSE;
+      const hasMore = experiments.ahead(now).length > 0 && (run.source.isAhead || run.length < STEPS_OF_SUSPENSE);
+      return this.advice?.verdict === "safe" && !isTense && !hasMore && experiments.completedBy(now) === undefined;
     }
 
     draw(isLively = false) {
@@ -106,7 +116,7 @@
      * or not it can be broken, so that the answer isn't given away. */
     get watchesForDeadEnds() {
       const { run, options } = this;
-      const hasTried = run.length >= (run.now.flying.length ? STEPS_BEFORE_DEAD_END : STEPS_BEFORE_QUIET_END);
+      const hasTried = run.length >= Math.min(options.par ?? Infinity, run.now.flying.length ? STEPS_BEFORE_DEAD_END : STEPS_BEFORE_QUIET_END);
       return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || this.hasGuessedWrongly || this.experiments.done.size > 0));
     }
 
@@ -122,6 +132,7 @@
         const isHopeless = advice.verdict === "safe" && (await this.adviser.search("")).verdict === "safe";
         if (advice.verdict === "cancelled" || this.waiting) return;
         this.advice = { ...advice, isHopeless, ...(advice.step && this.adviser.buttonFor(advice.step)) };
+        this.hasFailed ||= this.isPlayedOut;
         this.tell(before);
       } catch (error) {
         this.tell([error.message]);
@@ -450,7 +461,7 @@
       this.view.holdFocus();
       const frames = this.run.numbered;
       if (this.proof) Object.assign(frames.at(-1), { stamp: this.level.triumph || text("held"), isHeld: true });
-      return playFrames(this.view, frames, { index, isDiagramInFront, exit: { label: text("takeOver"), go } });
+      return playFrames(this.view, frames, { index, isDiagramInFront, exit: { label: text("takeOver"), lastLabel: text("backToResult"), go } });
     }
 
     /* Show what the protocol does when nothing goes wrong. */
@@ -493,6 +504,7 @@
    * onward         a button {label, go} to offer after a win
    * aside          a second such button
    * load           takes the number of a change, and returns a promise of its level; this enables the second round
+   * sequel         a button that replaces `onward` in the second round, once the change that holds has been played
    * isSolved       whether the second round is open from the start
    * par            the length of the shortest win, if the player is to be told that there is one
    * back           a button that leaves such a game at any time

@@ -41,7 +41,7 @@
   dsBoard.drawSearch = async (element, { layers, distance }, { isLively = false, cover } = {}) => {
     const picture = svg("svg.tree", { "aria-hidden": true });
     const count = el("b");
-    const frame = el(".search", {}, el(".caption", {}, text("checker"), count), picture);
+    const frame = el(".search", {}, el(".caption", {}, text("checker"), count), picture, el(".legend", {}, text("searchLegend")));
     element.replaceChildren(frame);
     const box = picture.getBoundingClientRect();
     const height = (WIDTH * box.height) / box.width || WIDTH / 2;

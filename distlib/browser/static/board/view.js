@@ -108,8 +108,8 @@
     face({ text: words, detail, from, to }) {
       const sender = el("span.sender", {}, text("sender", { from: this.cast.name(from) }));
       const addressee = el("span.addressee", { "data-hue": this.cast.hue(to) }, text("addressee", { to: this.cast.name(to) }));
-      const ends = [text("routeFrom", { from: this.cast.name(from) }), this.cast.name(to)].map((words) => el("span", {}, words));
-      const route = el("span.route", { "aria-hidden": true }, ends[0], " ", ends[1]); // replaces those two lines on a flat envelope
+      const ends = [el("span", {}, text("routeFrom", { from: this.cast.name(from) })), el("span", { "data-hue": this.cast.hue(to) }, this.cast.name(to))];
+      const route = el("span.route", { "aria-hidden": true }, ends); // replaces those two lines on a flat envelope
       return [el("b", {}, words), detail && el("span.detail", { title: detail }, detail), sender, addressee, route];
     }
 

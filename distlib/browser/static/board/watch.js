@@ -9,7 +9,7 @@
 
   class Player {
     /* Options: `index` is the first frame to show, `hasDiagram` shows the space-time diagram, `caption` replaces the
-     * opening note, and `exit` is a button {label, go} that leaves the replay. `goal` is shown under the story.
+     * opening note, and `exit` is a button {label, lastLabel, go} that leaves the replay. `goal` is shown under the story.
      * `isDiagramInFront` makes a narrow board, which has no room for both, start with the diagram instead of the stage. */
     constructor(view, frames, { index = 0, hasDiagram = true, caption, exit, goal, pace = 1, isDiagramInFront = false } = {}) {
       Object.assign(this, { view, frames, index, hasDiagram, caption, exit, goal, pace, isDiagramInFront });
@@ -150,7 +150,7 @@
         note: [
           el(".telling", {}, el(".position", {}, this.phaseButtons(), heading && [el("b", {}, heading), " "], position, time), said),
           hasList && view.cast.list(event.effects, event.done ?? Infinity),
-          exit && !isInvited && el(".actions", {}, leave("leave", "primary", exit.isInvitation ? text("skip") : exit.label)),
+          exit && !isInvited && el(".actions", {}, leave("leave", "primary", exit.isInvitation ? text("skip") : (isAtEnd && frame.stamp && exit.lastLabel) || exit.label)),
         ],
         history: this.hasDiagram && { frames, index, isInFront: this.isDiagramInFront },
       });

@@ -5,10 +5,32 @@
   const { el, icon, button, say, text, fill, drawSearch, statesIn, isStill } = dsBoard;
 
   /* The sentences that depend on whether the player is patching a broken protocol or sabotaging a correct one. */
-  const PATCHING = { title: "fixIt", role: "engineer", goal: "pickPatch", back: "patches", another: "anotherPatch", headline: "patchHolds" };
-  const SABOTAGING = { title: "sabotageIt", role: "saboteur", goal: "pickRule", back: "rules", another: "anotherRule", headline: "stillHolds" };
-  Object.assign(PATCHING, { holds: "rightPatch", breaks: "wrongPatch", rematch: "attackAgain", finished: "patchesDone" });
-  Object.assign(SABOTAGING, { holds: "harmlessRule", breaks: "fatalRule", rematch: "seeWhy", finished: "rulesDone" });
+  const PATCHING = {
+    title: "fixIt",
+    role: "engineer",
+    goal: "pickPatch",
+    holds: "rightPatch",
+    breaks: "wrongPatch",
+    rematch: "attackAgain",
+    headline: "patchHolds",
+    back: "patches",
+    another: "anotherPatch",
+    others: "breakOthers",
+    finished: "patchesDone",
+  };
+  const SABOTAGING = {
+    title: "sabotageIt",
+    role: "saboteur",
+    goal: "pickRule",
+    holds: "harmlessRule",
+    breaks: "fatalRule",
+    rematch: "seeWhy",
+    headline: "stillHolds",
+    back: "rules",
+    another: "anotherRule",
+    others: "anotherRule",
+    finished: "rulesDone",
+  };
 
   dsBoard.Workshop = class {
     /* `game` is the first round. Its `options.load` takes the number of a change, and returns a promise of its level. */
@@ -34,6 +56,12 @@
 
     get open() {
       return this.changes.filter(({ isPlayed }) => !isPlayed);
+    }
+
+    /* The button that leads on from this round. */
+    get onward() {
+      const { sequel, onward } = this.game.options;
+      return (this.changes.some(({ level, isPlayed }) => level?.rematch && isPlayed) && sequel) || onward;
     }
 
     /* Show the three changes in place of the first round, or of a change's own board. */
@@ -96,9 +124,10 @@
       const { chosen, words, host } = this;
       const back = { label: text(words.back), go: () => this.show() };
       const isLast = this.open.every((other) => other === chosen);
-      const exits = { onward: { ...back, label: text(isLast ? "finishRound" : words.another) }, aside: this.game.options.onward };
       const { level } = chosen;
       chosen.isPlayed ||= Boolean(level.rematch);
+      const another = level.rematch ? words.others : words.another;
+      const exits = { onward: { ...back, label: text(isLast ? "finishRound" : another) }, aside: this.onward };
       const { view } = level.rematch
         ? dsBoard.rematch(host, level, { ...exits, back, headline: words.headline })
         : dsBoard.play(host, level, { ...exits, back, isPuzzle: true, par: level.search.distance });
@@ -134,7 +163,8 @@
 
     draw() {
       const { words, changes, game } = this;
-      const { onward, aside } = game.options;
+      const { onward } = this;
+      const { aside } = game.options;
       const goal = el(".goal", {}, el("b", {}, text(words.role)), " ", text(words.goal));
       fill(this.briefPart, el(".title", {}, this.invitation), goal, game.view.story());
       fill(this.changesPart, changes.map((change, place) => this.card(change, place)));
