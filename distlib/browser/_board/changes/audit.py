@@ -186,15 +186,14 @@ class _Rechecked(Audit):
         if isinstance(step.subject, Ok) and not auditor.values:
             return "This answer arrived first, so it is the one that will be double-checked."
         if isinstance(step.subject, Ok) and not auditor.doubted:
-            return "It trusts this answer because it arrived last, and asks the other bank again."
+            return "The auditor trusts this answer because it arrived last, and asks the other bank again."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         (auditor,) = world.of(_RecheckingReader)
-        if not (answers := given_answers(world)):
-            return stake._replace(note="Bob’s bank is already making the auditor wait.")
         if not auditor.values:
+            answers = given_answers(world)
             is_mixed = OPENING in answers.values() and len({*answers.values()}) > 1
             return stake._replace(note="The answers don’t make $200. Which should arrive first?") if is_mixed else stake
         if not auditor.doubted:
@@ -211,8 +210,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="lock",
             rule="Once a bank has answered, it freezes: it won’t get ready for a payment until the audit is over.",
             why=(
-                "The total can’t be wrong now, but freezing is a lock. The audit holds one bank and the payment holds "
-                "the other, and each waits for the other to finish: a deadlock."
+                "Freezing is a lock. The frozen bank holds up the payment until the audit is over, and the ready bank "
+                "holds up the audit until the payment commits: a deadlock."
             ),
             hint="A frozen bank makes the app wait, and a ready bank makes the auditor wait. Can you have one of each?",
             display=_Frozen(),
@@ -225,6 +224,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Postdate the payment",
             symbol="timer",
             rule="If a bank has already answered, the payment is dated after the audit, and both answers leave it out.",
+            so_far="Bob’s bank is ready, but Alice’s bank hasn’t heard of the payment and has told the auditor $100.",
             why=(
                 "The payment has one date, or timestamp, so both banks put it on the same side of the audit. "
                 "Each keeps its old balance to answer with. This is a snapshot read."
@@ -236,23 +236,24 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("deliver y>writer"),
                 Move("deliver reader>x"),
                 Move("deliver x>reader"),
-                Move(
-                    "deliver writer>x Prepare", "It has already answered $100, so it asks for a date after the audit."
-                ),
-                Move("deliver x>writer", "It puts that date on both “Commit” messages."),
+                Move("deliver writer>x Prepare", "Having answered $100, the bank asks for a date after the audit."),
+                Move("deliver x>writer", "The app puts that date on both “Commit” messages."),
                 Move("deliver writer>x Commit", "Alice is down to $90, so the auditor’s $100 is stale."),
                 Move("deliver writer>y Commit", "Bob now has $110. Will the auditor count the $10 twice?"),
-                Move("deliver reader>y", "The $10 is dated after the audit, so it answers with the old $100."),
-                Move("deliver y>reader", "The payment went through mid-audit, and the total is still exact."),
+                Move("deliver reader>y", "The $10 is dated after the audit, so Bob’s bank answers with the old $100."),
+                Move(
+                    "deliver y>reader", "The payment went through mid-audit, and the auditor still counts exactly $200."
+                ),
             ),
         ),
         Change(
             title="Double-check an answer",
             symbol="lens",
             rule="Once both answers are in, the auditor double-checks the one that arrived first, as it may be stale.",
+            so_far="Bob’s bank is ready and is making the auditor wait, while Alice’s bank has heard nothing yet.",
             why=(
-                "The answer that arrives first needn’t be the one that was given first. You delayed the stale answer, "
-                "so the auditor trusted it and double-checked the wrong bank."
+                "You delayed Alice’s stale $100, so the auditor trusted it, double-checked Bob’s $110 instead, and "
+                "counted the $10 twice. The last answer to arrive needn’t be the newest."
             ),
             hint="The auditor trusts the answer that arrives last. Who decides which one that is?",
             display=_Rechecked(),

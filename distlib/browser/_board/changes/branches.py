@@ -24,7 +24,7 @@ class _Sabotaged(Branches):
         total = snapshot.adds_up(world) + sum(branch.balance for branch in branches if branch.recorded is None)
         if self.harm(world) or money_in_flight(world) or total == sum(branch.balance for branch in branches):
             return stake
-        return stake._replace(note="It’s going wrong! Now get every branch to count.")
+        return stake._replace(note="The audit is going wrong! Now get every branch to count.")
 
 
 class _Reordered(_Sabotaged):
@@ -88,11 +88,11 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             arguments={"nodes": {name: replace(node, looks=0.0) for name, node in _NODES.items()}},
             rematch=(
                 Move("timer b c", "The $20 leaves, and Sid rubs his hands."),
-                Move("timer c look", "It starts a count of its own, without the $20."),
-                Move("timer a look", "It hasn’t heard from Hull, so it starts a rival count."),
-                Move("deliver a>b Marker", "It joins Leeds’s count with $80. Neither count has the $20!"),
+                Move("timer c look", "Hull counts its own $100, without the $20."),
+                Move("timer a look", "Leeds hasn’t heard from Hull, so there are now two rival counts."),
+                Move("deliver a>b Marker", "York joins Leeds’s count with $80. Neither count has the $20!"),
                 Move("deliver b>c Money", "But the $20 is still ahead of York’s “Counted”, so Hull catches it."),
-                Move("deliver b>c Marker", "The two counts were one all along: $100 + $80 + $120. Poor Sid."),
+                Move("deliver b>c Marker", "Leeds’s count and Hull’s were one all along: $100 + $80 + $120 = $300."),
             ),
         ),
         Change(
@@ -100,8 +100,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="link",
             rule="A message may overtake an earlier one on the same link. Every message still arrives, exactly once.",
             why=(
-                "“Counted” separates payments made before a count from later ones, but only if links keep their "
-                "order (FIFO). Swap it with a payment, and that money is counted twice or not at all."
+                "The $10 and Leeds’s “Counted” swapped places, so the money was counted twice or not at all. “Counted” "
+                "separates earlier payments from later ones only if links keep their order (FIFO)."
             ),
             hint="What if a payment and its payer’s “Counted” swap places?",
             display=_Reordered(),
@@ -116,8 +116,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="lens",
             rule="To be safe, a branch counts every payment, even one that arrives after the payer’s “Counted”.",
             why=(
-                "A payment that arrives after “Counted” left after it too, so the payer has already counted that "
-                "money. “Counted” is what tells a branch to stop catching."
+                "One branch counted its cash and then paid, and the branch that it paid counted the same money again. "
+                "A payment that arrives after the payer’s “Counted” is already in the payer’s count."
             ),
             hint="Can the same $10 be in Leeds’s count and in York’s?",
             display=_Greedy(),

@@ -116,9 +116,9 @@ class _ExpiringMove(_QuietMove):
             case sharding.Give() if not step.is_ignored:
                 return "It sends the file, and keeps a frozen copy until the day is over."
             case "expire" if step.before.saved["s2"]:
-                return "It wipes its disk. Luckily, the file has arrived."
+                return "The old server wipes its disk. Luckily, the file has arrived."
             case "expire":
-                return "Surely the file has arrived by now? It wipes its disk without asking."
+                return "Surely the file has arrived by now? The old server wipes its disk without asking."
         return super().explain(step)
 
 
@@ -174,12 +174,6 @@ class _Unfrozen(Essay):
 class _Overwriting(Essay):
     cause = "A duplicate of the blank file has overwritten the essay."
 
-    def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        return (
-            stake if world.saved["s2"] else stake._replace(note="The file left before Ann could save, so it is blank.")
-        )
-
     def explain(self, step: Happening) -> str:
         if not isinstance(step.subject, sharding.Take) or not step.before.saved["s2"]:
             return super().explain(step)
@@ -208,6 +202,7 @@ _PATCHES = (
         title="Wait for a receipt",
         symbol="check",
         rule="The old server keeps a frozen, read-only copy, but wipes it as soon as the new one sends a receipt.",
+        so_far="The old server has saved Ann’s essay and replied, and the directory has started the move.",
         why=(
             "The receipt proves that the file is on the new disk, and a frozen copy can’t change in the meantime. "
             "If the file or the receipt is lost, the old server just keeps its copy."
@@ -220,10 +215,10 @@ _PATCHES = (
             Move("deliver s1>client", "Ann sees “Saved”, just as she did last time."),
             Move("deliver directory>s1", "The essay goes into an envelope, but this time a frozen copy stays on disk."),
             Move("lose s1>s2", "With no receipt, the old server wipes nothing."),
-            Move("deliver directory>s1", "The order is a duplicate, and this time there is still a file to send."),
-            Move("deliver s1>s2", "It saves the essay first, and then sends its receipts."),
-            Move("deliver s2>directory", "It records the file’s new address."),
-            Move("deliver s2>s1", "Only now does the old server let go. The essay was on a disk the whole time."),
+            Move("deliver directory>s1", "That’s a duplicate, and the old server still has a file to send."),
+            Move("deliver s1>s2", "The new server saves the essay first, and then sends its receipts."),
+            Move("deliver s2>directory", "The directory records the file’s new address."),
+            Move("deliver s2>s1", "The old server waited for its receipt, so the essay was always on a disk."),
         ),
     ),
     Change(
@@ -231,10 +226,10 @@ _PATCHES = (
         symbol="timer",
         rule="The old server keeps a frozen, read-only copy for a whole day, and resends it if the directory asks.",
         why=(
-            "A timer tells you that time has passed, not that the file has arrived. However long the old server "
-            "waits, the network can be down for longer."
+            "The old server wiped the essay because a day had passed, not because the file had arrived. However long "
+            "it waits, the network can be down for longer."
         ),
-        hint="When the day is over, what does the old server really know about the new one?",
+        hint="Suppose the day runs out. What does the old server really know about the new one?",
         display=_ExpiringMove(),
         arguments={"nodes": runs.chunk(server=_ExpiringServer) | {"directory": _QuietDirectory()}},
     ),
@@ -242,11 +237,12 @@ _PATCHES = (
         title="Save to the new server",
         symbol="server",
         rule="Ann saves straight to the new server, even before the file gets there, so her essay never has to move.",
+        so_far="Ann has sent her essay to the new server, while her blank file is still on the old server.",
         why=(
             "Losing the envelope does no harm now, but delivering it late does. The file was older than Ann’s save, "
             "and the new server installed it over her essay."
         ),
-        hint="Last time, you won by losing the file. What is in it now, and where will it land?",
+        hint="Suppose the file isn’t lost this time. What is in it, and where will it land?",
         display=_SavingAhead(),
         arguments=_saving_to_new_server(),
     ),
@@ -269,6 +265,7 @@ _SABOTAGES = (
         title="Redirect Ann right away",
         symbol="hub",
         rule="The directory sends Ann to the new server as soon as the move starts, before the file has arrived.",
+        so_far="The file has left while still blank, and Ann, whose save is delayed, is asking which server to use.",
         why=(
             "A server accepts saves only while it is in charge of the file, so a wrong address costs Ann a retry, "
             "never her essay. The directory normally waits just to save her a wasted trip."
@@ -281,9 +278,9 @@ _SABOTAGES = (
             Move("timer client"),
             Move("deliver client>directory", "The blank file is still in flight, but Ann is sent to the new server."),
             Move("deliver directory>client", "Off goes the essay, to a server that has nowhere to put it."),
-            Move("deliver client>s2", "It isn’t in charge yet, so it promises Ann nothing."),
-            Move("deliver s1>s2", "The blank file lands, and there is no essay for it to overwrite."),
-            Move("deliver client>s2", "Ann’s save arrives again, and this time it goes to disk."),
+            Move("deliver client>s2", "The new server isn’t in charge yet, so it promises Ann nothing."),
+            Move("deliver s1>s2", "There is no essay on its disk to overwrite."),
+            Move("deliver client>s2", "The new server is in charge now, so this time the essay goes to disk."),
             Move("deliver s2>client", "Ann sees “Saved”, and it’s true. All you cost her was a retry."),
         ),
     ),
@@ -291,9 +288,10 @@ _SABOTAGES = (
         title="Don’t check for duplicates",
         symbol="page",
         rule="The new server installs the file whenever it arrives, without checking whether it has it already.",
+        so_far="The file has left while still blank, and Ann, whose save timed out, is asking which server to use.",
         why=(
-            "A duplicate shows the file as it was when it left, so installing it undoes every save since. "
-            "A duplicate must have no effect, however late it arrives."
+            "The new server installed a duplicate of the blank file, right over Ann’s essay. A duplicate must have no "
+            "effect, however late it arrives."
         ),
         hint="You can deliver an envelope twice. When would “Blank file” do the most damage?",
         display=_Overwriting(),

@@ -76,7 +76,7 @@ class _Versions(Photo):
         phone: Any = world.nodes["a"]
         laptop: Any = world.nodes["b"]
         if phone.data.value and laptop.data.value:
-            return "Both devices have the photo, and Ann wants it gone.", "good"
+            return "Ann wants the photo gone.", "good"
         if not phone.covers(Map(a=2)):
             return super().outlook(world)
         if laptop.data.value:
@@ -109,7 +109,7 @@ class _SharedTombstone(Photo):
         laptop: Any = world.nodes["b"]
         is_in_flight = any(target == "a" and message.data.value for _, target, message in world.in_flight)
         if phone.data.value:
-            return "Both devices have the photo, and Ann wants it gone.", "good"
+            return "Ann wants the photo gone.", "good"
         if not laptop.data.value and not is_in_flight:
             return "No copy is left that could reach the phone. Try “Undo”.", "good"
         if phone.data.time:
@@ -140,11 +140,14 @@ class _GracePeriod(_SharedTombstone):
 
 # The changes ----------------------------------------------------------------------------------------------------------
 
+_SYNCED = "Ann has taken the photo and synced it, so her phone and her laptop each have a copy."
+
 _PATCHES = (
     Change(
         title="Number the changes",
         symbol="ticket",
         rule="The phone still drops the tombstone, but gives each change a version number. The higher version wins.",
+        so_far=_SYNCED,
         why=(
             "The phone forgets the photo but remembers that it is at version 2, so a copy from version 1 is always "
             "stale. That one number does the tombstone’s job."
@@ -161,7 +164,7 @@ _PATCHES = (
             Move("deliver b>a", "Version 1 is no match for version 2."),
             Move(
                 "deliver a>b State(data LwwRegister(value nothing",
-                "Even an empty sync wins with a higher number. The party never happened.",
+                "The laptop sees version 2, and deletes its copy as well. The party never happened.",
             ),
         ),
     ),
@@ -169,9 +172,10 @@ _PATCHES = (
         title="Wait for 30 days",
         symbol="timer",
         rule="The phone keeps the tombstone for 30 days, and sends it with every sync until then.",
+        so_far=_SYNCED,
         why=(
-            "A laptop can sit in a drawer for 31 days, and a sync can be delayed. A time limit makes it rarer for "
-            "an old copy to outlast the tombstone, but can’t rule it out."
+            "An old copy turned up after the tombstone had expired, so the phone took it for a new photo. Whatever the "
+            "time limit, a laptop in a drawer or a delayed sync can outlast it."
         ),
         hint="What if the laptop spends the whole month in a drawer?",
         display=_GracePeriod(),
@@ -181,9 +185,10 @@ _PATCHES = (
         title="Wait for the laptop",
         symbol="laptop",
         rule="The phone sends the tombstone with every sync, and keeps it until the laptop sends it back as proof.",
+        so_far=_SYNCED,
         why=(
-            "Both devices had seen the tombstone, but an older sync was still in flight with the photo inside. "
-            "The network holds copies too, and it never acknowledges anything."
+            "Both devices had seen the tombstone, but an older sync was still in flight, and it brought the photo "
+            "back. The network holds copies too, and it never acknowledges anything."
         ),
         hint="The laptop will have to delete its copy. Where else could you keep one until later?",
         display=_Acknowledgement(),

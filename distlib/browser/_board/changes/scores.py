@@ -15,6 +15,8 @@ runs: Any = import_module("distlib.caching.fault_tolerance.runs")
 
 ANN_LOCKS = (Move("timer r1 come"), Move("timer r2 come"), Move("deliver r1>cache Get"))
 """The opening of a rematch, in which both fans ask and Ann gets the lock."""
+BOTH_HAVE_ASKED = "Ann and Bob have both opened the page, and their requests are in flight to the empty cache."
+"""What has happened when each breakable game starts."""
 
 
 @dataclass(frozen=True)
@@ -74,14 +76,7 @@ class ChangedScores(Scores):
         if self.holder(world) == "Bob":
             return "Bob has been sent to fetch the score himself."
         if not self.holder(world):
-            is_opening = (
-                nodes["r1"].state == "waiting" and [type(sent) for *_, sent in world.in_flight] == [site.Get] * 2
-            )
-            return (
-                "Both fans have just asked for the score."
-                if is_opening
-                else "The lock is free for the next fan who asks."
-            )
+            return "The lock is free for the next fan who asks."
         if nodes["r1"].state == "gone":
             return "Ann has left, and she still has the lock!"
         return "Ann has the lock, and Bob is still waiting."

@@ -6,7 +6,15 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.changes.scores import ANN_LOCKS, ChangedScores, Lease, both_asking, runs, with_fans
+from distlib.browser._board.changes.scores import (
+    ANN_LOCKS,
+    BOTH_HAVE_ASKED,
+    ChangedScores,
+    Lease,
+    both_asking,
+    runs,
+    with_fans,
+)
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.scores import FANS, Leased, site
 from distlib.node import CancelTimer, Send, World
@@ -156,6 +164,7 @@ _SABOTAGE = (
         title="Never fill the cache",
         symbol="cross",
         rule="Fans keep the score to themselves, so they never fill the cache or give the lock back.",
+        so_far="Ann has the lease and the database has answered her query, while Bob has been told to wait.",
         why=(
             "Every lease still expires, so Bob can always get a turn and fetch the score himself. Filling the cache is "
             "there to spare the database, which now gets a query from every fan."
@@ -169,23 +178,27 @@ _SABOTAGE = (
             Move("timer database slice"),
             Move("deliver r2>cache Get"),
             Move("deliver cache>r2 Wait"),
-            Move("deliver database>r1 Row", "She tells nobody, so the cache stays empty and locked."),
+            Move("deliver database>r1 Row", "Ann tells nobody, so the cache stays empty and locked."),
             Move("timer cache", "The clock needs no help from Ann."),
             Move("deliver r2>cache Get", "Bob has kept asking, and this time the lock is his."),
             Move("deliver cache>r2 Miss"),
             Move("deliver r2>database Fetch"),
-            Move("timer database slice", "That’s the second time it has looked up the same score."),
-            Move("deliver database>r2 Row", "2–1! The cache is perfectly useless, but it can’t keep Bob out."),
+            Move("timer database slice", "The database has now looked up the same score twice."),
+            Move(
+                "deliver database>r2 Row",
+                "Bob fetched the score himself. The cache is useless, but it can’t keep him out.",
+            ),
         ),
     ),
     Change(
         title="Trust a sign of life",
         symbol="timer",
         rule="If the fan with the lease asks again, that fan must still be there, so the cache lifts the time limit.",
+        so_far=BOTH_HAVE_ASKED,
         hint="Ann asks only once. Could “Resend” make the cache hear her twice?",
         why=(
-            "The cache mistook a duplicate of Ann’s request for a sign of life, or heartbeat. A heartbeat may extend "
-            "a lease, but must never make it permanent, because the holder can still leave."
+            "The cache mistook a duplicate of Ann’s request for a sign of life, or heartbeat, so her lease never "
+            "expires. A heartbeat may extend a lease, but must never make it permanent."
         ),
         display=_Trusting(),
         arguments=_with_duplicates(_TrustingLease()),
@@ -194,6 +207,7 @@ _SABOTAGE = (
         title="Stop asking again",
         symbol="phone",
         rule="A fan who is told to wait never asks again, because the cache promises to pass the score on.",
+        so_far=BOTH_HAVE_ASKED,
         hint="When the lease expires, the lock goes to the next fan who asks. What if no fan does?",
         why=(
             "Bob was waiting for Ann’s score, which never came. Her lease can expire, but that only frees the lock for "

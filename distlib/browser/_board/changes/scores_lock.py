@@ -6,7 +6,15 @@ from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.changes.scores import ANN_LOCKS, ChangedScores, Lease, both_asking, runs, with_fans
+from distlib.browser._board.changes.scores import (
+    ANN_LOCKS,
+    BOTH_HAVE_ASKED,
+    ChangedScores,
+    Lease,
+    both_asking,
+    runs,
+    with_fans,
+)
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.scores import Locked, Scores, site
 from distlib.node import Message, Send, World
@@ -83,7 +91,7 @@ class _Unlocking(_Locking):
 
     def explain(self, step: Happening) -> str:
         if step.subject == "patience":
-            return "She goes off to make tea, but this time she tells the cache to unlock."
+            return "Ann goes off to make tea, but this time she tells the cache to unlock."
         if not isinstance(step.subject, _Unlock):
             return super().explain(step)
         if self.holder(step.before) == "Ann":
@@ -104,7 +112,7 @@ class _Dutiful(_Locking):
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
         if step.subject == "patience":
-            return "She goes off to make tea, and tells the database not to bother."
+            return "Ann goes off to make tea, and tells the database not to bother."
         if isinstance(step.subject, site.Miss) and node.state == "gone":
             return "Ann has left, but her browser does its duty and asks the database."
         if isinstance(step.subject, site.Cancel):
@@ -128,7 +136,8 @@ _PATCHES = (
         title="Unlock on the way out",
         symbol="send",
         rule="A fan who leaves tells the cache to unlock, in a message that is guaranteed to arrive.",
-        hint="The “Unlock” message will arrive, but must it arrive after Ann’s request?",
+        so_far=BOTH_HAVE_ASKED,
+        hint="Suppose Ann leaves. Her “Unlock” will arrive, but must it arrive after her request?",
         why=(
             "Ann’s “Unlock” overtook her request, so the cache had nothing to unlock. Then it gave the lock to a fan "
             "who had already left. Guaranteed delivery doesn’t guarantee order."
@@ -140,7 +149,8 @@ _PATCHES = (
         title="Fetch in the background",
         symbol="laptop",
         rule="If the lock reaches a fan who has already left, the fan’s browser asks the database anyway.",
-        hint="Ann’s query will start even if she leaves. What does she send the database as she goes?",
+        so_far=BOTH_HAVE_ASKED,
+        hint="Suppose Ann leaves, and her query starts anyway. What else does she send the database?",
         why=(
             "Ann’s browser started the query, but her cancellation stopped it, and the cache wasn’t told. A lock that "
             "only success can release is stuck after any failure."
@@ -152,6 +162,9 @@ _PATCHES = (
         title="Let Bob jump the queue",
         symbol="bolt",
         rule="If Bob has waited too long, he ignores the lock and asks the database himself.",
+        so_far=(
+            "Both fans have asked for the score, and the cache has granted Ann the lock but hasn’t heard from Bob yet."
+        ),
         why=(
             "Bob’s own timeout needs no help from Ann, so he can always get the score. The price is extra load: a "
             "thousand impatient fans would send the database a thousand queries."
@@ -162,11 +175,11 @@ _PATCHES = (
             *ANN_LOCKS,
             Move("timer r1 patience", "Your old trick: Ann goes off to make tea, and takes the lock with her."),
             Move("deliver r2>cache Get"),
-            Move("deliver cache>r2 Wait", "This time, he keeps an eye on his watch."),
+            Move("deliver cache>r2 Wait", "This time, Bob keeps an eye on his watch."),
             Move("timer r2 barge", "Enough! Bob walks straight past the lock to the database."),
-            Move("deliver r2>database Fetch", "It knows nothing about the cache’s lock, so it gets to work."),
+            Move("deliver r2>database Fetch", "The database knows nothing about the lock, so it gets to work."),
             Move("timer database slice", "The answer goes straight to Bob."),
-            Move("deliver database>r2 Row", "2–1! Ann still has the lock, and Bob couldn’t care less."),
+            Move("deliver database>r2 Row", "Bob got the score from the database, and Ann is welcome to the lock."),
         ),
     ),
 )

@@ -27,6 +27,11 @@ class _TrustingShop(shops.DirectShop):  # type: ignore[misc]
 class _Trusting(BikeShop):
     triumph = "Still no free bikes"
 
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        _, parcels = outbox.saved(world)
+        return stake._replace(note="One order, one bike.") if parcels else stake
+
 
 @dataclass(frozen=True)
 class _CountingWarehouse(outbox.Warehouse):  # type: ignore[misc]
@@ -62,7 +67,7 @@ class _Counting(BikeShop):
         if step.name != "warehouse":
             return super().explain(step)
         if step.kind is Kind.START and parcels:
-            return "It can tell that one bike has left, but not whose it was."
+            return "The warehouse can tell that one bike has left, but not whose it was."
         if step.kind is not Kind.DELIVER:
             return super().explain(step)
         if self.harm(step.after):
@@ -121,7 +126,7 @@ class _Refunding(BikeShop):
     def explain(self, step: Happening) -> str:
         match step.subject:
             case "refund":
-                return "It has heard nothing, so it assumes that nothing will ship, and refunds Mia."
+                return "The shop has heard nothing, so it assumes that nothing will ship, and refunds Mia."
             case outbox.Order() if _is_refunded(step.before):
                 return "It has deleted order #1, so it takes this one as new and charges Mia again."
             case outbox.Order() if not step.before.saved["shop"]:
@@ -154,13 +159,14 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             display=_Trusting(),
             arguments={"nodes": lb.business(shop=_TrustingShop)},
             rematch=(
-                Move("deliver customer>shop Order", "It saves the order, and tells the warehouse to ship."),
+                Move("deliver customer>shop Order", "The shop saves the order, and tells the warehouse to ship."),
                 Move("deliver shop>warehouse Deliver", "One bike leaves. Now for the free one."),
-                Move("timer customer", "It hasn’t heard back, so it sends a duplicate."),
+                Move("timer customer", "The phone hasn’t heard back, so it sends a duplicate."),
+                Move("deliver customer>shop Order", "The shop falls for it, and tells the warehouse to ship again!"),
                 Move(
-                    "deliver customer>shop Order", "It falls for the duplicate, and tells the warehouse to ship again!"
+                    "deliver shop>warehouse Deliver",
+                    "The warehouse has already shipped #1, so the second bike stays on the shelf.",
                 ),
-                Move("deliver shop>warehouse Deliver", "“#1? That left already.” The second bike stays on the shelf."),
             ),
         ),
         Change(
@@ -169,8 +175,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="The warehouse remembers shipped orders in memory. Its disk records only how many bikes have left.",
             hint="What would make the warehouse forget order #1? And can “Ship #1” arrive again after that?",
             why=(
-                "The crash erased the list, so a duplicate of “Ship #1” looked like a new order. A record that stops "
-                "duplicates must last for as long as a duplicate can arrive."
+                "The crash erased the warehouse’s list, so it took a duplicate of “Ship #1” for a new order and "
+                "shipped a second bike. A record that stops duplicates must outlast them."
             ),
             display=_Counting(),
             arguments={"nodes": lb.business(shop=shops.DirectShop, warehouse=_CountingWarehouse)},
@@ -179,10 +185,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Let orders expire",
             symbol="timer",
             rule="If the warehouse doesn’t answer in time, the shop deletes the order and refunds Mia.",
-            hint="The shop has heard nothing from the warehouse. Does that mean that no bike will leave?",
+            hint="Suppose the shop hears nothing from the warehouse. Does that mean that no bike will leave?",
             why=(
-                "The shop took silence to mean that no bike would ship, but one shipped anyway. A timeout tells "
-                "you that you have no answer, not that nothing happened."
+                "The shop heard nothing and refunded Mia, but the warehouse shipped her bike all the same. A timeout "
+                "tells you that you have no answer, not that nothing happened."
             ),
             display=_Refunding(),
             arguments={"nodes": lb.business(shop=_RefundingShop), "crashes": 0},

@@ -148,9 +148,6 @@ class _CheckedTickets(_OneShotTickets):
         stake = super().stake(world)
         if stake.tone == "good" and not _holder_is_up_to_date(world):
             return stake._replace(note="The answer in flight to Bob is now stale.", tone="wait")
-        ann: Any = world.nodes["ann"]
-        if stake.tone == "good" and ann.waits_for(_Check, 1):
-            return stake._replace(note="Ann has read 0, and is checking her lease.")
         return stake
 
     def message(self, message: Any) -> Label:
@@ -192,9 +189,7 @@ class _LastReaderTickets(_OneShotTickets):
     def stake(self, world: World) -> Stake:
         tally: Any = world.nodes["disk"]
         stake = super().stake(world)
-        if not tally.reader:
-            return stake._replace(note="Ann’s lease has expired, and both are about to read.")
-        if not tally.writes:
+        if tally.reader and not tally.writes:
             return stake._replace(note=f"{tally.reader.title()} read last, so only {tally.reader.title()} may write.")
         return stake
 
@@ -241,10 +236,11 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Check the lease first",
             symbol="lock",
             rule="Just before writing, Ann and Bob check with the lock that their lease hasn’t expired.",
+            so_far="Ann has the lease, has read 0 and is checking with the lock, while Bob is asking for his turn.",
             hint="How long does “Still yours” stay true?",
             why=(
-                "Ann’s lease was valid when the lock answered, but it expired before her write arrived. However late "
-                "you check, there is a gap between the check and the write."
+                "Ann’s lease expired after her check, so Bob read 0 before her write arrived, and then overwrote her "
+                "sale. However late you check, there is a gap between the check and the write."
             ),
             display=_CheckedTickets(),
             arguments=_ann_is_checking(),
@@ -253,10 +249,14 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Trust the last reader",
             symbol="person",
             rule="The tally remembers who read it last, and refuses a write from anyone else.",
+            so_far=(
+                "Ann’s lease has expired without her knowing, Bob has the next one, and both have asked to read the "
+                "tally."
+            ),
             hint="“Resend” delivers a message twice. Could Bob become the last reader again with his write in flight?",
             why=(
-                "A duplicate of Bob’s read made him the last reader again, but his write came from the first answer. "
-                "The tally knew who had asked last, but not what he had seen."
+                "A duplicate of Bob’s read made him the last reader again, so his stale write got in and erased Ann’s "
+                "sale. The tally knew who had asked last, but not what he had seen."
             ),
             display=_LastReaderTickets(),
             arguments=_both_are_reading(),
@@ -265,6 +265,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Note the reader’s token",
             symbol="shield",
             rule="The tally notes the token on each read, and refuses lower tokens from then on.",
+            so_far="Ann read 0 and then her lease expired, so Bob has token 2 and has asked to read the tally.",
             why=(
                 "Bob’s read fences off Ann’s token, so she can’t change the tally behind his back. That prevents lost "
                 "updates, although a retry can still count a sale twice."
@@ -279,13 +280,13 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("timer lock"),
                 Move("deliver bob>lock Acquire"),
                 Move("deliver lock>bob Granted"),
-                Move("deliver bob>disk Read", "It answers 0, as it did for Ann, but now it notes his token."),
-                Move("timer ann 0", "She has no idea that her lease has expired."),
+                Move("deliver bob>disk Read", "The tally answers 0, as it did for Ann, but notes Bob’s token."),
+                Move("timer ann 0", "Ann has no idea that her lease has expired."),
                 Move("deliver ann>disk Write", "In round 1, this write slipped in. Now it bounces off."),
-                Move("deliver disk>ann Refused", "Her sale isn’t lost: she knows that she must try again."),
+                Move("deliver disk>ann Refused", "Ann’s sale isn’t lost: she knows that she must try again."),
                 Move("deliver disk>bob Count", "That’s still true, because Ann’s write was refused."),
                 Move("timer bob 0", "Here comes the write that erased a sale in round 1."),
-                Move("deliver bob>disk Write", "It finds nothing to erase: one sale accepted, one sale on the tally."),
+                Move("deliver bob>disk Write", "Bob’s write erases nothing: one sale accepted, one on the tally."),
             ),
         ),
     ),

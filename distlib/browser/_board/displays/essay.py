@@ -199,8 +199,8 @@ class _EagerMove(Essay):
     )
     hint = "Watch both disks during a move. Is the file always on one of them?"
     why = (
-        "For a moment, the only copy of the essay was in an envelope, and a network may lose any envelope. The old "
-        "server treated “sent” as if it meant “safe”."
+        "The old server wiped its disk as it sent the file, so the only copy of the essay was in an envelope, and a "
+        "network may lose any envelope. “Sent” doesn’t mean “safe”."
     )
 
 

@@ -170,7 +170,7 @@ class Scores(Story):
             case "slice":
                 return "The query was dropped, so there is no answer to send."
             case "patience":
-                return "She goes off to make tea, without a word to the cache."
+                return "Ann goes off to make tea, without a word to the cache."
             case "page 1" if node.leases:
                 return self.when_time_passes
             case "page 1":
@@ -247,7 +247,7 @@ class Locked(Scores):
         "hear “Wait” forever. Whoever holds a lock may disappear with it."
     )
     lock_button = "Wait an hour"
-    when_time_passes = "An hour later, it is still locked, because this lock has no time limit."
+    when_time_passes = "An hour later, the cache is still locked, because this lock has no time limit."
 
     def harm(self, world: World) -> str:
         ann: Any = world.nodes["r1"]
@@ -291,7 +291,7 @@ class Leased(Scores):
             is_blocked=True,
         ),
     )
-    hint = "Bob is stuck only if no button can ever help him again. Once Ann has left, which buttons remain?"
+    hint = "Bob is stuck only if no button can ever help him again. Suppose Ann leaves: which buttons remain?"
     why = (
         "A lease is a lock with a time limit. If its holder disappears, the lease expires and the next fan to ask "
         "gets a turn. You can delay Bob for as long as you like, but there is always a way forward."

@@ -52,8 +52,8 @@ class Tickets(Story):
     )
     hint = "Ann and Bob must both read the same number. When does the tally start to refuse the older token?"
     why = (
-        "Both read the same number, so the second write erased the first: a lost update. The expired token still "
-        "worked, because no write with a higher token had arrived yet."
+        "Ann and Bob read the same number, so the second write erased the first: a lost update. The expired token "
+        "still worked, because no write with a higher token had arrived yet."
     )
     top = ("ann", "bob")
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Tally"}
