@@ -104,7 +104,7 @@ class _Receipts(Chat):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Receipt):
-            return Label("Got it", detail=f"for “{DISHES[message.author]}”")
+            return Label(f"Got it: {DISHES[message.author]}")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -115,6 +115,8 @@ class _Receipts(Chat):
             news = f"One receipt is enough, so {friend}’s phone is now free to say “Got it”."
         elif len(new.owed) > len(old.owed):
             news = f"{friend}’s own idea has no receipt yet, so the phone holds back its “Got it”."
+        elif isinstance(step.subject, _Receipt) and not has_seen(new, step.subject.author) and not dinner_of(old):
+            news = f"The receipt mentions “{DISHES[step.subject.author]}”, but an idea counts only once it arrives."
         else:
             return super().explain(step)
         if dinner_of(old) or not dinner_of(new):
@@ -134,7 +136,8 @@ class _Numbers(Chat):
         return [box._replace(text="#1?") if box.tag in early else box for box in super().entries(name, world)]
 
     def message(self, message: Any) -> Label:
-        return super().message(message.content)._replace(detail=f"text #{message.number}")
+        label = super().message(message.content)
+        return Label(f"#{message.number} {label.text}", label.tone)
 
     def explain(self, step: Happening) -> str:
         phone: Any = step.after.nodes[step.name]
@@ -165,7 +168,7 @@ class _Votes(Chat):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Seconded):
-            return Label("I’m in", "good", f"for “{DISHES[message.post.sender]}”")
+            return Label(f"I’m in: {DISHES[message.post.sender]}", "good")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -208,11 +211,14 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Wait for a receipt",
             symbol="check",
-            rule="Bob and Cat hold back their “Got it” until a friend has acknowledged their own idea.",
+            rule=(
+                "Each “Got it” is a receipt for one idea. Bob and Cat send no receipts until they have one for their "
+                "own idea."
+            ),
             hint="One friend has acknowledged “Pizza”. What does that tell Bob about the other friend?",
             why=(
-                "Bob’s receipt proved that “Pizza” had reached one friend, but his “Got it” could still overtake it on "
-                "the way to the other. Order has to be kept on every link."
+                "“Pizza” had reached one friend, but Bob’s “Got it” overtook it on the way to the other. A receipt "
+                "that mentions an idea doesn’t deliver it, so every link must keep its order."
             ),
             display=_Receipts(),
             arguments={"nodes": group(_ReceiptMember, RACE)},
@@ -228,16 +234,18 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             display=_Numbers(),
             arguments={"nodes": group(_NumberingMember, RACE)},
             rematch=(
-                Move("deliver cat>ann", "Ann gets “Sushi” first. Now she only needs to hear from Bob."),
+                Move("deliver cat>ann", "Now Ann only needs to hear from Bob, just as before."),
                 Move("deliver cat>bob", "Bob answers “Got it”. It’s his text #2, because “Pizza” was #1."),
                 Move(
-                    "deliver bob>ann _Numbered(number 2", "It overtakes “Pizza” again! But where’s #1? Ann stays put."
+                    "deliver bob>ann _Numbered(number 2",
+                    "“Got it” overtakes “Pizza” again! But where’s #1? Ann stays put.",
                 ),
                 Move("deliver ann>bob", "Bob has heard from both friends, and leaves for pizza."),
                 Move("deliver bob>ann", "Here’s #1 at last. Ann reads “Pizza”, then “Got it”, and follows Bob."),
                 Move("deliver ann>cat _Numbered(number 1", "Cat has heard from Ann, and is waiting for Bob."),
                 Move(
-                    "deliver bob>cat _Numbered(number 1", "His #1 is “Pizza” on every phone. A table for three, please!"
+                    "deliver bob>cat _Numbered(number 1",
+                    "Bob’s #1 is “Pizza” on every phone. A table for three, please!",
                 ),
             ),
         ),
@@ -245,8 +253,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Let the majority decide",
             symbol="person",
             rule=(
-                "Friends answer “I’m in” if an idea is the best they’ve seen. That’s two votes of three, so whoever "
-                "gets that answer leaves."
+                "Friends text “I’m in” for each idea that’s the best so far. With its author, that’s a majority, so "
+                "whoever gets the text leaves."
             ),
             hint="Pizza beats sushi. What does a friend do who sees sushi first and pizza second?",
             why=(

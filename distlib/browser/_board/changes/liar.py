@@ -1,4 +1,4 @@
-"""Three patches for the vote in which one voter lies: a check before paying, a fourth voter, and a fifth."""
+"""Three patches for the vote in which one voter lies: servers that compare notes, a fourth voter, and a fifth."""
 
 from __future__ import annotations
 
@@ -17,115 +17,153 @@ _NAME = "a majority with a liar"
 
 
 @dataclass(frozen=True)
-class _Question(Message):
-    """Asks the other server whether it has decided."""
-
-
-@dataclass(frozen=True)
-class _Answer(Message):
-    """The value on which the sender has decided, or an empty string."""
+class _Report(Message):
+    """Tells the other server how the liar has just voted."""
 
     value: str
 
 
 @dataclass(frozen=True)
-class _CheckingVoter(Voter):
-    """A voter that asks its peer before it decides, and adopts the peer's decision if there is one."""
+class _ComparingVoter(Voter):
+    """A voter that counts the liar's latest vote only if it matches the other server's latest report."""
 
-    winner: str = ""  # the value that has a quorum, while the answer is pending
+    heard: str = ""
+    reported: str = ""
 
-    def on_message(self, source: str, message: Message) -> Step[Self]:
-        if isinstance(message, _Question):
-            return self, (Send(source, _Answer(self.decided)),)
-        if isinstance(message, _Answer):
-            return (self if self.decided else replace(self, decided=message.value or self.winner)), ()
-        if self.winner:
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        if source == "liar":
+            reports = tuple(Send(peer, _Report(message.value)) for peer in self.peers)
+            return (self if self.decided else replace(self, heard=message.value).tally()), reports
+        if self.decided:
             return self, ()
-        node, _ = super().on_message(source, message)
-        if not node.decided:
-            return node, ()
-        return replace(node, decided="", winner=node.decided), tuple(Send(peer, _Question()) for peer in self.peers)
+        if isinstance(message, _Report):
+            return replace(self, reported=message.value).tally(), ()
+        return replace(self, votes=self.votes | {(source, message.value)}).tally(), ()
+
+    def tally(self) -> Self:
+        """Decide if the stories match, and the liar's vote completes a quorum."""
+        if self.heard == self.reported and count(self.votes, self.heard) + 1 >= self.quorum:
+            return replace(self, decided=self.heard, votes=frozenset(), heard="", reported="")
+        return self
 
 
 @dataclass(frozen=True)
-class _Guest(Node[Any, None]):
-    """An honest voter that runs no server, and sends the same vote to both servers."""
+class _Plea(Message):
+    """Asks a newcomer to vote for the sender."""
 
     value: str
+
+
+@dataclass(frozen=True)
+class _Candidate(Voter):
+    """A voter that asks each newcomer for a vote, and keeps the votes that made its quorum for the board to show."""
+
+    newcomers: tuple[str, ...] = ()
 
     def on_start(self, saved: None) -> Step[Self]:
-        return self, tuple(Send(server, Vote(self.value)) for server in "ab")
+        node, votes = super().on_start(saved)
+        return node, (*votes, *(Send(newcomer, _Plea(self.value)) for newcomer in self.newcomers))
+
+    def on_vote(self, source: str, value: str) -> Step[Self]:
+        node, _ = super().on_vote(source, value)
+        if node.decided and not self.decided:
+            node = replace(node, votes=frozenset(vote for vote in {*self.votes, (source, value)} if vote[1] == value))
+        return node, ()
 
 
-def _checking_servers() -> dict[str, Any]:
-    """Return the puzzle's nodes, with servers that check before they pay."""
-    servers = {"a": _CheckingVoter("a", ("b",), "x", quorum=2), "b": _CheckingVoter("b", ("a",), "y", quorum=2)}
-    return {**puzzle(_NAME)["nodes"], **servers}
+@dataclass(frozen=True)
+class _Flatterer(Node[Any, None]):
+    """A liar that sends each server only the vote that its owner wants to hear, which keeps a crowded board small."""
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, (Send("a", Vote("x")), Send("b", Vote("y")))
 
 
-def _with_guests(**votes: str) -> dict[str, Any]:
+@dataclass(frozen=True)
+class _Newcomer(Node[Any, None]):
+    """An honest voter that runs no server. It grants the first plea, and sends the same vote to both servers."""
+
+    value: str = ""
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, ()
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        if self.value:
+            return self, ()
+        return replace(self, value=message.value), tuple(Send(server, Vote(message.value)) for server in "ab")
+
+
+def _with_servers(kind: type[Voter], **settings: Any) -> dict[str, Any]:
+    """Return the puzzle's nodes, with another kind of server."""
+    return {**puzzle(_NAME)["nodes"], "a": kind("a", ("b",), "x", **settings), "b": kind("b", ("a",), "y", **settings)}
+
+
+def _with_newcomers(*names: str) -> dict[str, Any]:
     """Return the puzzle's nodes with more honest voters, and with servers that need three votes."""
-    nodes = puzzle(_NAME)["nodes"]
-    servers = {name: replace(nodes[name], quorum=3) for name in "ab"}
-    return {**nodes, **servers, **{name: _Guest(value) for name, value in votes.items()}}
+    return {**_with_servers(_Candidate, quorum=3, newcomers=names), **dict.fromkeys(names, _Newcomer())}
 
 
-class _Checking(Liar):
-    """Shows the question that a server asks before it pays, and the answer."""
+class _Comparing(Liar):
+    """Shows what each server has heard from the liar, beside what the other server has reported."""
 
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
-        if isinstance(node, _CheckingVoter) and node.winner:
-            return Label("has checked", "good") if node.decided else Label("checking first", "wait")
-        return super().status(name, world)
+        if not isinstance(node, _ComparingVoter):
+            return super().status(name, world)
+        if node.decided or (node.heard and node.heard == node.reported):
+            return Label("stories matched", "good") if node.decided else Label("needs 1 more vote", "wait")
+        return Label("smells a rat", "bad") if node.heard and node.reported else Label("needs both stories", "wait")
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if not isinstance(node, _ComparingVoter):
+            return None
+        stories = {"Mal told me:": node.heard, f"Mal told {VOTERS[node.peers[0]]}:": node.reported}
+        return [(caption, OWNERS.get(node.decided or value, "?")) for caption, value in stories.items()]
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         node = world.nodes[name]
-        if isinstance(node, _CheckingVoter):  # tick the majority as soon as there is one
-            world = replace(world, nodes={**world.nodes, name: replace(node, decided=node.winner)})
+        if isinstance(node, _ComparingVoter) and node.heard and node.heard == node.reported:
+            counted = replace(node, votes=node.votes | {("liar", node.heard)})
+            world = replace(world, nodes={**world.nodes, name: counted})
         return super().entries(name, world)
 
     def message(self, message: Any) -> Label:
-        if isinstance(message, _Question):
-            return Label("Paid yet?", "wait")
-        if isinstance(message, _Answer):
-            return Label(f"I paid {OWNERS[message.value]}" if message.value else "Not yet", "good")
+        if isinstance(message, _Report):
+            return Label(f"Mal said {OWNERS[message.value]}", "wait")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]
         after: Any = step.after.nodes[step.name]
-        if isinstance(step.subject, _Question):
-            if before.decided:
-                return f"It answers that it has already paid {OWNERS[before.decided]}."
-            if before.winner:
-                return f"It’s about to pay {OWNERS[before.winner]}, but it truthfully answers “Not yet”."
-            return "It hasn’t paid anyone, so it answers “Not yet”."
+        owner = OWNERS[step.subject.value]
+        if before.decided and step.source == "liar":
+            return f"It has already paid {OWNERS[before.decided]}, but it still passes on whatever Mal says."
         if before.decided:
-            return f"It has already paid {OWNERS[before.decided]}, and never changes its mind."
-        if isinstance(step.subject, _Answer):
-            if step.subject.value:
-                return f"The check works: it follows the other server and pays {OWNERS[after.decided]}."
-            if self.harm(step.after):
-                return f"That “Not yet” is stale, but the server trusts it and pays {OWNERS[after.decided]}."
-            return f"The coast seems clear, so it pays {OWNERS[after.decided]}."
-        if before.winner:
-            return "It already has a majority, and is only waiting for an answer."
-        if after.winner:
-            return f"It has two votes for {OWNERS[after.winner]}, but first asks whether the other server has paid."
-        return super().explain(step)
+            return super().explain(step)
+        if step.is_ignored:
+            return "That’s nothing new."
+        if after.decided:
+            return f"The stories match, so Mal’s vote counts, and the server pays {owner}."
+        if isinstance(step.subject, Vote) and step.source != "liar":
+            return "That’s one vote each. Mal will settle it, if his stories match."
+        if after.heard == after.reported:
+            return f"The stories match, so Mal’s vote counts, but {owner} needs a second vote here."
+        if after.heard and after.reported:
+            return "The stories differ, so Mal’s vote doesn’t count. He’d better get them straight."
+        if step.source != "liar":
+            return "That’s only hearsay until Mal tells this server the same."
+        if before.heard not in ("", after.heard):
+            return "It keeps only Mal’s latest story, and passes that on."
+        return "It won’t take Mal’s word alone, so it passes his story on and waits to compare."
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        if self.harm(world):
-            return stake._replace(note="Both servers checked, and both heard “Not yet”.")
-        if {server.winner for server in world.of(_CheckingVoter) if not server.decided} == {*OWNERS}:
-            return stake._replace(note="Two different majorities, and neither server has paid…", tone="wait")
-        return stake
+        return stake._replace(note="Mal’s stories matched, twice.") if self.harm(world) else stake
 
 
 class _Crowd(Liar):
-    """Shows the extra voters beside the liar, and servers that need three votes."""
+    """Shows the newcomers beside the liar, and servers that need three votes."""
 
     top = ("c", "liar", "d")
     names: ClassVar = {**VOTERS, **Liar.names}
@@ -133,20 +171,25 @@ class _Crowd(Liar):
 
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
-        if isinstance(node, _Guest):
-            return Label(f"votes for {OWNERS[node.value]}")
-        if isinstance(node, Voter) and not node.decided and all(count(node.votes, value) < 2 for value in OWNERS):
-            return Label("needs 2 more votes", "wait")
+        if isinstance(node, _Newcomer):
+            return Label(f"for {OWNERS[node.value]}") if node.value else Label("undecided", "wait")
         return super().status(name, world)
+
+    def message(self, message: Any) -> Label:
+        if isinstance(message, _Plea):
+            return Label(f"Back {OWNERS[message.value]}!", "wait")
+        return super().message(message)
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]
         after: Any = step.after.nodes[step.name]
         owner = OWNERS[step.subject.value]
+        if isinstance(before, _Newcomer):
+            if before.value:
+                return f"{VOTERS[step.name]} has already voted for {OWNERS[before.value]}, and honest voters vote once."
+            return f"{owner} asked first, so {VOTERS[step.name]} tells both servers to pay {owner}."
         if before.decided or step.is_ignored:
             return super().explain(step)
-        if self.harm(step.after):
-            return f"It also has three votes, so it pays {owner} a coin that has already been spent."
         if after.decided:
             return f"Three votes are a majority, so it pays {owner}."
         if count(after.votes, step.subject.value) == 1:
@@ -154,75 +197,95 @@ class _Crowd(Liar):
         return f"Two votes for {owner} are no longer enough. Who could supply a third?"
 
 
+def _is_tied(node: Any) -> bool:
+    return isinstance(node, Voter) and count(node.votes, "x") == count(node.votes, "y") == 2
+
+
 class _FourVoters(_Crowd):
-    """Shows that the liar can keep a server waiting, but can't give Bob a quorum."""
+    """Shows that the liar can keep a server waiting, but can't give it a second quorum."""
 
     triumph = "No coin is spent twice"
 
+    def status(self, name: str, world: World) -> Label:
+        return Label("tied 2–2", "wait") if _is_tied(world.nodes[name]) else super().status(name, world)
+
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        if any(count(server.votes, "x") == count(server.votes, "y") == 2 for server in world.of(Voter)):
+        if any(map(_is_tied, world.nodes.values())):
             return stake._replace(note="Mal can force a tie, but never a second payout.", tone="good")
         return stake
 
 
 class _FiveVoters(_Crowd):
-    """Names the two majorities of three."""
+    """Shows how the honest voters are split, and names the two majorities of three."""
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        majorities = [("For Ann", "Ann + Cat + Mal"), ("For Bob", "Mal + Dan + Bob")]
-        return stake._replace(figures=majorities) if self.harm(world) else stake
+        cat, dan = (newcomer.value for newcomer in world.of(_Newcomer))
+        if self.harm(world):
+            for_ann, for_bob = ("Cat", "Dan") if cat == "x" else ("Dan", "Cat")
+            return stake._replace(figures=[("For Ann", f"Ann, {for_ann}, Mal"), ("For Bob", f"Bob, {for_bob}, Mal")])
+        if cat and cat == dan:
+            return stake._replace(note=f"{OWNERS[cat]} doesn’t need Mal now. Undo, and try again.", tone="good")
+        if cat and dan and not any(server.decided for server in world.of(Voter)):
+            return stake._replace(note="The honest voters are split 2–2. Mal smiles…", tone="wait")
+        return stake
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
     _NAME: (
         Change(
-            title="Check before paying",
+            title="Compare notes",
             symbol="lens",
-            rule="A server with two votes first asks whether the other one has paid. If so, it pays the same person.",
-            hint="“Not yet” is true when it’s sent. Is it still true when it arrives?",
+            rule="The servers tell each other what Mal last said. His vote counts only if the two stories match.",
+            hint="Mal must tell both servers the same story. Must he stick to it?",
             why=(
-                "Each server answered “Not yet” and then paid, so the check was stale before the second payout. "
-                "This is a check-then-act race: asking reserves nothing."
+                "Mal’s stories matched for Ann and also for Bob, because each server vouched for whatever he said "
+                "last. In Bracha’s broadcast, a node echoes only the first value that it hears."
             ),
-            display=_Checking(),
-            arguments={"nodes": _checking_servers()},
+            so_far="Ann and Bob have voted for themselves. Mal’s buttons are waiting for you.",
+            display=_Comparing(),
+            arguments={"nodes": _with_servers(_ComparingVoter, quorum=2)},
         ),
         Change(
             title="Grow to four voters",
             symbol="person",
-            rule="Honest Cat joins and votes for Ann. A server now needs three votes out of four.",
+            rule=(
+                "Honest Cat joins, and backs whoever asks her first. It takes three votes of four, and ties are "
+                "possible."
+            ),
             why=(
                 "Any two majorities now share two voters, so one liar can’t split them. That’s safety, not progress: "
-                "Mal can still stall the vote, which is why real protocols add more rounds."
+                "Mal can still force a tie, which is why real protocols add more rounds."
             ),
+            so_far="Ann and Bob have voted for themselves, and both have written to Cat.",
             display=_FourVoters(),
-            arguments={"nodes": _with_guests(c="x")},
+            arguments={"nodes": _with_newcomers("c")},
             rematch=(
-                Move(
-                    "deliver liar>a Vote(value x", "Mal tells Ann’s server “Pay Ann”. Two votes are no longer enough."
-                ),
-                Move("deliver liar>b Vote(value y", "He tells Bob’s server “Pay Bob”. Last time, that did the trick."),
-                Move("deliver c>a", "Cat’s vote makes three, so Ann’s server pays Ann."),
-                Move("deliver a>b", "Bob’s server needs a third vote for Bob, and it won’t come from Ann."),
-                Move(
-                    "deliver c>b",
-                    "Cat won’t lie for Mal. This server is stuck at two votes each, but the coin is safe.",
-                ),
+                Move("deliver a>c", "Cat backs Ann, who asked first, and tells both servers so."),
+                Move("deliver liar>a Vote(value x", "Mal is up to his old trick, but two votes are no longer enough."),
+                Move("deliver liar>b Vote(value y", "Last time, this lie finished the job."),
+                Move("deliver c>a", "That makes three votes, so the server pays Ann."),
+                Move("deliver b>c", "Bob needs a third vote too, but Cat, unlike Mal, votes only once."),
+                Move("deliver a>b", "Ann certainly won’t supply it."),
+                Move("deliver c>b", "Cat’s vote leaves Bob’s server tied 2–2, and Mal has run out of voters."),
             ),
         ),
         Change(
             title="Grow to five voters",
             symbol="hub",
-            rule="Honest Cat votes for Ann, and honest Dan for Bob. A server now needs three votes out of five.",
-            hint="The four honest voters are split evenly. Who has the casting vote, and how often?",
-            why=(
-                "Two groups of three out of five can share just one voter, and that was Mal. What counts is the "
-                "overlap, not the size of the crowd: five voters would need four votes."
+            rule=(
+                "Honest Cat and Dan join, and back whoever asks them first. It takes three votes of five, and Mal is "
+                "outnumbered four to one."
             ),
+            hint="Mal’s vote matters only in a close race. Who decides whom Cat and Dan hear from first?",
+            why=(
+                "You split the honest voters 2–2, so the two majorities shared only Mal. What counts is the overlap, "
+                "not the size of the crowd: five voters would need four votes."
+            ),
+            so_far="Ann and Bob have voted for themselves, and both have written to Cat and Dan.",
             display=_FiveVoters(),
-            arguments={"nodes": _with_guests(c="x", d="y")},
+            arguments={"nodes": {**_with_newcomers("c", "d"), "liar": _Flatterer()}},
         ),
     )
 }

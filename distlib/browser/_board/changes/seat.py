@@ -7,7 +7,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.seat import Seat
+from distlib.browser._board.displays.seat import ASKERS, Seat
 from distlib.consistency.paxos.mistakes import UnsavedPromiseAcceptor
 from distlib.consistency.paxos.protocol import Prepare, Promise, Proposer
 from distlib.consistency.paxos.runs import synod
@@ -86,13 +86,13 @@ def _just_restarted() -> dict[str, Any]:
 
 
 class _ResumingSeat(Seat):
-    """Shows the bid on the box office's disk, and what a restart makes of it."""
+    """Shows the request on the box office's disk, and what a restart makes of it."""
 
     def disk(self, name: str, saved: Any) -> str:
         if name != "a1" or not saved:
             return ""
-        bid = f"last bid: {saved.latest[1]}"
-        return f"{super().disk(name, saved)}; {bid}" if saved.accepted[0] else bid
+        last = f"last request: #{saved.latest[1]}"
+        return f"{super().disk(name, saved)}; {last}" if saved.accepted[0] else last
 
     def warning(self, world: World) -> str:
         saved: Any = world.saved["a1"]
@@ -104,22 +104,24 @@ class _ResumingSeat(Seat):
         old: Any = step.before.nodes["a1"]
         saved: Any = step.after.saved["a1"]
         if step.kind is Kind.CRASH and saved:
-            return f"Its memory is wiped, but {_PEOPLE[saved.latest[0]]}’s bid is on disk."
+            return f"Its memory is wiped, but {_PEOPLE[saved.latest[0]]}’s request is on disk."
         if step.kind is Kind.START and saved:
-            app, bid = saved.latest
-            if bid <= saved.promised:
-                return "The booking on its disk already settles the last bid that it saved."
-            return f"The last bid on its disk is {_PEOPLE[app]}’s, so it promises to ignore any bid below {bid}."
+            app, number = saved.latest
+            if number <= saved.promised:
+                return "The booking on its disk already settles the last request that it saved."
+            return (
+                f"The last request on its disk is {_PEOPLE[app]}’s, so it promises to ignore anything below #{number}."
+            )
         if not isinstance(step.subject, Prepare):
             return super().explain(step)
-        bid, bidder = step.subject.ballot, _PEOPLE[str(step.source)]
-        if bid < old.promised:
-            return "Ann’s bid is too low to get an answer, but it is saved like any other."
-        if bid == old.promised:
-            return f"It saves {bidder}’s bid again, but has already answered it."
+        number, asker = step.subject.ballot, _PEOPLE[str(step.source)]
+        if number < old.promised:
+            return "Ann’s request is too low to get an answer, but it is saved like any other."
+        if number == old.promised:
+            return f"It saves {asker}’s request again, but has already answered it."
         if old.accepted[0]:
-            return "It saves Bob’s bid, and tells him that the seat is taken."
-        return f"It saves {bidder}’s bid, and then promises to ignore any bid below {bid}."
+            return "It saves Bob’s request, and tells him that the seat is taken."
+        return f"It saves {asker}’s request, and then promises to ignore anything below #{number}."
 
 
 class _SavingSeat(Seat):
@@ -129,12 +131,12 @@ class _SavingSeat(Seat):
 
     def disk(self, name: str, saved: Any) -> str:
         if name == "a1" and saved and not saved.accepted[0]:
-            return f"no bid below {saved.promised}"
+            return f"promise to {ASKERS[saved.promised]} (#{saved.promised})"
         return super().disk(name, saved)
 
     def explain(self, step: Happening) -> str:
         if isinstance(step.subject, Prepare) and not step.is_ignored:
-            return f"It saves its promise to ignore any bid below {step.subject.ballot}, and only then answers."
+            return f"It saves its promise to ignore anything below #{step.subject.ballot}, and only then answers."
         return super().explain(step)
 
 
@@ -149,13 +151,13 @@ class _AskingSeat(Seat):
         if isinstance(message, _Question):
             return Label("Did I promise you?")
         if isinstance(message, _Reminder):
-            return Label(f"Yes, for bid {message.ballot}" if message.ballot else "No promise here")
+            return Label(f"Yes, for #{message.ballot}" if message.ballot else "No promise here")
         return super().message(message)
 
     def warning(self, world: World) -> str:
         office: Any = world.nodes["a1"]
         if len(office.awaited) == len(_PEOPLE):
-            return "The box office has just restarted, and needs both answers."
+            return "The box office needs both answers."
         return "The box office needs one more answer." if office.awaited else super().warning(world)
 
     def explain(self, step: Happening) -> str:
@@ -170,7 +172,7 @@ class _AskingSeat(Seat):
                 return f"It already has {_PEOPLE[str(step.source)]}’s answer."
             if office.awaited:
                 return f"It notes the answer, and stays closed until {_PEOPLE[min(office.awaited)]} answers too."
-            return f"Both apps have answered, so it reopens, and will ignore any bid below {office.promised}."
+            return f"Both apps have answered, so it reopens, and will ignore anything below #{office.promised}."
         if step.name == "a1" and office.awaited:
             return "It takes no bookings until both apps have answered."
         return super().explain(step)
@@ -179,16 +181,16 @@ class _AskingSeat(Seat):
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a promise in memory": (
         Change(
-            title="Save every bid",
+            title="Save every request",
             symbol="page",
             rule=(
-                "The box office saves each bid as it arrives. After a crash, it picks up where it left off by "
-                "answering the last bid again."
+                "The box office saves each request as it arrives. After a crash, it picks up where it left off by "
+                "answering the last request again."
             ),
-            hint="Is the last bid to arrive always the highest?",
+            hint="Is the last request to arrive always the highest?",
             why=(
-                "Ann’s low bid arrived after Bob’s, so the restart brought back the wrong promise. The network decides "
-                "which bid is last, and it needn’t be the highest."
+                "Ann’s request arrived after Bob’s, so the restart brought back the wrong promise. The network decides "
+                "which request is last, and it needn’t be the highest."
             ),
             display=_ResumingSeat(),
             arguments={"nodes": synod(acceptors=1, acceptor=_ResumingOffice)},
@@ -196,19 +198,18 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Save the promise",
             symbol="disk",
-            rule="The box office saves each promise before sending it. Bids that get no promise aren’t saved.",
+            rule="The box office saves each promise before sending it. Requests that get no promise aren’t saved.",
             why=(
-                "Any promise that an app has heard is already on disk, so no crash can take it back. This is the rule "
-                "in Paxos, where a bid is called a ballot: save, then send."
+                "Any promise that an app has heard is already on disk, so no crash can take it back. That’s the rule "
+                "in Paxos, which calls these numbers ballots: save, then send."
             ),
             display=_SavingSeat(),
             arguments={"nodes": synod(acceptors=1)},
+            so_far="Ann has heard “Seat is free”, and her booking is in flight. So is Bob’s request.",
             rematch=(
                 Move("deliver p>a1 Prepare"),
                 Move("deliver a1>p Promise"),
-                Move(
-                    "deliver q>a1 Prepare", "Ann’s booking is in flight when Bob outbids her. The promise goes on disk."
-                ),
+                Move("deliver q>a1 Prepare", "Bob outranks Ann, and this time the promise to him goes on disk."),
                 Move("deliver a1>q Promise", "Both have now heard “Seat is free”, just as before."),
                 Move("crash a1", "Here comes your crash, and the memory is wiped."),
                 Move("start a1", "The box office reads its promise back from the disk."),
@@ -229,6 +230,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "Bob truthfully said “No promise here”, because his promise was still in flight. A message can outlive "
                 "its sender’s crash, and asking around won’t find it."
             ),
+            so_far="The box office told Ann, then Bob, “Seat is free”, and crashed. It’s back, and is asking both.",
             display=_AskingSeat(),
             arguments=_just_restarted(),
         ),

@@ -7,11 +7,14 @@ from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
+from distlib.consistency.broadcast.ordering import Ack
 from distlib.consistency.broadcast.protocol import Post
 from distlib.node import World
 
 DISHES = {"bob": "Pizza", "cat": "Sushi"}
 """What each friend suggests."""
+_PIZZA = "Post(sender bob, text X, vector {ann: 0, bob: 1, cat: 0}, past {}, time 1)"
+_SUSHI = "Post(sender cat, text Y, vector {ann: 0, bob: 0, cat: 1}, past {}, time 1)"
 
 
 def _leaves_for(step: Happening) -> str:
@@ -40,6 +43,14 @@ class Chat(Story):
     )
     goal = "Send the friends to different restaurants."
     normal = "When texts arrive in the order in which they were sent, all three friends go for pizza."
+    normal_moves = (
+        f"deliver bob>ann {_PIZZA}",
+        f"deliver bob>cat {_PIZZA}",
+        f"deliver cat>ann {_SUSHI}",
+        f"deliver cat>bob {_SUSHI}",
+        "deliver ann>bob Ack(time 2)",
+        "deliver ann>cat Ack(time 2)",
+    )
     experiments = (
         Experiment(
             "Deliver both “Pizza” and “Sushi” to Ann before she leaves.",
@@ -101,6 +112,11 @@ class Chat(Story):
             return Label(DISHES[message.sender], "wait", sent)
         return Label("Got it", detail=sent)
 
+    def message_from(self, source: str, message: Any) -> Label:
+        """Return an envelope's label, which names the sender of a plain acknowledgement."""
+        label = self.message(message)
+        return label._replace(text=f"{source.title()}: Got it") if type(message) is Ack else label
+
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         new: Any = step.after.nodes[step.name]
@@ -108,7 +124,7 @@ class Chat(Story):
         if dinner_of(old):
             return f"Too late: {friend} has already left for dinner."
         if dinner_of(new) == "Sushi":
-            return f"{friend} has heard from both friends, with not a word about pizza, and leaves for sushi."
+            return f"{friend} has heard from both friends, but “Pizza” hasn’t arrived. Off to the sushi bar!"
         if dinner_of(new):
             if has_seen(new, "cat"):
                 return f"Both ideas were sent at 6:01, and Bob wins ties, so {friend} leaves for pizza."

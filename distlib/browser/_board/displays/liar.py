@@ -7,14 +7,15 @@ from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
-from distlib.fault_tolerance.byzantine.protocol import Voter, same_decision
+from distlib.fault_tolerance.byzantine.protocol import Voter, Votes, count, same_decision
 from distlib.node import World
 
 OWNERS = {"x": "Ann", "y": "Bob"}
 """The person whom each vote would pay."""
 VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
 """Everyone who may vote. Cat and Dan join only in the second round."""
-_HONEST_VOTES = {"a": "x", "b": "y", "c": "x", "d": "y"}
+_MOODS = ("will say anything", "keeps a straight face", "honest by accident", "not even blushing")
+"""Mal's status before any payout, after one, after two that agree, and after two that don't."""
 
 
 def _payees(world: World) -> list[str]:
@@ -22,19 +23,24 @@ def _payees(world: World) -> list[str]:
     return [OWNERS[server.decided] for server in world.of(Voter) if server.decided]
 
 
+def _known_votes(server: Voter) -> Votes:
+    """Return a server's votes. If it discarded them when it decided, they were those of the payee and the liar."""
+    payee = "a" if server.decided == "x" else "b"
+    return server.votes or frozenset({(payee, server.decided), ("liar", server.decided)})
+
+
 def _repeats_bobs_vote(step: Happening) -> bool:
     server: Any = step.before.nodes["a"]
     return step.source == "b" and step.is_ignored and not server.decided
 
 
-def _outvotes_the_owner(step: Happening) -> bool:
-    before: Any = step.before.nodes[step.name]
-    after: Any = step.after.nodes[step.name]
-    return isinstance(after, Voter) and not before.decided and after.decided not in ("", after.value)
+def _counts_mal_twice(step: Happening) -> bool:
+    server: Any = step.before.nodes[step.name]
+    return step.source == "liar" and not step.is_ignored and any(voter == "liar" for voter, _ in server.votes)
 
 
-def _brings_agreement(step: Happening) -> bool:
-    return len(_payees(step.before)) < len(_payees(step.after)) == len(OWNERS) and same_decision(step.after)
+def _pays_both_rivals(step: Happening) -> bool:
+    return all(server.decided not in ("", server.value) for server in step.after.of(Voter))
 
 
 class Liar(Story):
@@ -42,32 +48,35 @@ class Liar(Story):
 
     title = "A majority with a liar"
     story = (
-        "Mal owes his only coin to both Ann and Bob, so the three vote on who gets it. Ann and Bob each run a server "
-        "and vote for themselves, and you speak for Mal. A server pays out as soon as it has two matching votes."
+        "You speak for Mal, who owes his only coin to both Ann and Bob. All three vote on who gets it, and Ann and Bob "
+        "vote for themselves. Their two servers each pay as soon as they have two matching votes. This heist is the "
+        "warm-up for a harder question."
     )
+    key_sentence = -2
     goal = "Get Mal’s one coin paid to both Ann and Bob."
+    opening = "Pick Mal’s words with one of his buttons, then tap the envelope to deliver them."
     experiments = (
         Experiment(
-            "Stuff the ballot box: deliver Bob’s vote, resend it, deliver it again.",
-            "Bob’s vote counts once, however often he repeats himself.",
+            "Bob wants to win without Mal. Help him stuff the ballot box.",
+            "Nice try, but Bob’s vote counts once, however often you resend it.",
             _repeats_bobs_vote,
             is_blocked=True,
         ),
         Experiment(
-            "Get Ann’s server to pay Bob, or Bob’s server to pay Ann.",
-            "Two votes beat one: an honest server will even pay its owner’s rival.",
-            _outvotes_the_owner,
+            "Get one server to count two different votes from Mal.",
+            "Back the loser first, and the polls stay open for your second vote.",
+            _counts_mal_twice,
         ),
         Experiment(
-            "Get both servers to pay the same person.",
-            "They agree, but each needed Mal’s vote, and they never compared notes.",
-            _brings_agreement,
+            "Win in style: make each server pay its owner’s rival.",
+            "Ann’s server paid Bob, and Bob’s paid Ann. Each thinks that it lost fairly.",
+            _pays_both_rivals,
         ),
     )
     hint = "Each server starts one vote short of a majority. What does it know about the votes that the other one gets?"
     why = (
-        "Each server saw two votes out of three, but the two majorities had only the liar in common. A node that tells "
-        "different stories to different peers is called Byzantine."
+        "Each server saw two votes out of three, because Mal voted in both majorities. A node that tells different "
+        "stories to different peers is called Byzantine. Now for the harder question: how would you stop him?"
     )
     top: Sequence[str] = ("liar",)
     names: ClassVar = {"a": "Ann’s server", "b": "Bob’s server", "liar": "Mal"}
@@ -75,8 +84,11 @@ class Liar(Story):
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
         if not isinstance(node, Voter):
-            return Label("not even blushing" if self.harm(world) else "will say anything", "bad")
-        return Label("has a majority", "good") if node.decided else Label("needs 1 more vote", "wait")
+            return Label(_MOODS[len(_payees(world)) + bool(self.harm(world))], "bad")
+        if node.decided:
+            return Label("has a majority", "good")
+        missing = node.quorum - max(count(node.votes, value) for value in OWNERS)
+        return Label("needs 1 more vote" if missing == 1 else "needs 2 more votes", "wait")
 
     def figure(self, name: str, world: World) -> str:
         node = world.nodes[name]
@@ -89,19 +101,16 @@ class Liar(Story):
         node = world.nodes[name]
         if not isinstance(node, Voter):
             return None
-        # A server discards its votes when it decides, so from then on only those that made the majority are known.
-        votes = {**_HONEST_VOTES, "liar": node.decided} if node.decided else dict(node.votes)
         slots = []
         for voter in sorted(world.nodes):
-            value, tag = str(votes.get(voter, "")), f"{VOTERS[voter]} says"
-            if not value:
-                slots.append(Entry("?", tag, 2, is_firm=False))
-            elif all((voter, each) in node.votes for each in OWNERS):
+            values, tag = [str(value) for each, value in _known_votes(node) if each == voter], f"{VOTERS[voter]} says"
+            if len(values) > 1:
                 slots.append(Entry("Both", tag, 2))
-            elif value == node.decided:
-                slots.append(Entry(f"✓{OWNERS[value]}", tag, [*OWNERS].index(value)))
+            elif values:
+                tick = "✓" if node.decided else ""
+                slots.append(Entry(tick + OWNERS[values[0]], tag, [*OWNERS].index(values[0])))
             elif not node.decided:
-                slots.append(Entry(OWNERS[value], tag, [*OWNERS].index(value)))
+                slots.append(Entry("?", tag, 2, is_firm=False))
         return slots
 
     def offer(self, source: str, target: str, message: Any) -> str:
@@ -115,30 +124,33 @@ class Liar(Story):
         after: Any = step.after.nodes[step.name]
         owner = OWNERS[step.subject.value]
         if before.decided:
-            return f"It has already paid {OWNERS[before.decided]}, and never changes its mind."
-        if after.decided and step.source == "liar" and any(voter == "liar" for voter, _ in before.votes):
-            return f"Mal has voted both ways, but the server doesn’t notice. With two votes for {owner}, it pays."
-        if _brings_agreement(step):
-            return f"With two votes out of three, it pays {owner} too. This time, the servers agree."
+            return f"The polls have closed here: it has paid {OWNERS[before.decided]}, and gives no refunds."
+        if step.is_ignored:
+            return "It has already counted this vote, and shouting doesn’t help."
+        if not after.decided:
+            return "That’s one vote each, so the next vote for either of them takes the coin."
         if self.harm(step.after):
             return f"It also has a majority, so it pays {owner} a coin that has already been spent."
-        if after.decided:
-            return f"Two votes out of three are a majority, so it pays {owner}. The other server isn’t told."
-        if step.is_ignored:
-            return "It has already counted this vote."
-        return f"That makes it one vote each. A second vote for {owner} would settle it."
+        if len(_payees(step.after)) > 1:
+            return f"It pays {owner} too. A fair election! Mal will never live it down."
+        if _counts_mal_twice(step):
+            return f"Mal has now voted both ways, and the server doesn’t blink. It pays {owner}."
+        if after.decided == after.value:
+            return f"Just what {owner} wanted to hear! With two votes out of three, it pays without a second thought."
+        return f"Outvoted on its own turf, it dutifully pays {owner}."
 
     def stake(self, world: World) -> Stake:
         paid = _payees(world)
-        figures = [("Real coins", "1"), ("Coins paid out", str(len({*paid})))]
-        coins = [Token("$", group) for group in range(len({*paid}))] or [Token("$", is_missing=True)]
+        figures = [("Real coins", "1"), ("Debts paid", f"{len({*paid})} of 2")]
+        coins = [Token("$", group, is_missing=group >= len({*paid})) for group in range(len(OWNERS))]
         if self.harm(world):
             majorities = [("For Ann", "Ann + Mal"), ("For Bob", "Mal + Bob")]
-            return Stake("Two majorities, and they overlap only in the liar.", "bad", majorities)
-        if len(paid) == 1:
-            return Stake(f"{paid[0]} has been paid. One server is undecided…", "wait", figures, coins)
-        note = f"Both servers paid {paid[0]}. The coin was spent once." if paid else "The coin has no owner yet."
-        return Stake(note, "good", figures, coins)
+            return Stake("Two majorities, and Mal is in both.", "bad", majorities)
+        if not paid:
+            return Stake("One coin, two debts, and no scruples.", "good", figures, coins)
+        if len(paid) > 1:
+            return Stake(f"Both servers paid {paid[0]}. The heist is off.", "good", figures, coins)
+        return Stake(f"{paid[0]} has the coin, and the other server has no idea…", "wait", figures, coins)
 
     def harm(self, world: World) -> str:
         return "" if same_decision(world) else "One coin, spent twice"

@@ -12,7 +12,8 @@ from distlib.node import World
 from distlib.runtimes.trace import Kind
 
 _OWNERS = {"x": "Ann", "y": "Bob"}
-_BIDDERS = {1: "Ann", 2: "Bob"}
+ASKERS = {1: "Ann", 2: "Bob"}
+"""The person who uses each ballot number."""
 _VALUES = {1: "x", 2: "y"}
 
 
@@ -31,21 +32,21 @@ class Seat(Story):
 
     title = "A promise in memory"
     story = (
-        "Ann and Bob both bid for the last seat, and his bid (2) outranks hers (1). When the box office says “Seat is "
-        "free”, it promises to ignore lower bids, so it takes that bidder’s booking without checking the seat again. "
-        "Bookings go on disk, but promises stay in memory."
+        "Ann and Bob both want the last seat, and his request (#2) outranks hers (#1). The box office’s “Seat is free” "
+        "is a promise to ignore lower numbers. It then takes the booking without checking again. Bookings go on disk, "
+        "but promises stay in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
     normal = "When nothing fails, the promise to Bob keeps Ann’s booking out, and Bob gets the seat."
     experiments = (
         Experiment(
-            "Deliver Ann’s bid, then Bob’s. Now try to book the seat for Ann.",
+            "Deliver Ann’s request, then Bob’s. Now try to book the seat for Ann.",
             "The promise keeps Ann out, so Bob can trust “Seat is free”.",
             _keeps_ann_out,
             is_blocked=True,
         ),
         Experiment(
-            "Book the seat for Ann. Only then deliver Bob’s bid and its answer.",
+            "Book the seat for Ann. Only then deliver Bob’s request and its answer.",
             "Bob hears that the seat is taken, so he backs off.",
             _backs_off,
             is_blocked=True,
@@ -59,7 +60,8 @@ class Seat(Story):
     hint = "Suppose that both apps have heard “Seat is free”. What keeps Ann’s booking out, and how long will it last?"
     why = (
         "Bob’s “Seat is free” was only as good as the promise behind it. The crash erased that promise, so Ann booked, "
-        "and Bob’s booking then replaced hers."
+        "and Bob’s booking then replaced hers. The box office is an acceptor in Paxos, the classic consensus "
+        "protocol."
     )
     top = ("p", "q")
     names: ClassVar = {"p": "Ann’s app", "q": "Bob’s app", "a1": "Box office"}
@@ -74,38 +76,36 @@ class Seat(Story):
             return Label(f"{_OWNERS[node.chosen]}’s seat", "good")
         if node.value != _VALUES[node.ballot]:
             return Label("backed off")
-        return Label("booking", "wait") if node.promises else Label("bidding")
+        return Label("booking", "wait") if node.promises else Label("asking")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
-        return "" if name == "a1" else f"Bid {node.ballot}"
+        return "" if name == "a1" else f"Request #{node.ballot}"
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":
             return None
-        if not node.promised:
-            return [("", "no promise")]
-        reason = "from the booking:" if node.accepted[0] == node.promised else f"promised {_BIDDERS[node.promised]}:"
-        return [(reason, f"no bid below {node.promised}")]
+        return [("", f"promise to {ASKERS[node.promised]} (#{node.promised})" if node.promised else "no promise")]
 
     def disk(self, name: str, saved: Any) -> str:
         if name != "a1" or not saved:
             return ""
-        bid, value = saved.accepted
-        return f"{_OWNERS[value]}’s seat, " + (f"bid {bid}" if value == _VALUES[bid] else f"confirmed by bid {bid}")
+        number, value = saved.accepted
+        origin = f" (#{number})" if value == _VALUES[number] else f", confirmed by #{number}"
+        return f"{_OWNERS[value]}’s seat{origin}"
 
     def message(self, message: Any) -> Label:
-        bid = f"bid {message.ballot}"
+        number = f"#{message.ballot}"
         match message:
             case paxos.Promise(accepted=(_, owner)):
-                return Label("Seat is taken" if owner else "Seat is free", detail=f"promise for {bid}")
+                return Label("Seat is taken" if owner else "Seat is free", detail=f"promise for {number}")
             case paxos.Accept() if message.value != _VALUES[message.ballot]:
-                return Label(f"{_OWNERS[message.value]} keeps it", detail=bid)
+                return Label(f"{_OWNERS[message.value]} keeps it", detail=number)
             case paxos.Accept():
-                return Label(f"Book for {_OWNERS[message.value]}", "wait", bid)
+                return Label(f"Book for {_OWNERS[message.value]}", "wait", number)
             case paxos.Accepted():
-                return Label("Confirmed", "good", bid)
-        return Label(f"{_BIDDERS[message.ballot]} bids {message.ballot}", detail="is the seat free?")
+                return Label("Confirmed", "good", number)
+        return Label(f"Request {number}", detail="is the seat free?")
 
     def explain(self, step: Happening) -> str:
         if step.kind in (Kind.CRASH, Kind.START):
@@ -113,14 +113,14 @@ class Seat(Story):
         if step.name == "a1":
             return _explain_office(step)
         app: Any = step.after.nodes[step.name]
-        bidder, owner = _BIDDERS[app.ballot], _OWNERS[app.value]
+        asker, owner = ASKERS[app.ballot], _OWNERS[app.value]
         if step.is_ignored:
             return "The app has already acted on an answer, so it ignores this one."
         if isinstance(step.subject, paxos.Accepted):
             return f"The app announces that the seat is {owner}’s, and there are no refunds."
         if step.subject.accepted[0]:
-            return f"The seat is already {owner}’s, so {bidder} backs off, and only confirms her booking."
-        return f"{bidder} trusts the promise that no lower bid can take the seat now, and books it."
+            return f"The seat is already {owner}’s, so {asker} backs off, and only confirms her booking."
+        return f"{asker} trusts the promise that no lower number can take the seat now, and books it."
 
     def stake(self, world: World) -> Stake:
         owners = {app.chosen for app in world.of(paxos.Proposer) if app.chosen}
@@ -147,63 +147,63 @@ def _sent(world: World) -> list[Any]:
 
 
 def _forgotten(world: World) -> int:
-    """Return the highest bid that was promised if the box office no longer knows of it, and otherwise 0."""
+    """Return the highest ballot that was promised if the box office no longer knows of it, and otherwise 0."""
     highest = max((message.ballot for message in _sent(world) if isinstance(message, paxos.Promise)), default=0)
     return highest if highest > getattr(world.nodes["a1"] or world.saved["a1"], "promised", 0) else 0
 
 
 def _warning(world: World) -> str:
     sent = _sent(world)
-    told_free = [bid for bid in _BIDDERS if paxos.Promise(bid, (0, "")) in sent]
-    booked = [bid for bid in _BIDDERS if paxos.Accepted(bid) in sent]
+    told_free = [number for number in ASKERS if paxos.Promise(number, (0, "")) in sent]
+    booked = [number for number in ASKERS if paxos.Accepted(number) in sent]
     if booked == [1, 2] and paxos.Accept(2, "y") in sent:
         return "The seat has been booked twice."
     if booked == [1] and 2 in told_free and paxos.Accept(2, "x") not in sent:
         return "Ann has the seat, but Bob was told that it’s free."
     if forgotten := _forgotten(world):
-        return f"The promise to {_BIDDERS[forgotten]} is forgotten."
+        return f"The promise to {ASKERS[forgotten]} is forgotten."
     return "Only the promise to Bob keeps Ann out." if told_free == [1, 2] and not booked else ""
 
 
 def _explain_office(step: Happening) -> str:
     office: Any = step.before.nodes["a1"]
-    bid = step.subject.ballot
-    if step.is_ignored and bid == office.promised:
-        return f"It has already answered bid {bid}."
+    number = step.subject.ballot
+    if step.is_ignored and number == office.promised:
+        return f"It has already answered #{number}."
     if step.is_ignored and office.accepted[0] == office.promised:
-        return f"The booking on its disk was made with bid {office.promised}, so bid {bid} gets no answer."
+        return f"The booking on its disk came from request #{office.promised}, so #{number} gets no answer."
     if step.is_ignored:
-        return f"It remembers its promise to {_BIDDERS[office.promised]}, so bid {bid} gets no answer."
+        return f"It remembers its promise to {ASKERS[office.promised]}, so #{number} gets no answer."
     if isinstance(step.subject, paxos.Prepare) and office.accepted[0]:
-        return f"Ann booked first, so it tells {_BIDDERS[bid]} that the seat is taken."
+        return f"Ann booked first, so it tells {ASKERS[number]} that the seat is taken."
     if isinstance(step.subject, paxos.Prepare):
-        return f"The seat is free. It promises {_BIDDERS[bid]} to ignore any bid below {bid}, but saves nothing."
+        return f"The seat is free. It promises {ASKERS[number]} to ignore anything below #{number}, but saves nothing."
     return _explain_booking(step)
 
 
 def _explain_booking(step: Happening) -> str:
     office: Any = step.before.nodes["a1"]
-    bid, value = step.subject.ballot, step.subject.value
+    number, value = step.subject.ballot, step.subject.value
     if office.accepted[1] == value:
         return f"The seat is already {_OWNERS[value]}’s, and it stays that way."
-    if bid < _forgotten(step.before):
+    if number < _forgotten(step.before):
         return "Its promise to Bob should have stopped this booking, but it has forgotten. Ann gets the seat."
     if office.accepted[0]:
         return "It doesn’t check again, because its promise should have kept Ann out. Bob’s booking replaces hers."
-    return f"No promise stands in the way, so it saves {_OWNERS[value]}’s booking on disk, along with the bid."
+    return f"No promise stands in the way, so it saves {_OWNERS[value]}’s booking on disk, along with its number."
 
 
 def _explain_crash(step: Happening) -> str:
     saved: Any = step.after.saved["a1"]
     forgotten = _forgotten(step.after)
     if step.kind is Kind.START and saved:
-        rebuilt = f"The booking on disk records bid {saved.promised}, so it rebuilds that promise"
+        rebuilt = f"The booking on disk came from request #{saved.promised}, so it rebuilds that promise"
         return f"{rebuilt}, but not the later one to Bob." if forgotten else f"{rebuilt}."
     if not forgotten:
         return "Its memory is wiped, but the booking is safe on disk." if saved else "It had sent no promise yet."
     if step.kind is Kind.CRASH:
-        return f"Its promise to {_BIDDERS[forgotten]} was only in memory, and is gone."
-    return f"With no booking on its disk to remind it, it has forgotten its promise to {_BIDDERS[forgotten]}."
+        return f"Its promise to {ASKERS[forgotten]} was only in memory, and is gone."
+    return f"With no booking on its disk to remind it, it has forgotten its promise to {ASKERS[forgotten]}."
 
 
 DISPLAYS: dict[str, Display] = {"a promise in memory": Seat()}
