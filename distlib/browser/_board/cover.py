@@ -1,4 +1,4 @@
-"""The two games on the cover: a faulty coordinator to break, and then the corrected one.
+"""The two games on the cover: a faulty coordinator to break, and then a harsher test of the corrected one.
 
 They run the chapter's own two-phase commit, starting just after the coordinator has asked the banks to prepare. The
 first game is a tutorial, in which only the coordinator can crash and the banks never time out. In the second, any node
@@ -12,7 +12,7 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.board import Board
-from distlib.browser._board.display import Experiment, Happening, Label
+from distlib.browser._board.display import Experiment, Happening
 from distlib.browser._board.displays.banks import (
     OPENING,
     OWNERS,
@@ -23,7 +23,7 @@ from distlib.browser._board.displays.banks import (
     state_of,
     tpc,
 )
-from distlib.node import Map, Save, World
+from distlib.node import Map, Save
 from distlib.runtimes.trace import Kind
 
 mistakes: Any = import_module("distlib.transactions.two_phase_commit.mistakes")
@@ -34,21 +34,21 @@ AMOUNT = 40
 class CarefulBanks(Banks):
     """The story of the coordinator that logs its decision before announcing it."""
 
-    title = "Now try the fix"
+    title = "The stress test"
     story = (
-        "One line has moved: the coordinator now writes its decision to disk before announcing it. In return, you may "
-        "lose or resend any message, and crash any machine."
+        "Writing the decision to disk first survived one coordinator crash. Will it hold if any message may be lost or "
+        "duplicated, and any machine may crash or time out?"
     )
-    key_sentence = 0
+    key_sentence = 1
     goal = "Make $40 vanish again, or decide that nobody can."
     experiments = (
         Experiment(
-            "Crash the coordinator once “commit” is on disk, and restart it.",
-            "This time it finds “commit” on disk and will tell any bank that asks.",
+            "Deliver “Commit” to the same bank twice. “Resend” may help.",
+            "The bank finds the payment in its records, and ignores the duplicate.",
             lambda step: (
-                step.kind is Kind.START
-                and step.name == "coordinator"
-                and state_of(step.name, step.after) == tpc.COMMITTED
+                step.kind is Kind.DELIVER
+                and isinstance(step.subject, tpc.Decision)
+                and state_of(step.name, step.before) == tpc.COMMITTED
             ),
             is_blocked=True,
         ),
@@ -68,22 +68,20 @@ class CarefulBanks(Banks):
             ),
         ),
     )
-    hint = "Your trick needed a moment when a bank had been told and the disk was still empty. Is there one now?"
-    why = "The decision is on disk before any bank hears it, so no crash can change the answer. Save, then send."
+    hint = "What if a bank crashes, or a message arrives twice? Can you make any machine go back on its word?"
+    why = (
+        "Every machine saves its vote or decision before sending it, and never takes it back. Your faults can delay "
+        "or cancel the payment, but they can’t split it."
+    )
     triumph = "Every dollar is safe"
-
-    def status(self, name: str, world: World) -> Label:
-        """Return a node's status. The coordinator's stays on its card until the decision has been saved."""
-        is_deciding = getattr(world.nodes[name], "missing", None)
-        return Label("deciding", "wait") if is_deciding else super().status(name, world)
 
     def timer(self, name: str, timer: Hashable) -> str:
         """Return what a node does when it times out."""
         return "Time out: ask" if name in OWNERS else "Time out: abort"
 
     def pauses(self, step: Happening) -> bool:
-        """Return whether this is the step at which the first game paused."""
-        return is_decision(step)
+        """Return whether the coordinator ends the vote, which is where the first game paused."""
+        return is_decision(step) and not isinstance(step.subject, tpc.Ask)
 
 
 DISPLAYS: dict[str, Banks] = {

@@ -7,11 +7,7 @@ from typing import Any
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.changes.payments import (
-    BOTH_VOTE,
-    MidVote,
-    voting,
-)
+from distlib.browser._board.changes.payments import BOTH_VOTE, VOTES_IN_FLIGHT, voting
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, is_settled, state_of, tpc
 from distlib.browser._board.displays.payments import Payment
@@ -43,7 +39,7 @@ def _coordinator_times_out_first(world: World) -> bool:
     return is_settled("coordinator", world) or not any(is_settled(bank, world) for bank in OWNERS)
 
 
-class _LongTimeout(MidVote):
+class _LongTimeout(Payment):
     bank_timer = "An hour passes"
     verdict = "{idle} gave up before its “Commit” arrived."
 
@@ -70,7 +66,7 @@ class _Withdrawal(Request):
             return "It asks for its yes back, and keeps its promise until the coordinator agrees."
         if step.kind is Kind.DELIVER and step.name == "coordinator" and not before:
             if isinstance(step.subject, MayICancel) and step.is_ignored:
-                return "It has no yes from this bank on its list, so there is nothing to cross out."
+                return "It has no yes from the sender on its list, so there is nothing to cross out."
             if isinstance(step.subject, MayICancel):
                 return "It crosses out the yes, and is one vote short again."
             if not step.is_ignored and ("coordinator", step.source, GoAhead(TRANSFER)) in step.before.in_flight:
@@ -100,11 +96,12 @@ _A_BANK_TIMES_OUT = (
         title="Wait much longer",
         symbol="timer",
         rule="The coordinator always decides within a second, so a bank now waits a whole hour before it cancels.",
+        so_far=VOTES_IN_FLIGHT,
         why=(
-            "The coordinator decided in time, but its “Commit” didn’t arrive in time. A message can be lost or delayed "
-            "for any length of time, so no timeout is long enough."
+            "The coordinator committed in time, but a bank cancelled before “Commit” reached it. A message can be "
+            "lost or delayed for any length of time, so no timeout is long enough."
         ),
-        hint="The coordinator always decides in time. Does the bank always hear about it?",
+        hint="Suppose the coordinator commits in time. Must both banks hear about it within the hour?",
         display=_LongTimeout(),
         arguments={
             **voting(tpc.Coordinator, mistakes.ImpatientBank),
@@ -116,6 +113,7 @@ _A_BANK_TIMES_OUT = (
         title="Ask the other bank",
         symbol="bank",
         rule="A bank that times out asks for news, and cancels if the other bank hasn’t voted yet.",
+        so_far="Alice’s bank has voted yes. Its vote is still in flight, and so is the “Prepare” for Bob’s bank.",
         why=(
             "A bank that hasn’t voted cancels when asked, so a commit becomes impossible. If both have voted, "
             "they wait for the decision. This is called cooperative termination."
@@ -124,23 +122,24 @@ _A_BANK_TIMES_OUT = (
         arguments={"nodes": chapter.banks(2)},
         rematch=(
             *BOTH_VOTE[:2],
-            Move("timer p1", "Your old trick: it times out after voting yes. This time it only asks for news."),
-            Move("deliver p1>p2 Ask", "Bob’s bank hasn’t voted, so it cancels and will never vote yes."),
+            Move("timer p1", "Your old trick! It used to cancel here, but now it only asks for news."),
+            Move("deliver p1>p2 Ask", "It hasn’t voted, so it cancels and will never vote yes."),
             Move("deliver p2>p1 Decision", "Now it can cancel too, although its yes is still in flight."),
             Move("deliver p1>coordinator Vote", "It counts the stale yes. One more and it commits…"),
             Move("deliver coordinator>p2 Prepare", "Too late! It has cancelled, so it votes no."),
-            Move("deliver p2>coordinator Vote", "The coordinator is the last to learn that the payment is off."),
+            Move("deliver p2>coordinator Vote", "Both banks have cancelled, and the coordinator is the last to know."),
         ),
     ),
     Change(
         title="Take the yes back first",
         symbol="undo",
         rule="A bank that times out asks to withdraw its yes, and cancels only when the coordinator crosses it out.",
+        so_far=VOTES_IN_FLIGHT,
         why=(
             "The coordinator crossed out the yes but kept the vote open, so a duplicate of that yes counted again. "
             "Before it lets a bank go, it must abort the whole payment."
         ),
-        hint="The coordinator has crossed out a yes. What if you resend that yes?",
+        hint="Suppose the coordinator crosses out a yes. What happens if you resend that yes?",
         display=_Withdrawal(),
         arguments={**voting(_StrikingCoordinator, _WithdrawingBank), "crashes": 0},
     ),

@@ -5,11 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from distlib.browser._board.changes.payments import (
-    MidVote,
-)
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import is_settled, tpc
+from distlib.browser._board.displays.payments import Payment
 from distlib.node import Message
 from distlib.runtimes.trace import Kind
 
@@ -51,7 +49,7 @@ class PoliteBank(tpc.Bank):  # type: ignore[misc]
         return super().on_message(source, message)
 
 
-class Request(MidVote):
+class Request(Payment):
     """Shows banks that send the coordinator a `request` for a way out, which it may grant with a `reply`."""
 
     request = Label("Please abort")

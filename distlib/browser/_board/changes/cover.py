@@ -11,11 +11,21 @@ from typing import Any
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.cover import AMOUNT, CarefulBanks, mistakes, payment
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import OPENING, OWNERS, TRANSFER, HastyBanks, is_decision, state_of, tpc
+from distlib.browser._board.displays.banks import (
+    NO_AMOUNT,
+    OPENING,
+    OWNERS,
+    TRANSFER,
+    HastyBanks,
+    is_decision,
+    state_of,
+    tpc,
+)
 from distlib.node import Message, Save, Send, World
 from distlib.runtimes.trace import Kind
 
 _COMMIT = tpc.Decision(TRANSFER, tpc.COMMITTED)
+_AT_LAST_VOTE = "Both banks have voted yes. The coordinator has Alice’s vote, and Bob’s is still in flight."
 
 
 def _last_vote(kind: Any, bank_kind: Any = tpc.Bank) -> dict[str, Any]:
@@ -42,7 +52,7 @@ class _HopefulCoordinator(mistakes.HastyCoordinator):  # type: ignore[misc]
 
 class _HopefulBanks(HastyBanks):
     goal = "Make $40 vanish again."
-    verdict = "The coordinator committed, but {idle} had never voted."
+    commit_detail = NO_AMOUNT
 
     def pauses(self, step: Happening) -> bool:
         return is_decision(step) and step.kind is Kind.DELIVER
@@ -53,7 +63,7 @@ class _HopefulBanks(HastyBanks):
                 return "It finds no decision, so it commits. Both banks had voted yes, so the guess is harmless."
             return "It finds no decision, so it commits. But did both banks vote?"
         if step.subject == _COMMIT and step.kind is Kind.DELIVER and not state_of(step.name, step.before):
-            return "Commit what? It never got “Prepare”, so it doesn’t know the amount and books $0."
+            return "Commit what? Only “Prepare” carries the amount, and the bank never got it, so it moves $0."
         return super().explain(step)
 
     def warning(self, world: World) -> str:
@@ -126,10 +136,11 @@ _PATCHES = (
         title="After a crash, commit",
         symbol="check",
         rule="If the coordinator restarts and finds no decision on its disk, it tells both banks to commit.",
+        so_far="The coordinator has sent each bank “Prepare” with the amount. Neither bank has voted yet.",
         hint="The coordinator assumes that both banks have voted. What if it crashes before one of them has?",
         why=(
-            "An empty disk can also mean that the vote never finished. One bank was told to commit before it had "
-            "even heard the amount, so only half of the payment happened."
+            "An empty disk can also mean that the vote never finished. One bank had missed “Prepare”, and “Commit” "
+            "carries no amount, so only half of the payment happened."
         ),
         display=_HopefulBanks(dollars_per_unit=1),
         arguments=payment(_HopefulCoordinator),
@@ -138,10 +149,11 @@ _PATCHES = (
         title="Ask Alice’s bank",
         symbol="lens",
         rule="After a crash, the coordinator asks Alice’s bank. It commits if she has paid, and aborts if she hasn’t.",
-        hint="Crash the coordinator just after it sends “Commit”. Must that message arrive before the question?",
+        so_far=_AT_LAST_VOTE,
+        hint="Suppose the coordinator crashes just after sending “Commit”. Must that arrive before its question?",
         why=(
-            "Alice’s bank told the truth, but the question had overtaken “Commit”. A crash erases a machine’s "
-            "memory, but not the messages that it has already sent."
+            "The question overtook “Commit”, so Alice’s bank truthfully said no, and the coordinator aborted. But a "
+            "crash doesn’t erase messages in flight, and the old “Commit” still arrived."
         ),
         display=_InquiringBanks(dollars_per_unit=1),
         arguments=_last_vote(_InquiringCoordinator, _ReportingBank),
@@ -150,17 +162,18 @@ _PATCHES = (
         title="Write to disk first",
         symbol="disk",
         rule="The coordinator keeps the banks waiting until it has written its decision to disk.",
-        why=CarefulBanks.why,
+        so_far=_AT_LAST_VOTE,
+        why="The decision is on disk before any bank hears it, so no crash can change the answer. Save, then send.",
         display=CarefulBanks(dollars_per_unit=1),
         arguments=payment(tpc.Coordinator),
         rematch=(
             Move("deliver coordinator>p1 Prepare"),
             Move("deliver coordinator>p2 Prepare"),
             Move("deliver p1>coordinator Vote"),
-            Move("deliver p2>coordinator Vote", "Your old trick: it crashes after telling only one bank.", 2),
+            Move("deliver p2>coordinator Vote", "Your old trick: only one bank has been told.", 2),
             Move("deliver coordinator>p1 Decision", "Alice pays $40, and Bob’s bank has heard nothing."),
             Move("start coordinator", "This time, “commit” is waiting on its disk."),
-            Move("deliver coordinator>p2 Recover", "Bob’s bank asks what was decided."),
+            Move("deliver coordinator>p2 Recover", "It is still in doubt, so it asks what was decided."),
             Move("deliver p2>coordinator Ask", "Last time it said “Abort”. Now it reads its disk and says “Commit”."),
             Move("deliver coordinator>p2 Decision", "Bob gets his $40. Your crash only made him wait."),
         ),
@@ -230,7 +243,7 @@ class _ObedientBanks(CarefulBanks):
         return super().explain(step)
 
     def _verdict(self, world: World) -> str:
-        return "“Commit” arrived twice, and the bank obeyed it twice."
+        return "“Commit” arrived twice, and a bank obeyed it twice."
 
     def harm(self, world: World) -> str:
         if self.balance("p1", world) < OPENING - AMOUNT:
@@ -244,6 +257,7 @@ _SABOTAGES = (
         title="Accept a late yes",
         symbol="timer",
         rule="If the last yes arrives after the coordinator has timed out, the payment goes ahead after all.",
+        so_far=_AT_LAST_VOTE,
         hint="Can you get both “Abort” and “Commit” in flight? A bank obeys the first one that it hears.",
         why=(
             "The coordinator changed its mind, but it couldn’t take back the “Abort” that it had sent, so each bank "
@@ -256,6 +270,7 @@ _SABOTAGES = (
         title="Don’t save “Abort”",
         symbol="disk",
         rule="The coordinator still writes “Commit” to disk, but it keeps “Abort” only in memory.",
+        so_far="Both banks have voted yes, but neither vote has reached the coordinator.",
         why=(
             "An empty disk already means “Abort”, so forgetting one changes no answer. This shortcut is called "
             "presumed abort. The record matters only if a payment can be put to a second vote."
@@ -265,10 +280,10 @@ _SABOTAGES = (
         rematch=(
             Move("deliver coordinator>p1 Prepare"),
             Move("deliver coordinator>p2 Prepare"),
-            Move("timer coordinator", "It times out, tells one bank “Abort” and crashes with nothing on disk.", 1),
-            Move("deliver coordinator>p1 Decision", "Alice’s bank cancels. Now to get “Commit” to Bob’s bank…"),
+            Move("timer coordinator", "One “Abort” is in flight, and there is no trace of it on disk.", 1),
+            Move("deliver coordinator>p1 Decision", "It cancels its half. Now to get “Commit” to Bob’s bank…"),
             Move("start coordinator", "It has forgotten the whole payment. This looks promising!"),
-            Move("timer p2", "Bob’s bank asks what was decided."),
+            Move("timer p2", "It is still in doubt, so it asks what was decided."),
             Move("deliver p2>coordinator Ask", "It finds no record, and no record means “Abort”."),
             Move(
                 "deliver coordinator>p2 Decision", "Both banks cancel. The coordinator forgot, but got it right anyway."
@@ -279,9 +294,10 @@ _SABOTAGES = (
         title="Obey without checking",
         symbol="bank",
         rule="A bank moves the money when it hears “Commit”, without looking at its own records first.",
+        so_far=_AT_LAST_VOTE,
         hint="The coordinator sends each bank one “Commit”. How many can you deliver?",
         why=(
-            "A network can deliver the same message twice, so a bank must check whether it has already acted. A "
+            "The network duplicated “Commit”, so $40 moved twice. A bank must check whether it has already acted. A "
             "request that is safe to repeat is called idempotent."
         ),
         display=_OBEDIENT,

@@ -144,6 +144,7 @@ _DEAF_BANK = (
         title="Forget cancelled payments",
         symbol="disk",
         rule="A bank that is told to abort erases the payment from its disk, as if it had never voted.",
+        so_far="Both banks have voted yes. The coordinator has Bob’s vote, and Alice’s is still in flight.",
         why=(
             "A forgetful bank may vote yes again, but the coordinator remembers the abort, so no money moves. The "
             "bank’s own record only spares it a pointless second promise."
@@ -155,12 +156,12 @@ _DEAF_BANK = (
             Move("deliver coordinator>p1 Prepare"),
             Move("deliver coordinator>p2 Prepare"),
             Move("deliver p2>coordinator Vote"),
-            Move("timer coordinator", "Both banks have voted yes, but one vote is late, so the coordinator aborts."),
+            Move("timer coordinator", "Alice’s vote is late, so it aborts."),
             Move("deliver coordinator>p1 Decision", "It cancels, and erases every trace of the payment."),
             Move("deliver coordinator>p1 Prepare", "A duplicate “Prepare” looks brand new, so it votes yes again!"),
             Move("deliver p1>coordinator Vote", "That’s a yes from both banks, but the coordinator’s abort is final."),
             Move("deliver coordinator>p2 Decision", "It cancels and forgets too."),
-            Move("deliver coordinator>p1 Decision", "Alice’s bank promised twice, and never paid a cent."),
+            Move("deliver coordinator>p1 Decision", "Alice’s bank promised twice, but never paid a cent."),
         ),
     ),
 )

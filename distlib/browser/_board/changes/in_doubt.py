@@ -6,13 +6,10 @@ from typing import Any
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.changes.payments import (
-    BOTH_VOTE,
-    MidVote,
-    voting,
-)
+from distlib.browser._board.changes.payments import BOTH_VOTE, VOTES_IN_FLIGHT, voting
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import tpc
+from distlib.browser._board.displays.banks import OWNERS, tpc
+from distlib.browser._board.displays.payments import Payment
 from distlib.node import Send
 from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
@@ -34,11 +31,33 @@ class _RequestingBank(PoliteBank):
         return super().on_ask(bank, transfer)
 
 
-class _OptimisticBank(tpc.Bank):  # type: ignore[misc]
+class _PeerAskingBank(tpc.Bank):  # type: ignore[misc]
+    """A bank whose questions to the coordinator are always lost, which keeps them off the board.
+
+    Use it only in games without crashes. There the coordinator would ignore the question or repeat its decision, which
+    the player can resend anyway.
+    """
+
+    def ask(self, transfer: str) -> Any:
+        lost = Send("coordinator", tpc.Ask(transfer))
+        return tuple(effect for effect in super().ask(transfer) if effect != lost)
+
+
+class _CheckingBank(_RequestingBank, _PeerAskingBank):
+    """A bank that asks its peer for news, and turns to the coordinator only when both are in doubt."""
+
+
+class _OptimisticBank(_PeerAskingBank):
     """A bank that commits when it learns that its only peer is in doubt too."""
 
     def on_ask(self, bank: str, transfer: str) -> Any:
         return self.settle(transfer, tpc.COMMITTED) if transfer in self.in_doubt() else super().on_ask(bank, transfer)
+
+
+def _peer_question(step: Happening) -> str:
+    """Explain the timeout of a `_PeerAskingBank`."""
+    is_timeout = step.name in OWNERS and step.kind is Kind.TIMER
+    return "It has heard no decision, so it asks the other bank for news." if is_timeout else ""
 
 
 class _StatusCheck(Request):
@@ -54,16 +73,16 @@ class _StatusCheck(Request):
                     return "It truthfully answers “Not yet”, and carries on counting votes."
                 case GoAhead() if before == tpc.IN_DOUBT:
                     return "The coordinator itself says that nothing is decided, so the bank cancels its half."
-        return super().twist(step, before, after)
+        return _peer_question(step) or super().twist(step, before, after)
 
 
-class _Optimism(MidVote):
+class _Optimism(Payment):
     verdict = "{moved} guessed “Commit”, but {idle} heard “Abort”."
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Ask) and (before, after) == (tpc.IN_DOUBT, tpc.COMMITTED):
             return "Both banks have voted yes, so it does the coordinator’s arithmetic and commits."
-        return ""
+        return _peer_question(step)
 
 
 _EVERYBODY_IN_DOUBT = (
@@ -71,6 +90,7 @@ _EVERYBODY_IN_DOUBT = (
         title="Request an abort",
         symbol="send",
         rule="When both banks are waiting, they ask the coordinator to abort, and then do whatever it says.",
+        so_far="Both banks have voted yes, but Bob’s vote is late, and Alice’s bank has asked for news.",
         why=(
             "Only the coordinator decides, so the request either beats the last yes or changes nothing. The price is "
             "that while the coordinator is down, both banks are blocked."
@@ -80,14 +100,15 @@ _EVERYBODY_IN_DOUBT = (
         rematch=(
             *BOTH_VOTE,
             Move("deliver p1>coordinator Vote"),
-            Move("timer p1", "Your old trick: both banks are waiting, and this one asks for news."),
-            Move("deliver p1>p2 Ask", "It used to cancel here. Now it only asks the coordinator to abort."),
+            Move("timer p1"),
+            Move("lose p1>coordinator Ask"),
+            Move("deliver p1>p2 Ask", "Your old trick! It used to cancel here, but now it only asks for an abort."),
             Move("deliver p2>coordinator Vote", "The second yes wins the race, so it commits."),
             Move("deliver p2>coordinator May", "Abort? Too late. It repeats its decision."),
             Move("deliver coordinator>p1 Decision", "Alice pays her $40."),
             Move(
                 "deliver coordinator>p2 Decision",
-                "This bank asked for an abort, and gets $40 instead. Bob won’t complain.",
+                "Bob’s bank asked for an abort, and gets $40 instead. Bob won’t complain.",
             ),
         ),
     ),
@@ -95,11 +116,12 @@ _EVERYBODY_IN_DOUBT = (
         title="Commit instead",
         symbol="check",
         rule="If both banks are waiting, both must have voted yes. A bank that learns this now commits.",
+        so_far=VOTES_IN_FLIGHT,
         why=(
-            "Two yes votes allow a commit, but don’t guarantee one: the coordinator timed out before it had both. "
-            "Banks that are in doubt can’t safely guess either way."
+            "A bank committed, but the coordinator timed out and aborted. Two yes votes allow a commit without "
+            "guaranteeing one, so banks that are in doubt can’t safely guess either way."
         ),
-        hint="Both banks have voted yes. Can the coordinator still abort?",
+        hint="What if the two yes votes are late? Can the coordinator still abort?",
         display=_Optimism(),
         arguments={**voting(tpc.Coordinator, _OptimisticBank), "crashes": 0},
     ),
@@ -107,13 +129,14 @@ _EVERYBODY_IN_DOUBT = (
         title="Check before cancelling",
         symbol="lens",
         rule="When both banks are waiting, they check with the coordinator, and cancel only if it hasn’t decided yet.",
+        so_far=VOTES_IN_FLIGHT,
         why=(
             "“Not yet” was true when it was sent, but the coordinator went on to commit. An answer describes the past, "
             "so a bank can act on it only if it is also a promise."
         ),
-        hint="The coordinator says “Not yet”. How long does that stay true?",
+        hint="Suppose the coordinator says “Not yet”. How long does that stay true?",
         display=_StatusCheck(),
-        arguments={**voting(_ReportingCoordinator, _RequestingBank), "crashes": 0},
+        arguments={**voting(_ReportingCoordinator, _CheckingBank), "crashes": 0},
     ),
 )
 

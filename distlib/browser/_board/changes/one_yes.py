@@ -15,7 +15,7 @@ from distlib.browser._board.changes.payments import (
     same_outcome,
 )
 from distlib.browser._board.display import Happening
-from distlib.browser._board.displays.banks import OWNERS, state_of, tpc
+from distlib.browser._board.displays.banks import NO_AMOUNT, OWNERS, state_of, tpc
 from distlib.browser._board.displays.payments import Payment
 from distlib.node import World
 from distlib.puzzles import banks as mistakes
@@ -45,6 +45,7 @@ class _CountingCoordinator(tpc.Coordinator):  # type: ignore[misc]
 
 class _Counting(Payment):
     verdict = "The yes from {moved} counted twice, and {idle} had promised nothing."
+    commit_detail = NO_AMOUNT
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name == "coordinator" and node.missing:
@@ -75,7 +76,7 @@ class _EagerWithAmount(WithAmount):
         if before or after != tpc.COMMITTED:
             return ""
         if step.name in OWNERS:
-            return "“Commit” has overtaken “Prepare”, but it carries the amount, so the bank books the full $40."
+            return "“Commit” has overtaken “Prepare”, but it carries the amount, so the bank moves the full $40."
         return "One yes is still enough, so it commits without hearing from the other bank."
 
     def warning(self, world: World) -> str:
@@ -91,10 +92,10 @@ _ONE_YES = (
         title="Count to two",
         symbol="check",
         rule="The coordinator counts the yes votes as they arrive, and commits only when the count reaches two.",
-        hint="Two yes votes have arrived. Does that mean that two banks have voted? “Resend” may help.",
+        hint="Suppose two yes votes arrive. Does that mean that two banks have voted? “Resend” may help.",
         why=(
-            "The network delivered one yes twice, and a counter can’t tell a duplicate from a second bank. "
-            "Count voters, not votes."
+            "One yes arrived twice and counted twice. The other bank hadn’t seen “Prepare”, which alone carries the "
+            "amount, so it couldn’t do its half. Count voters, not votes."
         ),
         display=_Counting(),
         arguments={"nodes": chapter.banks(2, coordinator=_CountingCoordinator), "crashes": 0},
@@ -103,6 +104,7 @@ _ONE_YES = (
         title="Wait for the other bank",
         symbol="timer",
         rule="After one bank’s yes, the coordinator waits for the other bank’s. If that takes too long, it aborts.",
+        so_far="Alice has asked to pay Bob, and the coordinator has sent “Prepare” to both banks.",
         why=(
             "A bank votes yes only after saving the amount, and then it can’t back out. With a yes from each bank, "
             "“Commit” can’t take either of them by surprise."
@@ -112,11 +114,9 @@ _ONE_YES = (
         rematch=(
             Move("deliver customer"),
             Move("deliver coordinator>p1 Prepare", "It votes yes. As in your old trick, Bob’s bank hears nothing."),
-            Move(
-                "deliver p1>coordinator Vote", "This yes used to be enough. Now the coordinator waits for Bob’s bank."
-            ),
+            Move("deliver p1>coordinator Vote", "One yes used to be enough. Now the coordinator waits for Bob’s bank."),
             Move("lose coordinator>p2 Prepare", "Bob’s bank never learns the amount, so it never votes."),
-            Move("timer coordinator", "The coordinator gives up waiting and aborts."),
+            Move("timer coordinator", "The second vote never came, so it aborts."),
             Move("deliver coordinator>p2 Decision", "It doesn’t need to know the amount to cancel."),
             Move("deliver coordinator>p1 Decision", "Alice keeps her $40. The payment failed, but nothing vanished."),
         ),
@@ -127,7 +127,7 @@ _ONE_YES = (
         rule="One yes is still enough, but “Commit” now carries the amount, in case a bank has missed “Prepare”.",
         hint="A bank that times out asks the other bank for news. What if that bank has never heard of the payment?",
         why=(
-            "A bank that hasn’t voted is free to cancel, and this one did. “Prepare” does more than deliver the "
+            "One bank hadn’t voted, so it was free to cancel, and did. “Prepare” does more than deliver the "
             "amount: it asks for a promise, and a commit needs one from every bank."
         ),
         display=_EagerWithAmount(),

@@ -16,6 +16,7 @@ from distlib.runtimes.trace import Kind
 
 AMOUNTS = Map(p1=-1, p2=1)
 BOTH_VOTE = (Move("deliver customer"), Move("deliver coordinator>p1 Prepare"), Move("deliver coordinator>p2 Prepare"))
+VOTES_IN_FLIGHT = "Both banks have voted yes, but neither vote has reached the coordinator."
 
 
 def voting(coordinator: Any, bank: Any, *, counted: Sequence[str] = ()) -> dict[str, Any]:
@@ -35,12 +36,6 @@ def voting(coordinator: Any, bank: Any, *, counted: Sequence[str] = ()) -> dict[
         start[name] = voter, tuple(effect for effect in effects if not isinstance(effect, Send))
     unread = [request for request in requests if request.target not in start]
     return {"nodes": nodes, "start": {"coordinator": (counting, (Save(Map()), *unread, timer)), **start}}
-
-
-class MidVote(Payment):
-    """The display of a game that starts with both yes votes in flight."""
-
-    goal = "Both banks have voted yes. Make money vanish or appear."
 
 
 def is_yes(step: Happening) -> bool:

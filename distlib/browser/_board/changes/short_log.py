@@ -135,7 +135,7 @@ class _Numbered(_AfterAbort):
 
     def warning(self, world: World) -> str:
         if not state_of("coordinator", world):
-            return "The coordinator aborted, crashed and forgot."
+            return "The coordinator has no record of its abort."
         return contradiction(world) or super().warning(world)
 
 
@@ -216,8 +216,8 @@ class _Tidy(_AfterAbort):
     def warning(self, world: World) -> str:
         if not state_of("coordinator", world):
             return "The coordinator has erased the abort."
-        is_opening = all(state_of(bank, world) == tpc.IN_DOUBT for bank in OWNERS)
-        return "The votes were late, so the coordinator aborted." if is_opening else super().warning(world)
+        is_unheard = all(state_of(bank, world) == tpc.IN_DOUBT for bank in OWNERS)
+        return "Neither bank has heard “Abort”." if is_unheard else super().warning(world)
 
 
 class _JournalCoordinator(mistakes.ThriftyCoordinator):  # type: ignore[misc]
@@ -241,6 +241,7 @@ _SHORT_LOG = (
         title="Count only fresh votes",
         symbol="ticket",
         rule="Each restart begins a new, numbered attempt at voting. A yes from an earlier attempt doesn’t count.",
+        so_far="Both yes votes were late, so the coordinator aborted, crashed and forgot. Alice’s app has retried.",
         hint="The old yes votes are harmless now. What else is left over from attempt 1?",
         why=(
             "The votes were fresh, but the old “Abort” was still in flight, and a bank obeyed it after voting yes "
@@ -256,6 +257,7 @@ _SHORT_LOG = (
         title="Save aborts, then tidy up",
         symbol="check",
         rule="The coordinator writes each abort to disk, and erases it only when both banks have acknowledged it.",
+        so_far="Both yes votes were late, so the coordinator saved and sent “Abort”. Alice’s app has retried.",
         hint="Once the abort has been erased, how would the coordinator recognize Alice’s request, or an old yes?",
         why=(
             "Both banks were done with the payment, but the network wasn’t. With the abort erased, a duplicate "
@@ -273,6 +275,7 @@ _SHORT_LOG = (
         title="Save the request instead",
         symbol="disk",
         rule="Aborts still stay in memory, but the coordinator writes “started” to disk before it calls a vote.",
+        so_far="The coordinator has saved “started” and called a vote. Both yes votes are still in flight.",
         why=(
             "After a crash, “started” without “commit” can only mean abort, so the coordinator never calls a second "
             "vote. That one record does the same job as saving the abort."
@@ -283,7 +286,7 @@ _SHORT_LOG = (
             Move("deliver customer"),
             Move("deliver coordinator>p1 Prepare"),
             Move("deliver coordinator>p2 Prepare"),
-            Move("timer coordinator", "The coordinator aborts, in memory only. Its disk just says “started”."),
+            Move("timer coordinator", "It aborts, in memory only. Its disk just says “started”."),
             Move("crash coordinator", "Your old trick: the crash erases the abort."),
             Move("start coordinator", "It finds “started” but no “commit”, so it counts the payment as aborted."),
             Move("deliver customer", "This time it recognizes the duplicate, and ignores it."),

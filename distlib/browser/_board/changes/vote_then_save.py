@@ -15,12 +15,14 @@ from distlib.browser._board.changes.payments import (
     voting,
 )
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import OWNERS, TRANSFER, is_settled, state_of, tpc
+from distlib.browser._board.displays.banks import NO_AMOUNT, OWNERS, TRANSFER, is_settled, state_of, tpc
 from distlib.browser._board.displays.payments import Payment
 from distlib.node import Message, Send, World
 from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
+
+_BOB_HAS_VOTED = "The coordinator has a yes from Bob’s bank. The “Prepare” for Alice’s bank is still in flight."
 
 
 def _has_sent_yes(bank: str, world: World) -> bool:
@@ -29,14 +31,14 @@ def _has_sent_yes(bank: str, world: World) -> bool:
 
 @dataclass(frozen=True)
 class _Check(Message):
-    """The coordinator's last question before it commits."""
+    """The coordinator's ping before it commits."""
 
     transfer: str
 
 
 @dataclass(frozen=True)
 class _Checked(Message):
-    """A bank's positive answer to `_Check`."""
+    """A bank's answer to `_Check`."""
 
     transfer: str
 
@@ -60,16 +62,6 @@ class _CheckingCoordinator(tpc.Coordinator):  # type: ignore[misc]
         return replace(self, **changes), tuple(Send(bank, _Check(transfer)) for bank in self.banks)
 
 
-class _ConfirmingBank(mistakes.HastyBank):  # type: ignore[misc]
-    """A bank that answers the second round from its log, and votes no if it finds no promise there."""
-
-    def on_message(self, source: str, message: Any) -> Any:
-        if not isinstance(message, _Check):
-            return super().on_message(source, message)
-        is_sure = message.transfer in self.log and self.log[message.transfer].state != tpc.ABORTED
-        return self, (Send(source, _Checked(message.transfer) if is_sure else tpc.Vote(message.transfer, "no")),)
-
-
 class _PingedBank(mistakes.HastyBank):  # type: ignore[misc]
     """A bank that answers the second round whenever it is running."""
 
@@ -83,14 +75,22 @@ class _RemindedBank(AmountBank, mistakes.HastyBank):  # type: ignore[misc]
     """A bank that votes before saving, and takes the amount from the commit if it has forgotten the transfer."""
 
 
-class _Forgetful(Payment):
-    """Shows banks that send their yes before saving it."""
+class _Promising(Payment):
+    """Shows each bank's memory beside its disk, and pauses when a bank votes."""
 
-    goal = "Bob’s bank has voted yes. Make money vanish or appear."
+    commit_detail = NO_AMOUNT
     shows_bank_memory = True
 
     def pauses(self, step: Happening) -> bool:
         return isinstance(step.subject, tpc.Prepare)
+
+
+class _SaveFirst(_Promising):
+    triumph = "Save, then send"
+
+
+class _Forgetful(_Promising):
+    """Shows banks that send their yes before saving it."""
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         is_blank = step.name in OWNERS and step.kind is Kind.START and not after
@@ -106,29 +106,18 @@ class _Forgetful(Payment):
         return super().warning(world)
 
 
-class _SecondRound(_Forgetful):
-    """Shows a coordinator that asks a last `question`, to which it needs the `answer` from both banks."""
-
-    question: Label
-    answer: Label
+class _Ping(_Forgetful):
+    verdict = "{idle} was up, but had forgotten its yes."
 
     def message(self, message: Any) -> Label:
-        return {_Check: self.question, _Checked: self.answer}.get(type(message)) or super().message(message)
+        if isinstance(message, _Check):
+            return Label("Ping", detail="are you up?")
+        return Label("Pong", detail="I’m up") if isinstance(message, _Checked) else super().message(message)
 
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
         is_checking = isinstance(node, _CheckingCoordinator) and node.is_checking and node.missing
         return Label("checking", "wait") if is_checking else super().status(name, world)
-
-
-class _AreYouSure(_SecondRound):
-    question, answer = Label("Are you sure?"), Label("I’m sure")
-    triumph = "It pays to ask twice"
-
-
-class _Ping(_SecondRound):
-    question, answer = Label("Ping", detail="are you up?"), Label("Pong", detail="I’m up")
-    verdict = "{idle} was up, but had forgotten its yes."
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.is_ignored:
@@ -152,7 +141,7 @@ class _Reminder(_Forgetful, WithAmount):
         if isinstance(step.subject, CommitWithAmount) and is_settled(step.name, step.before):
             return "It has already settled this payment, and never changes its mind."
         if isinstance(step.subject, CommitWithAmount) and not before and after:
-            return "It has forgotten the payment, but “Commit” names the amount, so it books the $40 anyway."
+            return "It has forgotten the payment, but “Commit” names the amount, so it moves the $40 anyway."
         if isinstance(step.subject, tpc.Ask) and not before and after and _has_sent_yes(step.name, step.before):
             return "With no record of its yes, it thinks that it is free to cancel, and does!"
         return super().twist(step, before, after)
@@ -160,35 +149,35 @@ class _Reminder(_Forgetful, WithAmount):
 
 _VOTE_THEN_SAVE = (
     Change(
-        title="Ask “Are you sure?”",
-        symbol="hint",
-        rule="After two yes votes, the coordinator asks both banks “Are you sure?”, and commits only if both are.",
+        title="Answer more slowly",
+        symbol="timer",
+        rule="A bank holds back its yes until its disk has caught up, even if that makes the coordinator time out.",
+        so_far="The coordinator has a yes from Alice’s bank. The “Prepare” for Bob’s bank is still in flight.",
         why=(
-            "By the time a bank answers again, its promise is either on disk or forgotten, so “I’m sure” is a yes that "
-            "was saved first. Saving before voting does the same with fewer messages."
+            "A yes now leaves only after the promise and the amount are on disk. A crash can stop a bank from voting, "
+            "but can’t make it forget a vote that it has sent."
         ),
-        display=_AreYouSure(),
-        arguments={"nodes": chapter.banks(2, coordinator=_CheckingCoordinator, bank=_ConfirmingBank)},
+        display=_SaveFirst(),
+        arguments={"nodes": chapter.banks(2)},
         rematch=(
             Move("deliver customer"),
-            Move("deliver coordinator>p2 Prepare"),
-            Move("deliver p2>coordinator Vote"),
-            Move("deliver coordinator>p1 Prepare", "Your old trick: it says yes, and crashes before saving.", 1),
-            Move("deliver p1>coordinator Vote", "Two yes votes used to be enough. Now it asks again."),
-            Move("start p1", "Vote? What vote? Its disk is empty."),
-            Move("deliver coordinator>p1 _Check", "Sure about what? It finds no promise, so it says no."),
-            Move("deliver p1>coordinator Vote(transfer t1, answer no", "One no is enough to abort."),
-            Move("deliver coordinator>p1 Decision", "It cancels a payment that it doesn’t even remember."),
-            Move("deliver coordinator>p2 Decision", "It cancels too. A vote was lost, but not a single dollar."),
+            Move("deliver coordinator>p1 Prepare"),
+            Move("deliver p1>coordinator Vote"),
+            Move("deliver coordinator>p2 Prepare", "Your old trick! But this time it saved before it sent its yes.", 2),
+            Move("deliver p2>coordinator Vote", "It commits, trusting a yes from a bank that is down."),
+            Move("deliver coordinator>p1 Decision", "Alice pays $40. Will Bob’s bank remember what it promised?"),
+            Move("start p2", "Last time its disk was empty. Now the promise and the amount are both there."),
+            Move("deliver coordinator>p2 Decision", "Bob’s bank saved before it voted, so Bob gets his full $40."),
         ),
     ),
     Change(
         title="Ping before committing",
         symbol="bolt",
         rule="After two yes votes, the coordinator pings both banks. If either is down, it doesn’t commit.",
+        so_far=_BOB_HAS_VOTED,
         why=(
-            "The bank restarted in time to answer the ping. A health check shows that a machine is up, "
-            "but not that it remembers what it promised."
+            "Alice’s bank restarted in time to answer the ping, but it had forgotten the amount, so it paid $0. A "
+            "health check shows that a machine is up, not that it remembers."
         ),
         hint="A bank that is down can’t answer a ping. Does it have to stay down?",
         display=_Ping(),
@@ -202,9 +191,10 @@ _VOTE_THEN_SAVE = (
         title="Put the amount in “Commit”",
         symbol="page",
         rule="“Commit” now repeats the amount, so a bank that has forgotten the payment can still do its half.",
+        so_far=_BOB_HAS_VOTED,
         why=(
-            "The other bank asked for news before “Commit” arrived. With no record of its yes, the restarted bank felt "
-            "free to cancel. It needed to remember its promise, not just the amount."
+            "Bob’s bank asked for news before “Commit” arrived. With no record of its yes, Alice’s bank felt free to "
+            "cancel. It needed to remember its promise, not just the amount."
         ),
         hint="A bank that times out also asks the other bank for news. What does a bank with an empty disk reply?",
         display=_Reminder(),

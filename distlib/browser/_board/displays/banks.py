@@ -17,6 +17,7 @@ tpc: Any = import_module("distlib.transactions.two_phase_commit.protocol")
 OWNERS = {"p1": "Alice", "p2": "Bob"}
 OPENING, COIN = 100, 10
 TRANSFER = "t1"
+NO_AMOUNT = "no amount given"
 
 
 class Banks(Display):
@@ -25,6 +26,8 @@ class Banks(Display):
     top = ("customer", "coordinator")
     verdict = ""
     """Why a run broke, in which `{moved}` is the bank that did its half of the payment and `{idle}` is the other."""
+    commit_detail = "move the money"
+    """The small print on “Commit”. Use `NO_AMOUNT` if it can reach a bank that doesn't know the amount."""
 
     def __init__(self, dollars_per_unit: int = 40) -> None:
         self.dollars_per_unit = dollars_per_unit
@@ -51,7 +54,9 @@ class Banks(Display):
         if name == "customer":
             return Label(f"owes ${self.dollars_per_unit}" if self.balance("p1", world) == OPENING else "has paid")
         if getattr(world.nodes[name], "missing", None):
-            return Label("counting", "wait")
+            return Label("deciding", "wait")  # still true while the decision is in memory, but not yet saved
+        if name in OWNERS and _has_moved_nothing(name, world):
+            return Label("committed $0", "bad")
         own = super().status(name, world)
         return own if own.text else Label("no record" if name in OWNERS else "no decision")
 
@@ -87,10 +92,8 @@ class Banks(Display):
         dollars = abs(entry.amount) * self.dollars_per_unit
         if entry.state == tpc.IN_DOUBT:
             return f"will pay ${dollars}" if entry.amount < 0 else f"expects ${dollars}"
-        if entry.state == tpc.COMMITTED and not dollars:
-            return "booked $0"
         if entry.state == tpc.COMMITTED:
-            return f"paid ${dollars}" if entry.amount < 0 else f"received ${dollars}"
+            return f"paid ${dollars}" if name == "p1" else f"received ${dollars}"
         return "cancelled"
 
     def message(self, message: Any) -> Label:
@@ -98,7 +101,9 @@ class Banks(Display):
         match message:
             case tpc.Decision():
                 is_commit = message.state == tpc.COMMITTED
-                return Label("Commit", "good", "move the money") if is_commit else Label("Abort", "bad", "call it off")
+                return (
+                    Label("Commit", "good", self.commit_detail) if is_commit else Label("Abort", "bad", "call it off")
+                )
             case tpc.Vote():
                 return Label("Yes", detail="I promise") if message.answer == "yes" else Label("No", "bad", "I refuse")
             case tpc.Begin():
@@ -140,7 +145,7 @@ class Banks(Display):
             is_asked = step.kind is Kind.DELIVER and after
             return "It has already settled this payment, and answers accordingly." if is_asked else ""
         if after == tpc.COMMITTED and not before:
-            return "Commit what? It has no record of the amount, so it dutifully books $0."
+            return "Commit what? “Commit” carries no amount and the bank has none on record, so it moves $0."
         if after == tpc.COMMITTED:
             return f"{OWNERS[step.name]} now has ${self.balance(step.name, step.after)}, and a commit can’t be undone."
         if not before and isinstance(step.subject, tpc.Ask):
@@ -188,6 +193,8 @@ class Banks(Display):
         idle = [bank for bank in OWNERS if self.balance(bank, world) == OPENING]
         if len(idle) != 1:
             return "The coordinator committed, but neither bank did its half." if idle else ""
+        if _has_moved_nothing(idle[0], world):
+            return f"{self.name(idle[0])} didn’t know the amount, so it moved $0."
         (moved,) = OWNERS.keys() - idle
         return self.verdict.format(idle=self.name(idle[0]), moved=self.name(moved))
 
@@ -237,6 +244,12 @@ def state_of(name: str, world: World) -> str:
     """Return the state of the transfer in a node's memory or, if the node is down, on its disk."""
     entry = (getattr(world.nodes[name], "log", world.saved[name]) or {}).get(TRANSFER, "")
     return str(getattr(entry, "state", entry))
+
+
+def _has_moved_nothing(bank: str, world: World) -> bool:
+    """Return whether a bank has committed without knowing the amount."""
+    log: Any = world.saved[bank] or {}
+    return bool(log.get(TRANSFER) == tpc.Entry(tpc.COMMITTED, 0))
 
 
 def _why_ignored(step: Happening) -> str:

@@ -7,6 +7,7 @@ from typing import Any
 
 from distlib.browser._board.display import Display, Experiment, Happening
 from distlib.browser._board.displays.banks import (
+    NO_AMOUNT,
     OWNERS,
     TRANSFER,
     Banks,
@@ -20,6 +21,10 @@ from distlib.node import World
 from distlib.runtimes.trace import Kind
 
 _SETTING = "Alice is paying Bob $40. Both banks vote, and a coordinator tells them to commit (pay) or abort (cancel). "
+_SETTING_WITH_AMOUNT = (
+    "Alice is paying Bob $40. A coordinator sends each bank the amount, collects votes, and then says only commit "
+    "(pay) or abort (cancel). "
+)
 
 
 def _is_restart(step: Happening, names: Container[str], state: str) -> bool:
@@ -134,10 +139,8 @@ class _TellThenWrite(Payment):
 
 class _OneYes(Payment):
     title = "One yes"
-    story = (
-        "Alice is paying Bob $40. A coordinator sends each bank the amount, collects votes, and then says commit (pay) "
-        "or abort (cancel). This coordinator is an optimist: it commits after a single yes."
-    )
+    story = _SETTING_WITH_AMOUNT + "This coordinator is an optimist: it commits after a single yes."
+    commit_detail = NO_AMOUNT
     verdict = "{moved} said yes, but {idle} had promised nothing."
     experiments = (
         Experiment(
@@ -153,7 +156,7 @@ class _OneYes(Payment):
         _TIME_OUT,
         Experiment(
             "Pull the plug on a bank before it has heard about the payment.",
-            "That bank has promised nothing. Will the coordinator notice?",
+            "The crashed bank has promised nothing. Will the coordinator notice?",
             lambda step: (
                 step.name in OWNERS and not step.after.nodes[step.name] and not state_of(step.name, step.after)
             ),
@@ -161,13 +164,13 @@ class _OneYes(Payment):
     )
     hint = "What if one bank is told to commit without ever getting “Prepare”?"
     why = (
-        "The coordinator committed on one yes, so “Commit” could overtake “Prepare” on its way to the other bank, "
-        "which didn’t know the amount yet."
+        "One yes made the coordinator commit, although the other bank had promised nothing. That bank is free to "
+        "cancel, and even if it obeys, it moves $0, because “Commit” carries no amount."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Decision) and not before and after == tpc.COMMITTED:
-            return "“Commit” has overtaken “Prepare”, so the bank doesn’t know the amount and books $0."
+            return "“Commit” has overtaken “Prepare”, which carries the amount, so the bank moves $0."
         if isinstance(step.subject, tpc.Vote) and not before and after == tpc.COMMITTED:
             (other,) = OWNERS.keys() - {step.source}
             return f"One yes is enough for an optimist, so it commits without hearing from {self.name(other)}."
@@ -182,8 +185,9 @@ class _OneYes(Payment):
 
 class _VoteThenSave(Payment):
     title = "Vote, then save"
-    story = _SETTING + "These banks send their yes first, and write their promise to disk afterwards."
-    verdict = "{idle} forgot its yes, so only {moved} moved money."
+    story = _SETTING_WITH_AMOUNT + "These banks send their yes first, and write to disk afterwards."
+    commit_detail = NO_AMOUNT
+    verdict = "{idle} forgot its yes and cancelled, but {moved} committed."
     shows_bank_memory = True
     experiments = (
         _CRASH_AFTER_PROMISE,
@@ -196,8 +200,8 @@ class _VoteThenSave(Payment):
     )
     hint = "A crash erases memory, but not the disk. Is there a moment when a yes is sent but not yet saved?"
     why = (
-        "A bank voted yes and crashed before its promise reached the disk. The coordinator counted the vote and "
-        "committed, but the bank woke up knowing nothing about the payment. Save, then send."
+        "A bank voted yes, and then a crash erased its promise and the amount. Its yes still counted, but “Commit” "
+        "carries no amount, so the bank couldn’t do its half."
     )
 
     def pauses(self, step: Happening) -> bool:
@@ -205,7 +209,7 @@ class _VoteThenSave(Payment):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name in OWNERS and step.kind is Kind.START and not after:
-            return "Vote? What vote? Its disk is empty."
+            return "Vote? What vote? Its disk is empty, so it doesn’t even know the amount."
         return ""
 
     def warning(self, world: World) -> str:
@@ -300,10 +304,10 @@ class _AgreeingBanks(Payment):
         ),
         _BREAK_A_PROMISE,
     )
-    hint = "Neither bank has heard a decision. Does that mean that the coordinator hasn’t made one?"
+    hint = "Suppose neither bank has heard a decision. Does that mean that the coordinator hasn’t made one?"
     why = (
-        "Both banks were waiting, but that said nothing about the coordinator, which had two yes votes and was free "
-        "to commit. Banks that are all in doubt can only keep waiting."
+        "A bank cancelled because both banks were waiting. That said nothing about the coordinator, which received "
+        "two yes votes and committed."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -335,8 +339,8 @@ class _ShortLog(Payment):
     )
     hint = "A commit needs two yes votes, yet one bank must abort. Could it vote yes first and hear “Abort” later?"
     why = (
-        "The coordinator aborted, crashed and forgot. A duplicate of Alice’s request then looked new and "
-        "started a second vote, in which a yes from the first one still counted."
+        "The coordinator aborted, crashed and forgot. A duplicate of Alice’s request then looked new and started a "
+        "second vote, in which an old yes still counted, so the coordinator committed as well."
     )
 
     def pauses(self, step: Happening) -> bool:
