@@ -99,10 +99,8 @@ def test_a_win_in_the_second_round_neither_solves_the_first_nor_disturbs_it(page
     board.get_by_role("button", name="Break it yourself").click()
     for server, vote in (("Ann", "Ann"), ("Bob", "Bob")):
         board.get_by_role("button", name=f"To {server}: “Pay {vote}”").click()
-    while board.locator("[aria-busy=false] :is(button.db-letter, .db-verdict)").first.evaluate(
-        "at => at.matches('button')"
-    ):
-        board.locator("button.db-letter").first.click()
+    press(board, *(f"deliver {link}" for link in ("liar>a", "liar>b", "a>c", "b>d", "c>a", "d>b")))
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")
     assert not page.locator(".solved").count()
     press(board, "back")
     board.get_by_role("button", name="Round 1").click()

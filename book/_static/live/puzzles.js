@@ -50,7 +50,7 @@ book.levels = {};
   const tabs = (place, current) => {
     const list = Object.assign(document.createElement("div"), { className: "board-levels" });
     namesOf(place).forEach((name, number) => {
-      const button = Object.assign(document.createElement("button"), { textContent: ["The bug", "The fix"][number] });
+      const button = Object.assign(document.createElement("button"), { textContent: ["The bug", "Stress test"][number] });
       button.classList.toggle("is-solved", Boolean(book.store.get(SOLVED + name)));
       button.ariaCurrent = name === current;
       button.onclick = async () => {

@@ -94,14 +94,23 @@ class _Newcomer(Node[Any, None]):
         return replace(self, value=message.value), tuple(Send(server, Vote(message.value)) for server in "ab")
 
 
+@dataclass(frozen=True)
+class _Supporter(_Newcomer):
+    """A newcomer that sends its vote only to the server that has won it, which keeps a crowded board small."""
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        return (self, ()) if self.value else (replace(self, value=message.value), (Send(source, Vote(message.value)),))
+
+
 def _with_servers(kind: type[Voter], **settings: Any) -> dict[str, Any]:
     """Return the puzzle's nodes, with another kind of server."""
     return {**puzzle(_NAME)["nodes"], "a": kind("a", ("b",), "x", **settings), "b": kind("b", ("a",), "y", **settings)}
 
 
-def _with_newcomers(*names: str) -> dict[str, Any]:
-    """Return the puzzle's nodes with more honest voters, and with servers that need three votes."""
-    return {**_with_servers(_Candidate, quorum=3, newcomers=names), **dict.fromkeys(names, _Newcomer())}
+def _five_voters() -> dict[str, Any]:
+    """Return five voters, among whom a server hears only the votes that are for its owner."""
+    a, b = (_Candidate(name, (), value, quorum=3, newcomers=("c", "d")) for name, value in ("ax", "by"))
+    return {"a": a, "b": b, "liar": _Flatterer(), "c": _Supporter(), "d": _Supporter()}
 
 
 class _Comparing(Liar):
@@ -187,7 +196,7 @@ class _Crowd(Liar):
         if isinstance(before, _Newcomer):
             if before.value:
                 return f"{VOTERS[step.name]} has already voted for {OWNERS[before.value]}, and honest voters vote once."
-            return f"{owner} asked first, so {VOTERS[step.name]} tells both servers to pay {owner}."
+            return f"{owner} asked first, so {VOTERS[step.name]} votes for {owner}."
         if before.decided or step.is_ignored:
             return super().explain(step)
         if after.decided:
@@ -218,6 +227,13 @@ class _FourVoters(_Crowd):
 
 class _FiveVoters(_Crowd):
     """Shows how the honest voters are split, and names the two majorities of three."""
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        node = world.nodes[name]
+        if not isinstance(node, Voter):
+            return None
+        backers = [Entry(VOTERS[voter], "vote", "ab".index(name)) for voter, _ in sorted(node.votes)]
+        return [*backers, *[Entry("?", "vote", 2, is_firm=False)] * (node.quorum - len(backers))]
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
@@ -260,7 +276,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
             so_far="Ann and Bob have voted for themselves, and both have written to Cat.",
             display=_FourVoters(),
-            arguments={"nodes": _with_newcomers("c")},
+            arguments={"nodes": {**_with_servers(_Candidate, quorum=3, newcomers=("c",)), "c": _Newcomer()}},
             rematch=(
                 Move("deliver a>c", "Cat backs Ann, who asked first, and tells both servers so."),
                 Move("deliver liar>a Vote(value x", "Mal is up to his old trick, but two votes are no longer enough."),
@@ -285,7 +301,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
             so_far="Ann and Bob have voted for themselves, and both have written to Cat and Dan.",
             display=_FiveVoters(),
-            arguments={"nodes": {**_with_newcomers("c", "d"), "liar": _Flatterer()}},
+            arguments={"nodes": _five_voters()},
         ),
     )
 }

@@ -7,7 +7,6 @@ from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
-from distlib.consistency.broadcast.ordering import Ack
 from distlib.consistency.broadcast.protocol import Post
 from distlib.node import World
 
@@ -111,11 +110,6 @@ class Chat(Story):
         if isinstance(message, Post):
             return Label(DISHES[message.sender], "wait", sent)
         return Label("Got it", detail=sent)
-
-    def message_from(self, source: str, message: Any) -> Label:
-        """Return an envelope's label, which names the sender of a plain acknowledgement."""
-        label = self.message(message)
-        return label._replace(text=f"{source.title()}: Got it") if type(message) is Ack else label
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]

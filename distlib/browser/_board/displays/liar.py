@@ -14,7 +14,7 @@ OWNERS = {"x": "Ann", "y": "Bob"}
 """The person whom each vote would pay."""
 VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
 """Everyone who may vote. Cat and Dan join only in the second round."""
-_MOODS = ("will say anything", "keeps a straight face", "honest by accident", "not even blushing")
+_MOODS = ("shameless", "keeps a straight face", "honest by accident", "not even blushing")
 """Mal's status before any payout, after one, after two that agree, and after two that don't."""
 
 
