@@ -36,8 +36,8 @@ class CarefulBanks(Banks):
 
     title = "The stress test"
     story = (
-        "Writing the decision to disk first survived one coordinator crash. Will it hold if any message may be lost or "
-        "duplicated, and any machine may crash or time out?"
+        "With the decision saved first, the payment survived a coordinator crash. Will it hold if any message may be "
+        "lost or duplicated, and any machine may crash or time out?"
     )
     key_sentence = 1
     goal = "Make $40 vanish again, or decide that nobody can."
@@ -80,7 +80,7 @@ class CarefulBanks(Banks):
         return "Time out: ask" if name in OWNERS else "Time out: abort"
 
     def pauses(self, step: Happening) -> bool:
-        """Return whether the coordinator ends the vote, which is where the first game paused."""
+        """Return whether the coordinator decides in this step, which is where the first game paused."""
         return is_decision(step) and not isinstance(step.subject, tpc.Ask)
 
 

@@ -37,7 +37,7 @@ class _Release(Message):
 
 @dataclass(frozen=True)
 class _FreezingShard(ForgetfulShard):
-    """A shard that holds a read lock from the moment at which it answers a read until the reader has finished."""
+    """A shard that holds a read lock from the moment it answers a read until the reader has finished."""
 
     is_frozen: bool = False
     held: tuple[str, int] | None = None  # the coordinator and the value of a write that waits for the lock
@@ -78,7 +78,7 @@ def _no_deadlock(world: World) -> bool:
 
 
 class _Frozen(Audit):
-    """The banks that freeze."""
+    """Shows banks that freeze after answering the auditor."""
 
     goal = "Get the payment and the audit stuck forever."
 
@@ -119,7 +119,7 @@ class _Frozen(Audit):
 
 
 class _Postdated(Audit):
-    """The banks that advance their clocks when they answer, so that timestamps matter."""
+    """Shows banks that advance their clocks when they answer, so that timestamps matter."""
 
     triumph = "The books balance"
 
@@ -141,7 +141,7 @@ class _Postdated(Audit):
 
 @dataclass(frozen=True)
 class _RecheckingReader(Reader):
-    """A reader that, once both shards have answered, reads the shard whose answer arrived first again."""
+    """A reader that waits for both answers, and then rereads the shard whose answer arrived first."""
 
     doubted: Map = Map()  # the first answer, by shard, once the shard has been asked again
 
@@ -166,7 +166,7 @@ def _bobs_bank_is_ready() -> dict[str, Any]:
 
 
 class _Rechecked(Audit):
-    """The auditor that asks one bank twice."""
+    """Shows an auditor that asks one bank twice."""
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -195,7 +195,9 @@ class _Rechecked(Audit):
         if not auditor.values:
             answers = given_answers(world)
             is_mixed = OPENING in answers.values() and len({*answers.values()}) > 1
-            return stake._replace(note="The answers don’t make $200. Which should arrive first?") if is_mixed else stake
+            return (
+                stake._replace(note="The answers don’t total $200. Which should arrive first?") if is_mixed else stake
+            )
         if not auditor.doubted:
             return stake._replace(note="The double-check starts once both answers are in.", tone="wait")
         if read_finished(world):
@@ -227,7 +229,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             so_far="Bob’s bank is ready, but Alice’s bank hasn’t heard of the payment and has told the auditor $100.",
             why=(
                 "The payment has one date, or timestamp, so both banks put it on the same side of the audit. "
-                "Each keeps its old balance to answer with. This is a snapshot read."
+                "Each keeps its old balance for the auditor. This is a snapshot read."
             ),
             display=_Postdated(),
             arguments={"nodes": runs.shards()},
@@ -236,7 +238,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("deliver y>writer"),
                 Move("deliver reader>x"),
                 Move("deliver x>reader"),
-                Move("deliver writer>x Prepare", "Having answered $100, the bank asks for a date after the audit."),
+                Move("deliver writer>x Prepare", "Having answered $100, the bank asks to postdate the payment."),
                 Move("deliver x>writer", "The app puts that date on both “Commit” messages."),
                 Move("deliver writer>x Commit", "Alice is down to $90, so the auditor’s $100 is stale."),
                 Move("deliver writer>y Commit", "Bob now has $110. Will the auditor count the $10 twice?"),

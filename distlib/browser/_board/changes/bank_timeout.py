@@ -28,7 +28,7 @@ class _StrikingCoordinator(RequestedCoordinator):
 
 
 class _WithdrawingBank(PoliteBank):
-    """A bank that turns to the coordinator for a way out when it times out."""
+    """A bank that asks to withdraw its yes vote when it times out."""
 
     def on_timer(self, transfer: str) -> Any:
         return self, (Send("coordinator", MayICancel(transfer)), SetTimer(transfer, self.timeout))
@@ -63,10 +63,10 @@ class _Withdrawal(Request):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name in OWNERS and step.kind is Kind.TIMER:
-            return "It asks for its yes back, and keeps its promise until the coordinator agrees."
+            return "It asks to withdraw its yes, but keeps its promise until the coordinator agrees."
         if step.kind is Kind.DELIVER and step.name == "coordinator" and not before:
             if isinstance(step.subject, MayICancel) and step.is_ignored:
-                return "It has no yes from the sender on its list, so there is nothing to cross out."
+                return "It has no yes from that bank, so there is nothing to cross out."
             if isinstance(step.subject, MayICancel):
                 return "It crosses out the yes, and is one vote short again."
             if not step.is_ignored and ("coordinator", step.source, GoAhead(TRANSFER)) in step.before.in_flight:
@@ -137,7 +137,7 @@ _A_BANK_TIMES_OUT = (
         so_far=VOTES_IN_FLIGHT,
         why=(
             "The coordinator crossed out the yes but kept the vote open, so a duplicate of that yes counted again. "
-            "Before it lets a bank go, it must abort the whole payment."
+            "It must abort the whole payment before releasing a bank."
         ),
         hint="Suppose the coordinator crosses out a yes. What happens if you resend that yes?",
         display=_Withdrawal(),

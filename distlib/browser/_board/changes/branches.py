@@ -16,7 +16,7 @@ mistakes: Any = import_module("distlib.fault_tolerance.checkpointing.mistakes")
 
 
 class _Sabotaged(Branches):
-    """Branches whose count can go wrong before the last of them has counted."""
+    """Shows a snapshot that can go wrong before every branch has recorded its state."""
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
@@ -28,7 +28,7 @@ class _Sabotaged(Branches):
 
 
 class _Reordered(_Sabotaged):
-    """The branches on links that may reorder messages, with Leeds's payment as the only one."""
+    """Shows branches whose links may reorder messages. Only Leeds makes a payment."""
 
     goal = "Fool the audit, using only Leeds’s $10 payment."
 
@@ -44,14 +44,14 @@ class _Reordered(_Sabotaged):
                 if not (is_counted_by_payer or is_counted_by_payee):
                     return f"“Counted” overtook the ${amount}! York assumes that Leeds counted it, but nobody did."
             case (_, amount) if node.recorded is None:
-                return f"No branch has the ${amount} now, and a later message may overtake it."
+                return f"The ${amount} is in flight, and a later message may overtake it."
             case (_, amount):
                 return f"It has already counted this ${amount}, and sends it after “Counted”."
         return super().explain(step)
 
 
 class _Greedy(_Sabotaged):
-    """The branches that never stop catching payments."""
+    """Shows branches that never stop recording incoming payments."""
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -81,7 +81,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="crown",
             rule="Any branch may start the count, not just Leeds, even if another branch has already started one.",
             why=(
-                "Each branch still counts once and then says “Counted”, so rival starts merge into one snapshot. "
+                "Each branch still counts once and then says “Counted”, so rival counts merge into one snapshot. "
                 "Putting a branch in charge only settles when to count and where to send the results."
             ),
             display=Branches(),
@@ -92,7 +92,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("timer a look", "Leeds hasn’t heard from Hull, so there are now two rival counts."),
                 Move("deliver a>b Marker", "York joins Leeds’s count with $80. Neither count has the $20!"),
                 Move("deliver b>c Money", "But the $20 is still ahead of York’s “Counted”, so Hull catches it."),
-                Move("deliver b>c Marker", "Leeds’s count and Hull’s were one all along: $100 + $80 + $120 = $300."),
+                Move("deliver b>c Marker", "The two rival counts were really one: $100 + $80 + $120 = $300."),
             ),
         ),
         Change(
@@ -101,7 +101,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="A message may overtake an earlier one on the same link. Every message still arrives, exactly once.",
             why=(
                 "The $10 and Leeds’s “Counted” swapped places, so the money was counted twice or not at all. “Counted” "
-                "separates earlier payments from later ones only if links keep their order (FIFO)."
+                "separates earlier payments from later ones only if links deliver in order (FIFO)."
             ),
             hint="What if a payment and its payer’s “Counted” swap places?",
             display=_Reordered(),
@@ -116,7 +116,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="lens",
             rule="To be safe, a branch counts every payment, even one that arrives after the payer’s “Counted”.",
             why=(
-                "One branch counted its cash and then paid, and the branch that it paid counted the same money again. "
+                "One branch counted its cash and then made a payment, which the receiving branch counted again. "
                 "A payment that arrives after the payer’s “Counted” is already in the payer’s count."
             ),
             hint="Can the same $10 be in Leeds’s count and in York’s?",

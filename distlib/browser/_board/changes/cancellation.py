@@ -14,7 +14,7 @@ from distlib.runtimes.trace import Kind
 
 @dataclass(frozen=True)
 class MayICancel(Message):
-    """An in-doubt bank's request to the coordinator for a way out."""
+    """An in-doubt bank's request for permission to abort."""
 
     transfer: str
 
@@ -50,7 +50,7 @@ class PoliteBank(tpc.Bank):  # type: ignore[misc]
 
 
 class Request(Payment):
-    """Shows banks that send the coordinator a `request` for a way out, which it may grant with a `reply`."""
+    """Shows banks that send a `request` to cancel, which the coordinator may grant with a `reply`."""
 
     request = Label("Please abort")
     reply = Label("Go ahead")

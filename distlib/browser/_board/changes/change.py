@@ -1,4 +1,4 @@
-"""A change to one rule of a puzzle's protocol, and the level that the board makes of it.
+"""A change to one rule of a puzzle's protocol, and the game level that is built from it.
 
 Nothing here declares whether a change is safe. The model checker decides that when the level is built.
 """
@@ -17,7 +17,7 @@ from distlib.browser._board.scene import Json
 from distlib.browser.game import Ahead
 
 MOST_SCENES = 3_000
-"""A change that can be broken is played without Python, so all of its scenes are computed when the book is built."""
+"""A breakable change is played without Python, so all of its scenes are precomputed when the book is built."""
 
 
 class Move(NamedTuple):
@@ -53,7 +53,7 @@ class Change:
     hint: str = ""
     """A nudge for the player, if the changed protocol can be broken."""
     rematch: Sequence[Move] = ()
-    """An attack that fails, if it can't. The board shows the moves from the first one that has a note."""
+    """A failed attack, if the changed protocol holds. The board shows it from the first move that has a note."""
 
     def board(self, original: Mapping[str, Any]) -> Board:
         """Return the board of the changed protocol, given the puzzle's arguments for `explore`."""
@@ -78,7 +78,7 @@ class Change:
 
 
 def search(board: Board) -> Json:
-    """Run the model checker, and return how many states it found at each depth and how far away the nearest win is."""
+    """Run the model checker, and return the number of states at each depth and the length of the shortest win."""
     ahead = Ahead(board, [*board.space.initial()])
     while not ahead.is_over:
         ahead.go_on()

@@ -17,14 +17,14 @@ from distlib.node import Effects, Map, Message, Send, Step, World
 
 @dataclass(frozen=True)
 class _Receipt(Ack):
-    """An acknowledgement that names the sender of the post that it answers."""
+    """An acknowledgement that names the author of the acknowledged post."""
 
     author: str
 
 
 @dataclass(frozen=True)
 class _ReceiptMember(LamportMember):
-    """A member that has posted sends no acknowledgement until another member has acknowledged its own post."""
+    """A member that, after posting, withholds acknowledgements until its own post has been acknowledged."""
 
     has_receipt: bool = False
     owed: tuple[_Receipt, ...] = ()
@@ -52,7 +52,7 @@ class _Numbered(Message):
 
 @dataclass(frozen=True)
 class _NumberingMember(LamportMember):
-    """A member that numbers its messages, and handles each sender's messages in the order of their numbers."""
+    """A member that numbers its messages, and handles each sender's messages in sequence (FIFO) order."""
 
     handled: Map = field(default_factory=Map)  # the last sequence number handled, by sender
     early: frozenset[tuple[str, _Numbered]] = frozenset()
@@ -75,13 +75,13 @@ class _NumberingMember(LamportMember):
 
 @dataclass(frozen=True)
 class _Seconded(Message):
-    """A vote for a post, which makes a majority of three together with the post's sender."""
+    """A vote for a post. The voter and the post's author form a majority: two of three."""
 
     post: Post
 
 
 class _VotingMember(LamportMember):
-    """A member that votes for each post that is the best so far, and delivers the first one that it gets a vote for."""
+    """A member that votes for the best post so far, and delivers the post in the first vote it receives."""
 
     def is_ready(self, post: Post) -> bool:
         return False  # only a vote delivers a post
@@ -212,13 +212,13 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Wait for a receipt",
             symbol="check",
             rule=(
-                "Each “Got it” is a receipt for one idea. Bob and Cat send no receipts until they have one for their "
-                "own idea."
+                "Each “Got it” is a receipt for one idea. Bob and Cat each hold theirs back until their own idea has a "
+                "receipt."
             ),
             hint="One friend has acknowledged “Pizza”. What does that tell Bob about the other friend?",
             why=(
                 "“Pizza” had reached one friend, but Bob’s “Got it” overtook it on the way to the other. A receipt "
-                "that mentions an idea doesn’t deliver it, so every link must keep its order."
+                "that mentions an idea doesn’t deliver it, so links must deliver in order."
             ),
             display=_Receipts(),
             arguments={"nodes": group(_ReceiptMember, RACE)},
@@ -253,10 +253,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Let the majority decide",
             symbol="person",
             rule=(
-                "Friends text “I’m in” for each idea that’s the best so far. With its author, that’s a majority, so "
-                "whoever gets the text leaves."
+                "Friends text “I’m in” for the best idea so far. Voter plus author is a majority, so anyone who gets "
+                "that text leaves for dinner."
             ),
-            hint="Pizza beats sushi. What does a friend do who sees sushi first and pizza second?",
+            hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(
                 "One friend backed sushi and then switched to pizza, so she counted in both majorities. A majority "
                 "settles a question only if each voter votes once."

@@ -74,7 +74,7 @@ class _HopefulBanks(HastyBanks):
 
 @dataclass(frozen=True)
 class _Inquiry(Message):
-    """A restarted coordinator's question whether a participant has committed."""
+    """A restarted coordinator's query about whether a participant has committed."""
 
 
 @dataclass(frozen=True)
@@ -150,7 +150,7 @@ _PATCHES = (
         symbol="lens",
         rule="After a crash, the coordinator asks Alice’s bank. It commits if she has paid, and aborts if she hasn’t.",
         so_far=_AT_LAST_VOTE,
-        hint="Suppose the coordinator crashes just after sending “Commit”. Must that arrive before its question?",
+        hint="Suppose the coordinator crashes just after sending “Commit”. Can its question get there first?",
         why=(
             "The question overtook “Commit”, so Alice’s bank truthfully said no, and the coordinator aborted. But a "
             "crash doesn’t erase messages in flight, and the old “Commit” still arrived."
@@ -272,7 +272,7 @@ _SABOTAGES = (
         rule="The coordinator still writes “Commit” to disk, but it keeps “Abort” only in memory.",
         so_far="Both banks have voted yes, but neither vote has reached the coordinator.",
         why=(
-            "An empty disk already means “Abort”, so forgetting one changes no answer. This shortcut is called "
+            "An empty disk already means “Abort”, so forgetting an abort is harmless. This shortcut is called "
             "presumed abort. The record matters only if a payment can be put to a second vote."
         ),
         display=CarefulBanks(dollars_per_unit=1),

@@ -45,7 +45,7 @@ class _Relenting(DeafPayment):
     def twist(self, step: Happening, before: str, after: str) -> str:
         if is_yes(step) and before == tpc.ABORTED and not step.is_ignored:
             if after == tpc.COMMITTED:
-                return "That makes a yes from both banks, so it commits after all. But it can’t unsend “Abort”!"
+                return "Both banks have now voted yes, so it commits after all. But it can’t unsend “Abort”!"
             return "It has aborted, but it counts the late yes anyway. One more would change its mind."
         return super().twist(step, before, after)
 
@@ -89,7 +89,7 @@ class _Patient(DeafPayment):
 
 
 def _deaf_to_decision(world: World) -> list[str]:
-    """Return the banks that haven't settled, although the decision has been made and is no longer in flight to them."""
+    """Return the unsettled banks that have missed the decision: it was sent, but is no longer in flight."""
     told = {target for _, target, message in world.in_flight if isinstance(message, tpc.Decision)}
     untold = [bank for bank in OWNERS if bank not in told and state_of("coordinator", world)]
     return [bank for bank in untold if not is_settled(bank, world)]
@@ -147,7 +147,7 @@ _DEAF_BANK = (
         so_far="Both banks have voted yes. The coordinator has Bob’s vote, and Alice’s is still in flight.",
         why=(
             "A forgetful bank may vote yes again, but the coordinator remembers the abort, so no money moves. The "
-            "bank’s own record only spares it a pointless second promise."
+            "bank’s own record just stops it from voting again in vain."
         ),
         display=Payment(),
         arguments={"nodes": chapter.banks(2, bank=_ForgetfulBank)},

@@ -30,7 +30,7 @@ class _QuietDirectory(sharding.Directory):  # type: ignore[misc]
 
 
 class _AcknowledgingServer(sharding.Server):  # type: ignore[misc]
-    """A server that acknowledges a chunk to its sender too, and deletes its own copy on such an acknowledgement."""
+    """A server that also acknowledges a chunk to its sender, and keeps a chunk it has sent until it gets that ack."""
 
     def on_take(self, server: str, move: int, text: Any) -> Step[Self]:
         node, effects = super().on_take(server, move, text)
@@ -66,7 +66,7 @@ class _EarlyDirectory(sharding.Directory):  # type: ignore[misc]
 
 
 def _saving_to_new_server() -> dict[str, Any]:
-    """Return a game in which the new server serves from the start and the client knows it."""
+    """Return a game in which the client writes to the new server from the start."""
     nodes = runs.chunk(server=mistakes.EagerServer)
     server = nodes["s1"]
     return {
@@ -108,7 +108,7 @@ class _AcknowledgedMove(_QuietMove):
 
 
 class _ExpiringMove(_QuietMove):
-    cause = "The day ran out before the file arrived, and the old server wiped its disk anyway."
+    cause = "The day ended before the file arrived, and the old server wiped its disk anyway."
     timers: ClassVar = {**Essay.timers, "expire": "A day passes"}
 
     def explain(self, step: Happening) -> str:
@@ -215,7 +215,7 @@ _PATCHES = (
             Move("deliver s1>client", "Ann sees “Saved”, just as she did last time."),
             Move("deliver directory>s1", "The essay goes into an envelope, but this time a frozen copy stays on disk."),
             Move("lose s1>s2", "With no receipt, the old server wipes nothing."),
-            Move("deliver directory>s1", "That’s a duplicate, and the old server still has a file to send."),
+            Move("deliver directory>s1", "The request arrives again, and the old server can resend the file."),
             Move("deliver s1>s2", "The new server saves the essay first, and then sends its receipts."),
             Move("deliver s2>directory", "The directory records the file’s new address."),
             Move("deliver s2>s1", "The old server waited for its receipt, so the essay was always on a disk."),
@@ -229,7 +229,7 @@ _PATCHES = (
             "The old server wiped the essay because a day had passed, not because the file had arrived. However long "
             "it waits, the network can be down for longer."
         ),
-        hint="Suppose the day runs out. What does the old server really know about the new one?",
+        hint="Suppose a day passes. What does the old server really know about the new one?",
         display=_ExpiringMove(),
         arguments={"nodes": runs.chunk(server=_ExpiringServer) | {"directory": _QuietDirectory()}},
     ),
@@ -252,7 +252,7 @@ _SABOTAGES = (
     Change(
         title="Don’t freeze the file",
         symbol="lock",
-        rule="The old server goes on accepting saves after it has sent the file, until it is told to delete it.",
+        rule="After sending the file, the old server keeps accepting saves until it is told to delete its copy.",
         why=(
             "Ann saved after the file had left, so her essay stayed behind and was wiped with the old copy. "
             "Freezing the file ensures that the version that moves is the final one."
@@ -265,7 +265,7 @@ _SABOTAGES = (
         title="Redirect Ann right away",
         symbol="hub",
         rule="The directory sends Ann to the new server as soon as the move starts, before the file has arrived.",
-        so_far="The file has left while still blank, and Ann, whose save is delayed, is asking which server to use.",
+        so_far="The blank file is in flight. Ann’s save is delayed, so she is asking which server to use.",
         why=(
             "A server accepts saves only while it is in charge of the file, so a wrong address costs Ann a retry, "
             "never her essay. The directory normally waits just to save her a wasted trip."
@@ -287,8 +287,8 @@ _SABOTAGES = (
     Change(
         title="Don’t check for duplicates",
         symbol="page",
-        rule="The new server installs the file whenever it arrives, without checking whether it has it already.",
-        so_far="The file has left while still blank, and Ann, whose save timed out, is asking which server to use.",
+        rule="The new server installs the file every time it arrives, without checking for an existing copy.",
+        so_far="The blank file is in flight. Ann’s save timed out, so she is asking which server to use.",
         why=(
             "The new server installed a duplicate of the blank file, right over Ann’s essay. A duplicate must have no "
             "effect, however late it arrives."

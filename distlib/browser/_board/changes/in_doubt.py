@@ -23,7 +23,7 @@ class _ReportingCoordinator(RequestedCoordinator):
 
 
 class _RequestingBank(PoliteBank):
-    """A bank that turns to the coordinator for a way out when it learns that its only peer is in doubt too."""
+    """A bank that asks the coordinator for permission to abort when it learns that its only peer is in doubt too."""
 
     def on_ask(self, bank: str, transfer: str) -> Any:
         if transfer in self.in_doubt():
@@ -34,7 +34,7 @@ class _RequestingBank(PoliteBank):
 class _PeerAskingBank(tpc.Bank):  # type: ignore[misc]
     """A bank whose questions to the coordinator are always lost, which keeps them off the board.
 
-    Use it only in games without crashes. There the coordinator would ignore the question or repeat its decision, which
+    Use it only in games without crashes. In those, the coordinator would ignore the query or repeat its decision, which
     the player can resend anyway.
     """
 
@@ -132,7 +132,7 @@ _EVERYBODY_IN_DOUBT = (
         so_far=VOTES_IN_FLIGHT,
         why=(
             "“Not yet” was true when it was sent, but the coordinator went on to commit. An answer describes the past, "
-            "so a bank can act on it only if it is also a promise."
+            "so it is safe to act on only if it can’t change."
         ),
         hint="Suppose the coordinator says “Not yet”. How long does that stay true?",
         display=_StatusCheck(),

@@ -41,7 +41,7 @@ class _ComparingVoter(Voter):
         return replace(self, votes=self.votes | {(source, message.value)}).tally(), ()
 
     def tally(self) -> Self:
-        """Decide if the stories match, and the liar's vote completes a quorum."""
+        """Decide on a value if the two reports match and the liar's vote completes a quorum."""
         if self.heard == self.reported and count(self.votes, self.heard) + 1 >= self.quorum:
             return replace(self, decided=self.heard, votes=frozenset(), heard="", reported="")
         return self
@@ -56,7 +56,7 @@ class _Plea(Message):
 
 @dataclass(frozen=True)
 class _Candidate(Voter):
-    """A voter that asks each newcomer for a vote, and keeps the votes that made its quorum for the board to show."""
+    """A voter that asks each newcomer for a vote, and keeps its quorum's votes so that the board can show them."""
 
     newcomers: tuple[str, ...] = ()
 
@@ -108,7 +108,7 @@ def _with_servers(kind: type[Voter], **settings: Any) -> dict[str, Any]:
 
 
 def _five_voters() -> dict[str, Any]:
-    """Return five voters, among whom a server hears only the votes that are for its owner."""
+    """Return five voters, set up so that each server receives only votes for its owner."""
     a, b = (_Candidate(name, (), value, quorum=3, newcomers=("c", "d")) for name, value in ("ax", "by"))
     return {"a": a, "b": b, "liar": _Flatterer(), "c": _Supporter(), "d": _Supporter()}
 
@@ -267,11 +267,11 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Grow to four voters",
             symbol="person",
             rule=(
-                "Honest Cat joins, and backs whoever asks her first. It takes three votes of four, and ties are "
-                "possible."
+                "Cat, who is honest, joins and backs whoever asks first. Winning takes three votes out of four, so "
+                "ties are possible."
             ),
             why=(
-                "Any two majorities now share two voters, so one liar can’t split them. That’s safety, not progress: "
+                "Any two majorities now share two voters, so one liar can’t split them. That’s safety, not liveness: "
                 "Mal can still force a tie, which is why real protocols add more rounds."
             ),
             so_far="Ann and Bob have voted for themselves, and both have written to Cat.",
@@ -291,10 +291,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Grow to five voters",
             symbol="hub",
             rule=(
-                "Honest Cat and Dan join, and back whoever asks them first. It takes three votes of five, and Mal is "
+                "Cat and Dan, both honest, back whoever asks first. Winning takes three votes out of five, and Mal is "
                 "outnumbered four to one."
             ),
-            hint="Mal’s vote matters only in a close race. Who decides whom Cat and Dan hear from first?",
+            hint="Mal’s vote matters only in a close race. Who decides which request Cat and Dan see first?",
             why=(
                 "You split the honest voters 2–2, so the two majorities shared only Mal. What counts is the overlap, "
                 "not the size of the crowd: five voters would need four votes."

@@ -94,8 +94,8 @@ _ONE_YES = (
         rule="The coordinator counts the yes votes as they arrive, and commits only when the count reaches two.",
         hint="Suppose two yes votes arrive. Does that mean that two banks have voted? “Resend” may help.",
         why=(
-            "One yes arrived twice and counted twice. The other bank hadn’t seen “Prepare”, which alone carries the "
-            "amount, so it couldn’t do its half. Count voters, not votes."
+            "One yes arrived twice and counted twice. Only “Prepare” carries the amount, and the other bank missed it, "
+            "so it couldn’t do its half. Count voters, not votes."
         ),
         display=_Counting(),
         arguments={"nodes": chapter.banks(2, coordinator=_CountingCoordinator), "crashes": 0},
@@ -103,7 +103,7 @@ _ONE_YES = (
     Change(
         title="Wait for the other bank",
         symbol="timer",
-        rule="After one bank’s yes, the coordinator waits for the other bank’s. If that takes too long, it aborts.",
+        rule="After one yes, the coordinator waits for the other bank’s vote. If that takes too long, it aborts.",
         so_far="Alice has asked to pay Bob, and the coordinator has sent “Prepare” to both banks.",
         why=(
             "A bank votes yes only after saving the amount, and then it can’t back out. With a yes from each bank, "
@@ -113,7 +113,7 @@ _ONE_YES = (
         arguments={"nodes": chapter.banks(2)},
         rematch=(
             Move("deliver customer"),
-            Move("deliver coordinator>p1 Prepare", "It votes yes. As in your old trick, Bob’s bank hears nothing."),
+            Move("deliver coordinator>p1 Prepare", "It votes yes. Just like last time, Bob’s bank hears nothing."),
             Move("deliver p1>coordinator Vote", "One yes used to be enough. Now the coordinator waits for Bob’s bank."),
             Move("lose coordinator>p2 Prepare", "Bob’s bank never learns the amount, so it never votes."),
             Move("timer coordinator", "The second vote never came, so it aborts."),

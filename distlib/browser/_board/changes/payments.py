@@ -1,4 +1,4 @@
-"""What the second rounds of the payment puzzles share: openings, checks and a commit that repeats the amount."""
+"""Shared code for the payment puzzles' second rounds: starting states, invariants and a commit with an amount."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ VOTES_IN_FLIGHT = "Both banks have voted yes, but neither vote has reached the c
 def voting(coordinator: Any, bank: Any, *, counted: Sequence[str] = ()) -> dict[str, Any]:
     """Return nodes of the given classes in the middle of the vote.
 
-    Both yes votes are in flight, unless some banks have been `counted`. Then the others have yet to receive `Prepare`.
+    By default, both yes votes are in flight. If some banks are `counted`, the rest have yet to receive `Prepare`.
     """
     nodes = chapter.banks(2, coordinator=coordinator, bank=bank)
     del nodes["customer"]

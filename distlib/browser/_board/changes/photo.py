@@ -102,7 +102,7 @@ class _SharedTombstone(Photo):
             return super().explain(step)
         if old.data.value:
             return "It deletes its copy of the photo, and keeps the tombstone instead."
-        return "It has this tombstone already." if old.data.time else "It gets its tombstone back, for another 30 days."
+        return "It already has this tombstone." if old.data.time else "It gets its tombstone back, for another 30 days."
 
     def outlook(self, world: World) -> tuple[str, str]:
         phone: Any = world.nodes["a"]
@@ -124,7 +124,7 @@ class _Acknowledgement(_SharedTombstone):
         if step.name != "a" or isinstance(step.subject, str) or not _is_tombstone(step.subject.data):
             return super().explain(step)
         if step.is_ignored:
-            return "It knows already that the laptop has the tombstone."
+            return "It already knows that the laptop has the tombstone."
         return "The laptop has the tombstone too, so the phone drops its own. What could go wrong?"
 
 

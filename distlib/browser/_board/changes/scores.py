@@ -1,4 +1,4 @@
-"""What the second rounds of the two puzzles about the football score have in common."""
+"""Shared code for the second rounds of the two football score puzzles."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ runs: Any = import_module("distlib.caching.fault_tolerance.runs")
 
 
 ANN_LOCKS = (Move("timer r1 come"), Move("timer r2 come"), Move("deliver r1>cache Get"))
-"""The opening of a rematch, in which both fans ask and Ann gets the lock."""
+"""The opening of a rematch, in which both fans request the page and Ann gets the lock."""
 BOTH_HAVE_ASKED = "Ann and Bob have both opened the page, and their requests are in flight to the empty cache."
 """What has happened when each breakable game starts."""
 
@@ -56,7 +56,7 @@ def both_asking(cache: Any, ann: Any = site.Reader, bob: Any = site.Reader) -> d
 
 
 class ChangedScores(Scores):
-    """The fans at a cache that remembers who has its lock."""
+    """Shows the fans and a cache that tracks its lock holder."""
 
     goal = "Keep Bob waiting forever, without losing a message."
     hopes: ClassVar[tuple[type, ...]] = (site.Fetch, site.Row, site.Fill, site.Hit)

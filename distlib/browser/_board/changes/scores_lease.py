@@ -22,7 +22,7 @@ from distlib.node import CancelTimer, Send, World
 
 @dataclass(frozen=True)
 class _TrustingLease(Lease):
-    """A cache that takes a second request from the holder as a sign of life, and lifts the time limit."""
+    """A cache that takes a second request from the holder as a heartbeat, and makes the lease permanent."""
 
     is_permanent: bool = False
 
@@ -33,7 +33,7 @@ class _TrustingLease(Lease):
 
 
 class _CallingLease(Lease):
-    """A cache that sends the page to the readers that it has refused, as soon as it is filled."""
+    """A cache that sends the page to every waiting reader as soon as the page is filled."""
 
     def on_fill(self, reader: str, page: str) -> Any:
         node, effects = super().on_fill(reader, page)
@@ -84,7 +84,7 @@ class _SelfishStubbornReader(_Selfish, runs.StubbornReader):  # type: ignore[mis
 
 
 def _with_duplicates(cache: Any) -> dict[str, Any]:
-    """Return a game on the puzzle's own network, which simpler fans and a simpler database keep small."""
+    """Return a game that allows duplicates, with simpler fans and a simpler database to keep it small."""
     nodes = {**with_fans(cache, _CasualReader, _TidyReader)["nodes"], "database": _InstantDatabase()}
     return {"nodes": nodes, "start": {fan: nodes[fan].on_timer("come") for fan in FANS}}
 
@@ -152,7 +152,7 @@ class _Calling(_Expiring):
             case site.Wait() if node.state == "waiting":
                 return f"{FANS[step.name]} trusts the cache’s promise, and won’t ask again."
             case site.Fill() if node.refused:
-                return "It stores the score, and keeps its promise to the fan whom it told to wait."
+                return "It stores the score, and keeps its promise to the waiting fan."
         return super().explain(step)
 
     def is_blocking(self, cache: Any) -> bool:
@@ -166,8 +166,8 @@ _SABOTAGE = (
         rule="Fans keep the score to themselves, so they never fill the cache or give the lock back.",
         so_far="Ann has the lease and the database has answered her query, while Bob has been told to wait.",
         why=(
-            "Every lease still expires, so Bob can always get a turn and fetch the score himself. Filling the cache is "
-            "there to spare the database, which now gets a query from every fan."
+            "Every lease still expires, so Bob can always get a turn and fetch the score himself. Filling the cache "
+            "only protects the database, which now gets a query from every fan."
         ),
         display=_Unfilled(),
         arguments=with_fans(Lease(), _SelfishReader, _SelfishStubbornReader),
@@ -193,7 +193,7 @@ _SABOTAGE = (
     Change(
         title="Trust a sign of life",
         symbol="timer",
-        rule="If the fan with the lease asks again, that fan must still be there, so the cache lifts the time limit.",
+        rule="A second request shows that the lease holder is still there, so the cache lifts the time limit.",
         so_far=BOTH_HAVE_ASKED,
         hint="Ann asks only once. Could “Resend” make the cache hear her twice?",
         why=(
@@ -204,7 +204,7 @@ _SABOTAGE = (
         arguments=_with_duplicates(_TrustingLease()),
     ),
     Change(
-        title="Stop asking again",
+        title="Stop retrying",
         symbol="phone",
         rule="A fan who is told to wait never asks again, because the cache promises to pass the score on.",
         so_far=BOTH_HAVE_ASKED,

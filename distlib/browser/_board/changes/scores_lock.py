@@ -22,7 +22,7 @@ from distlib.node import Message, Send, World
 
 @dataclass(frozen=True)
 class _Unlock(Message):
-    """A departing reader's request that the cache release its lock."""
+    """A departing reader's request to release the lock."""
 
     page: str
 
@@ -152,8 +152,8 @@ _PATCHES = (
         so_far=BOTH_HAVE_ASKED,
         hint="Suppose Ann leaves, and her query starts anyway. What else does she send the database?",
         why=(
-            "Ann’s browser started the query, but her cancellation stopped it, and the cache wasn’t told. A lock that "
-            "only success can release is stuck after any failure."
+            "Ann’s browser started the query, but her cancellation stopped it, and the cache wasn’t told. If a lock is "
+            "released only on success, any failure leaves it stuck."
         ),
         display=_Dutiful(),
         arguments=both_asking(_Lock(), _DutifulReader),

@@ -86,7 +86,7 @@ def _just_restarted() -> dict[str, Any]:
 
 
 class _ResumingSeat(Seat):
-    """Shows the request on the box office's disk, and what a restart makes of it."""
+    """Shows the request on the box office's disk, and how it is replayed on restart."""
 
     def disk(self, name: str, saved: Any) -> str:
         if name != "a1" or not saved:
@@ -108,7 +108,7 @@ class _ResumingSeat(Seat):
         if step.kind is Kind.START and saved:
             app, number = saved.latest
             if number <= saved.promised:
-                return "The booking on its disk already settles the last request that it saved."
+                return "The booking on its disk already covers the last saved request."
             return (
                 f"The last request on its disk is {_PEOPLE[app]}’s, so it promises to ignore anything below #{number}."
             )
@@ -116,7 +116,7 @@ class _ResumingSeat(Seat):
             return super().explain(step)
         number, asker = step.subject.ballot, _PEOPLE[str(step.source)]
         if number < old.promised:
-            return "Ann’s request is too low to get an answer, but it is saved like any other."
+            return "Ann’s number is too low to get an answer, but her request is still saved."
         if number == old.promised:
             return f"It saves {asker}’s request again, but has already answered it."
         if old.accepted[0]:
@@ -149,7 +149,7 @@ class _AskingSeat(Seat):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Question):
-            return Label("Did I promise you?")
+            return Label("Any promise from me?")
         if isinstance(message, _Reminder):
             return Label(f"Yes, for #{message.ballot}" if message.ballot else "No promise here")
         return super().message(message)
@@ -187,7 +187,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "The box office saves each request as it arrives. After a crash, it picks up where it left off by "
                 "answering the last request again."
             ),
-            hint="Is the last request to arrive always the highest?",
+            hint="Does the last request always have the highest number?",
             why=(
                 "Ann’s request arrived after Bob’s, so the restart brought back the wrong promise. The network decides "
                 "which request is last, and it needn’t be the highest."
@@ -200,7 +200,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="disk",
             rule="The box office saves each promise before sending it. Requests that get no promise aren’t saved.",
             why=(
-                "Any promise that an app has heard is already on disk, so no crash can take it back. That’s the rule "
+                "Any promise an app has received is already on disk, so no crash can take it back. That’s the rule "
                 "in Paxos, which calls these numbers ballots: save, then send."
             ),
             display=_SavingSeat(),
@@ -230,7 +230,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "Bob truthfully said “No promise here”, because his promise was still in flight. A message can outlive "
                 "its sender’s crash, and asking around won’t find it."
             ),
-            so_far="The box office told Ann, then Bob, “Seat is free”, and crashed. It’s back, and is asking both.",
+            so_far="The box office sent “Seat is free” to Ann, then Bob, and crashed. Now it is asking both apps.",
             display=_AskingSeat(),
             arguments=_just_restarted(),
         ),

@@ -18,7 +18,7 @@ shops: Any = import_module("distlib.transactions.log_based.mistakes")
 
 
 class _TrustingShop(shops.DirectShop):  # type: ignore[misc]
-    """A shop that doesn't deduplicate orders, and so notifies the warehouse each time that it receives one."""
+    """A shop that doesn't deduplicate orders, and so notifies the warehouse every time it receives one."""
 
     def on_order(self, customer: str, number: int) -> Any:
         return shops.DirectShop.on_order(replace(self, orders=self.orders - {f"{customer} {number}"}), customer, number)
@@ -35,7 +35,7 @@ class _Trusting(BikeShop):
 
 @dataclass(frozen=True)
 class _CountingWarehouse(outbox.Warehouse):  # type: ignore[misc]
-    """A warehouse that deduplicates requests in memory. Its saved parcels only count the bikes that have left."""
+    """A warehouse that deduplicates requests in memory. It uses its saved parcels only as a count."""
 
     parcels: tuple[str, ...] = ()  # on disk
     shipped: frozenset[str] = frozenset()  # in memory
@@ -176,7 +176,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="What would make the warehouse forget order #1? And can “Ship #1” arrive again after that?",
             why=(
                 "The crash erased the warehouse’s list, so it took a duplicate of “Ship #1” for a new order and "
-                "shipped a second bike. A record that stops duplicates must outlast them."
+                "shipped a second bike. A deduplication record must survive crashes."
             ),
             display=_Counting(),
             arguments={"nodes": lb.business(shop=shops.DirectShop, warehouse=_CountingWarehouse)},

@@ -31,7 +31,7 @@ class _NumberedPrepare(tpc.Prepare):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class _NumberedVote(tpc.Vote):  # type: ignore[misc]
-    """A vote that repeats the attempt of the request that it answers."""
+    """A vote that echoes the request's attempt number."""
 
     attempt: int
 
@@ -67,7 +67,7 @@ class _NumberingCoordinator(mistakes.ThriftyCoordinator):  # type: ignore[misc]
 
 
 class _NumberingBank(tpc.Bank):  # type: ignore[misc]
-    """A bank that copies the attempt of a request into its vote."""
+    """A bank that copies the request's attempt number into its vote."""
 
     def on_message(self, source: str, message: Any) -> Any:
         if not isinstance(message, _NumberedPrepare):
@@ -240,7 +240,7 @@ _SHORT_LOG = (
     Change(
         title="Count only fresh votes",
         symbol="ticket",
-        rule="Each restart begins a new, numbered attempt at voting. A yes from an earlier attempt doesn’t count.",
+        rule="After each restart, voting gets a new attempt number. A yes from an earlier attempt doesn’t count.",
         so_far="Both yes votes were late, so the coordinator aborted, crashed and forgot. Alice’s app has retried.",
         hint="The old yes votes are harmless now. What else is left over from attempt 1?",
         why=(

@@ -21,14 +21,14 @@ runs: Any = import_module("distlib.consistency.leader_election.runs")
 
 @dataclass(frozen=True)
 class _Check(Message):
-    """A worker's question whether its lease is still valid."""
+    """A worker's request to check that its lease is still valid."""
 
     token: int
 
 
 @dataclass(frozen=True)
 class _Verdict(Message):
-    """The lock service's answer to that question."""
+    """The lock service's reply to `_Check`."""
 
     token: int
     is_valid: bool
@@ -93,7 +93,7 @@ class _LastReaderTally(mistakes.WriteDisk):  # type: ignore[misc]
 
 
 def _holder_is_up_to_date(world: World) -> bool:
-    """The lease's holder hasn't been sent a stale tally that it can still add to and write back."""
+    """The lease holder hasn't been sent a stale tally that it could still increment and write back."""
     lock: Any = world.nodes["lock"]
     tally: Any = world.nodes["disk"]
     if not lock.holder or lock.token <= tally.written:
@@ -250,10 +250,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="person",
             rule="The tally remembers who read it last, and refuses a write from anyone else.",
             so_far=(
-                "Ann’s lease has expired without her knowing, Bob has the next one, and both have asked to read the "
+                "Ann doesn’t know that her lease has expired. Bob has the next one, and both have asked to read the "
                 "tally."
             ),
-            hint="“Resend” delivers a message twice. Could Bob become the last reader again with his write in flight?",
+            hint="“Resend” delivers a message twice. Can Bob become the last reader again after sending his write?",
             why=(
                 "A duplicate of Bob’s read made him the last reader again, so his stale write got in and erased Ann’s "
                 "sale. The tally knew who had asked last, but not what he had seen."
@@ -265,7 +265,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Note the reader’s token",
             symbol="shield",
             rule="The tally notes the token on each read, and refuses lower tokens from then on.",
-            so_far="Ann read 0 and then her lease expired, so Bob has token 2 and has asked to read the tally.",
+            so_far="Ann read 0, and then her lease expired. Bob now has token 2 and has asked to read the tally.",
             why=(
                 "Bob’s read fences off Ann’s token, so she can’t change the tally behind his back. That prevents lost "
                 "updates, although a retry can still count a sale twice."

@@ -45,7 +45,7 @@ class _Checked(Message):
 
 @dataclass(frozen=True)
 class _CheckingCoordinator(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator that follows a unanimous vote with a second round, and commits once every bank has answered it."""
+    """A coordinator that pings the banks after a unanimous vote, and commits once they have all replied."""
 
     is_checking: bool = False  # in memory; supports only one transfer
 
@@ -63,7 +63,7 @@ class _CheckingCoordinator(tpc.Coordinator):  # type: ignore[misc]
 
 
 class _PingedBank(mistakes.HastyBank):  # type: ignore[misc]
-    """A bank that answers the second round whenever it is running."""
+    """A bank that answers the coordinator's ping whenever it is up."""
 
     def on_message(self, source: str, message: Any) -> Any:
         if isinstance(message, _Check):
@@ -154,7 +154,7 @@ _VOTE_THEN_SAVE = (
         rule="A bank holds back its yes until its disk has caught up, even if that makes the coordinator time out.",
         so_far="The coordinator has a yes from Alice’s bank. The “Prepare” for Bob’s bank is still in flight.",
         why=(
-            "A yes now leaves only after the promise and the amount are on disk. A crash can stop a bank from voting, "
+            "A yes is now sent only after the promise and the amount are on disk. A crash can stop a bank from voting, "
             "but can’t make it forget a vote that it has sent."
         ),
         display=_SaveFirst(),
@@ -196,7 +196,7 @@ _VOTE_THEN_SAVE = (
             "Bob’s bank asked for news before “Commit” arrived. With no record of its yes, Alice’s bank felt free to "
             "cancel. It needed to remember its promise, not just the amount."
         ),
-        hint="A bank that times out also asks the other bank for news. What does a bank with an empty disk reply?",
+        hint="A bank that times out also asks the other bank for news. What will a bank with an empty disk say?",
         display=_Reminder(),
         arguments={
             **voting(AmountCoordinator, _RemindedBank, counted=["p2"]),

@@ -123,12 +123,10 @@ class Audit(Story):
             other = next(bank for bank in _OWNERS if bank != step.name)
             action = "commits and answers" if isinstance(step.subject, snapshots.CommitAt) else "answers"
             clash = "includes the payment" if answers[other] != _OPENING else "leaves the payment out"
-            return f"It {action} ${answer}. That doesn’t fit the other bank’s ${answers[other]}, which {clash}."
+            return f"It {action} ${answer}. That clashes with the other bank’s ${answers[other]}, which {clash}."
         match step.subject:
             case snapshots.Prepare() if answer:
-                return (
-                    f"It agrees to the payment, although its answer of ${answer} to the auditor leaves the payment out."
-                )
+                return f"It agrees to the payment, although it has already told the auditor ${answer}."
             case snapshots.Prepare():
                 return "No money moves yet, but the auditor will get no answer here until “Commit” arrives."
             case snapshots.PreparedAt() if len(node.votes) < len(node.writes):
@@ -145,7 +143,7 @@ class Audit(Story):
             case snapshots.CommitAt() if old.delayed:
                 return f"It changes the balance, and finally gives the auditor an answer: ${answer}."
             case snapshots.CommitAt() if answer:
-                return f"It changes the balance, so the ${answer} that it told the auditor is out of date."
+                return f"It changes the balance, so the ${answer} it reported to the auditor is stale."
             case snapshots.CommitAt():
                 return "It changes the balance. From now on, its answer will include the payment."
         if len(node.values) == len(_OWNERS):
@@ -164,7 +162,7 @@ class Audit(Story):
         if self.harm(world):
             return Stake(f"{early[0]} was counted before the payment, {late[0]} after it.", "bad", figures, coins)
         if early and late:
-            return Stake("The answers don’t make $200. Now deliver both to the auditor.", "wait", figures, coins)
+            return Stake("The answers don’t total $200. Now deliver both to the auditor.", "wait", figures, coins)
         if len(answers) == len(_OWNERS):
             return Stake("These answers add up to $200. Try another order.", "good", figures, coins)
         if early:
@@ -174,7 +172,7 @@ class Audit(Story):
         return Stake("Neither bank has answered the auditor yet.", "good", figures, coins)
 
     def harm(self, world: World) -> str:
-        """Return by how much the audit is wrong."""
+        """Return a headline that gives the audit's error."""
         if snapshots.consistent_snapshot(world):
             return ""
         gap = _TOTAL - _counted(world)

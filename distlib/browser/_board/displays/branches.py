@@ -14,11 +14,11 @@ snapshot: Any = import_module("distlib.fault_tolerance.checkpointing.protocol")
 
 _TOTAL = 300
 _PAYERS = {"b": "a", "c": "b"}
-"""The one branch that pays each payee. No other branch's marker can end the catching of a payment."""
+"""Each payee's only payer. Only that payer's marker stops the payee from recording in-flight payments."""
 
 
 def _uncounted(world: World) -> list[str]:
-    """Return the branches that haven't noted their balances."""
+    """Return the branches that haven't recorded their balances."""
     return [name for name, node in world.nodes.items() if getattr(node, "recorded", None) is None]
 
 
@@ -28,7 +28,7 @@ def money_in_flight(world: World) -> int:
 
 
 def _has_result(world: World) -> bool:
-    """Return whether the count is complete, or would be at the same total once the remaining markers had arrived."""
+    """Return whether the count is complete, or the markers still in flight can't change its total."""
     return snapshot.complete(world) or not (_uncounted(world) or money_in_flight(world))
 
 
@@ -38,7 +38,7 @@ def adds_up(world: World) -> bool:
 
 
 def _is_late_money(step: Happening, *, is_caught: bool) -> bool:
-    """Return whether money reaches a branch that has counted, ahead of the payer's marker or else behind it."""
+    """Return whether money reaches a branch that has counted: before the payer's marker if `is_caught`, else after."""
     node: Any = step.before.nodes[step.name]
     is_late = isinstance(step.subject, snapshot.Money) and node.recorded is not None
     return is_late and (step.source in node.awaiting_marker) == is_caught
@@ -75,8 +75,8 @@ class Branches(Story):
     )
     hint = "A payment is missed if it leaves before the payer’s “Counted” and arrives after it. Can you arrange that?"
     why = (
-        "“Counted” is a marker: it separates the payments that a branch made before counting from those that it made "
-        "afterwards. Each link delivers in order, so every dollar is counted once. This is the Chandy–Lamport snapshot."
+        "“Counted” is a marker: it separates the payments a branch made before counting from those it made afterwards. "
+        "Each link delivers in order, so every dollar is counted once. This is the Chandy–Lamport snapshot."
     )
     triumph = "Nothing for Sid"
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
@@ -142,7 +142,7 @@ class Branches(Story):
             case snapshot.Marker():
                 return f"It gets no payments from {sender}, so this changes nothing."
             case (payee, _) if node.recorded is None:
-                return f"Links keep their order, so its next message to {self.name(payee)} will queue behind the money."
+                return f"Links deliver in order, so its next message to {self.name(payee)} will queue behind the money."
             case (_, amount):
                 return f"It has already counted this ${amount}, which can’t overtake its “Counted”."
         return ""
@@ -168,7 +168,7 @@ class Branches(Story):
         return Stake(f"{waiting[0]} hasn’t counted yet.", "wait", figures, coins)
 
     def harm(self, world: World) -> str:
-        """Return by how much the audit is wrong."""
+        """Return a headline that gives the audit's error."""
         if adds_up(world):
             return ""
         gap = _TOTAL - snapshot.adds_up(world)

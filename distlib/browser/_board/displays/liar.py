@@ -11,7 +11,7 @@ from distlib.fault_tolerance.byzantine.protocol import Voter, Votes, count, same
 from distlib.node import World
 
 OWNERS = {"x": "Ann", "y": "Bob"}
-"""The person whom each vote would pay."""
+"""The payee for each vote value."""
 VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
 """Everyone who may vote. Cat and Dan join only in the second round."""
 _MOODS = ("shameless", "keeps a straight face", "honest by accident", "not even blushing")
@@ -19,7 +19,7 @@ _MOODS = ("shameless", "keeps a straight face", "honest by accident", "not even 
 
 
 def _payees(world: World) -> list[str]:
-    """Return the person whom each server has paid, leaving out a server that is undecided."""
+    """Return each server's payee, omitting undecided servers."""
     return [OWNERS[server.decided] for server in world.of(Voter) if server.decided]
 
 
@@ -44,17 +44,17 @@ def _pays_both_rivals(step: Happening) -> bool:
 
 
 class Liar(Story):
-    """Two servers that count votes, and the liar for whom the player speaks."""
+    """Two servers that count votes, and the liar that the player controls."""
 
     title = "A majority with a liar"
     story = (
         "You speak for Mal, who owes his only coin to both Ann and Bob. All three vote on who gets it, and Ann and Bob "
-        "vote for themselves. Their two servers each pay as soon as they have two matching votes. This heist is the "
+        "vote for themselves. Each of their servers pays as soon as it has two matching votes. This heist is the "
         "warm-up for a harder question."
     )
     key_sentence = -2
     goal = "Get Mal’s one coin paid to both Ann and Bob."
-    opening = "Pick Mal’s words with one of his buttons, then tap the envelope to deliver them."
+    opening = "Press a button to choose what Mal says, then tap the envelope to deliver it."
     experiments = (
         Experiment(
             "Bob wants to win without Mal. Help him stuff the ballot box.",
@@ -73,7 +73,7 @@ class Liar(Story):
             _pays_both_rivals,
         ),
     )
-    hint = "Each server starts one vote short of a majority. What does it know about the votes that the other one gets?"
+    hint = "Each server starts one vote short of a majority. What does it know about the other server’s votes?"
     why = (
         "Each server saw two votes out of three, because Mal voted in both majorities. A node that tells different "
         "stories to different peers is called Byzantine. Now for the harder question: how would you stop him?"

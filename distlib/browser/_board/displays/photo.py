@@ -112,7 +112,9 @@ class Photo(Story):
             case "update":
                 return "A tombstone takes the photo’s place, and keeps old copies off the phone."
             case "gossip" if old.data != new.data:
-                return "It drops the tombstone first, so the sync is empty. Now neither device knows of the deletion."
+                return (
+                    "It drops the tombstone first, so the sync is empty. Now neither device knows about the deletion."
+                )
             case "gossip" if new.data.value:
                 return "A copy of the photo is now in flight, beyond the reach of any Delete button."
             case "gossip":
@@ -121,7 +123,7 @@ class Photo(Story):
             return _explain_saving(step)
         if not step.subject.data.value:
             return "An empty sync deletes nothing. Only a tombstone could do that."
-        return "It has this photo already." if new.data.value else "The tombstone is newer, so it refuses the photo."
+        return "It already has this photo." if new.data.value else "The tombstone is newer, so it refuses the photo."
 
     def stake(self, world: World) -> Stake:
         """Return the photo's fate and the number of devices that have it."""
@@ -157,7 +159,7 @@ def _explain_saving(step: Happening) -> str:
     phone: Any = step.before.nodes["a"]
     if step.name == "a":
         return "With no tombstone to stop it, the phone saves the deleted photo as if it were new."
-    return "It saves its own copy." if phone.data.value else "It never heard of the deletion, so it saves the photo."
+    return "It saves its own copy." if phone.data.value else "It never heard about the deletion, so it saves the photo."
 
 
 DISPLAYS: dict[str, Display] = {"back from the dead": Photo()}

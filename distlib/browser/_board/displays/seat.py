@@ -33,7 +33,7 @@ class Seat(Story):
     title = "A promise in memory"
     story = (
         "Ann and Bob both want the last seat, and his request (#2) outranks hers (#1). The box office’s “Seat is free” "
-        "is a promise to ignore lower numbers. It then takes the booking without checking again. Bookings go on disk, "
+        "is a promise to ignore lower numbers. It then accepts the booking without rechecking. Bookings go on disk, "
         "but promises stay in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
@@ -119,8 +119,8 @@ class Seat(Story):
         if isinstance(step.subject, paxos.Accepted):
             return f"The app announces that the seat is {owner}’s, and there are no refunds."
         if step.subject.accepted[0]:
-            return f"The seat is already {owner}’s, so {asker} backs off, and only confirms her booking."
-        return f"{asker} trusts the promise that no lower number can take the seat now, and books it."
+            return f"The seat is already {owner}’s, so {asker} backs off and simply confirms her booking."
+        return f"{asker} trusts the promise that lower numbers are shut out, and books the seat."
 
     def stake(self, world: World) -> Stake:
         owners = {app.chosen for app in world.of(paxos.Proposer) if app.chosen}
@@ -147,7 +147,7 @@ def _sent(world: World) -> list[Any]:
 
 
 def _forgotten(world: World) -> int:
-    """Return the highest ballot that was promised if the box office no longer knows of it, and otherwise 0."""
+    """Return the highest promised ballot if the box office has forgotten it, and otherwise 0."""
     highest = max((message.ballot for message in _sent(world) if isinstance(message, paxos.Promise)), default=0)
     return highest if highest > getattr(world.nodes["a1"] or world.saved["a1"], "promised", 0) else 0
 
@@ -200,7 +200,7 @@ def _explain_crash(step: Happening) -> str:
         rebuilt = f"The booking on disk came from request #{saved.promised}, so it rebuilds that promise"
         return f"{rebuilt}, but not the later one to Bob." if forgotten else f"{rebuilt}."
     if not forgotten:
-        return "Its memory is wiped, but the booking is safe on disk." if saved else "It had sent no promise yet."
+        return "Its memory is wiped, but the booking is safe on disk." if saved else "It hadn’t made any promises."
     if step.kind is Kind.CRASH:
         return f"Its promise to {ASKERS[forgotten]} was only in memory, and is gone."
     return f"With no booking on its disk to remind it, it has forgotten its promise to {ASKERS[forgotten]}."

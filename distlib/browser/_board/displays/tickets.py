@@ -26,8 +26,8 @@ class Tickets(Story):
     title = "A lock with fencing tokens"
     story = (
         "Ann and Bob each add a ticket sale to a tally: take the lock, read the tally, add 1, and write it back. The "
-        "lock is a lease, so it can expire. Each new lease has a higher number, its fencing token. The tally refuses "
-        "a write if it has accepted one with a higher token."
+        "lock is a lease, so it can expire. Each new lease has a higher number, its fencing token. Once the tally "
+        "accepts a write, it refuses writes with lower tokens."
     )
     goal = "Make the tally lose a sale that it has accepted."
     normal = "When nothing fails, Ann and Bob take turns, and the tally reaches 2."
@@ -39,7 +39,7 @@ class Tickets(Story):
             is_blocked=True,
         ),
         Experiment(
-            "Get Ann and Bob to hold a token each at the same time.",
+            "Get Ann and Bob to hold tokens at the same time.",
             "Both think they have the lock, because a lease expires without warning.",
             lambda step: _both_have_tokens(step.after) and not _both_have_tokens(step.before),
         ),
@@ -130,7 +130,7 @@ class Tickets(Story):
         if warning := _warning(world, self.value_read):
             return Stake(warning, "wait", figures, tickets)
         if tally.count > len(_OTHER):
-            return Stake("A retry added a sale twice, but none was lost.", "wait", figures, tickets)
+            return Stake("A retry counted a sale twice, but none was lost.", "wait", figures, tickets)
         return Stake("The tally is right so far.", "good", figures, tickets)
 
     def harm(self, world: World) -> str:
@@ -168,7 +168,7 @@ def _last_writer(world: World) -> str:
 
 
 def _warning(world: World, value_read: Callable[[str, World], int | None]) -> str:
-    """Describe the most advanced threat to the tally, or return an empty string."""
+    """Describe the most imminent threat to the tally, or return an empty string."""
     tally: Any = world.nodes["disk"]
     desks: dict[str, Any] = {name: world.nodes[name] for name in _OTHER}
     writing = [name for name, desk in desks.items() if _has_token(desk) and desk.token > tally.written]
@@ -199,7 +199,7 @@ def _explain_lock(step: Happening) -> str:
             return f"{new.holder.title()} gets the next lease, with fencing token {new.token}."
         case "over" if old.holder:
             return f"The lock is free again. Nobody tells {holder}, who carries on regardless."
-    return f"{holder} hands the lock back." if old.holder != new.holder else "That lease had already ended."
+    return f"{holder} releases the lock." if old.holder != new.holder else "That lease had already ended."
 
 
 def _explain_desk(step: Happening) -> str:
@@ -210,7 +210,7 @@ def _explain_desk(step: Happening) -> str:
         case office.Count(count=value):
             return f"{clerk} works out that {value} + 1 = {value + 1}, and will write that whenever you say."
         case office.Written():
-            return f"{clerk} is done, and sends the lock back."
+            return f"{clerk} is done, and releases the lock."
         case office.Refused():
             return f"{clerk}’s token was too old, so {clerk} asks for the lock again."
         case "again":
@@ -232,7 +232,7 @@ def _explain_tally(step: Happening) -> str:
     if request.count <= tally.count:
         return f"The token is valid, but {clerk} read the tally before the last write, so that sale is overwritten."
     if _has_expired(str(step.source), step.before):
-        return f"{clerk}’s lease has expired, but the write gets in, because none with a higher token came first."
+        return f"{clerk}’s lease has expired, but the write gets in, because no higher token has written yet."
     return f"The token is good, so {clerk}’s sale is counted."
 
 
