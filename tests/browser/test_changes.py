@@ -11,7 +11,13 @@ from distlib import explore
 from distlib.browser._board import cover, games, standalone
 from distlib.browser._board.changes.change import search
 from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.consistency.leader_election.protocol import all_done
+from distlib.fault_tolerance.checkpointing import protocol as snapshots
+from distlib.file_systems.sharding.protocol import cleaned_up, migration_complete
 from distlib.puzzles import PUZZLES
+from distlib.transactions.isolation import sharded
+from distlib.transactions.log_based import outbox
+from distlib.transactions.two_phase_commit import Bank
 
 NAMES = [*cover.DISPLAYS, *[*PUZZLES][1:]]  # the cover has its own version of the first puzzle
 every_game = pytest.mark.parametrize("name", NAMES)
@@ -50,6 +56,50 @@ def test_a_change_that_holds_faces_all_of_the_puzzles_faults_and_claims(name):
     for claims in ("always", "eventually_possible"):
         assert {**original, **change.arguments}.get(claims, {}).keys() >= original.get(claims, {}).keys()
     assert not change.arguments.keys() & {"crashes", "timers", "within"}
+
+
+def is_paid(world):
+    return [bank.balance() - bank.opening for bank in world.of(Bank)] in ([-1, 1], [-40, 40])
+
+
+def is_bob_served(world):
+    return world.nodes["r2"].state == "served"
+
+
+WORK = {
+    "a shop and its warehouse": outbox.all_shipped,
+    "a file moves": cleaned_up,
+    "a file moves slowly": cleaned_up,
+    "a page for two": is_bob_served,
+    "a page for two, for a while": is_bob_served,
+    "money in flight": snapshots.complete,
+    "a lock with fencing tokens": all_done,
+    "a promise in memory": lambda world: world.nodes["p"].chosen is not None and world.nodes["q"].chosen is not None,
+    "everyone has acknowledged": lambda world: all(len(node.delivered) == 2 for node in world.nodes.values()),
+    "an audit without locks": lambda world: (
+        sharded.read_finished(world) and all(len(shard.versions) == 2 for shard in world.of(sharded.Shard))
+    ),
+    "a majority with a liar": lambda world: world.nodes["a"].decided == world.nodes["b"].decided != "",
+    "back from the dead": lambda world: all(node.seen.get("a") == 2 for node in world.nodes.values()),
+}
+
+
+def explore_the_change_that_holds(name, **more):
+    (change,) = (change for change, level in zip(CHANGES[name], levels(name), strict=True) if holds(level))
+    return explore(**{**games.arguments(name), **change.arguments, **more})
+
+
+@every_game
+def test_a_change_that_holds_can_still_get_the_work_done(name):
+    assert "done" in explore_the_change_that_holds(name, sometimes={"done": WORK.get(name, is_paid)}).witnesses
+
+
+def test_a_move_can_still_finish_if_the_directory_misses_the_receipt():
+    assert not explore_the_change_that_holds("a file moves", eventually_possible={"moved": migration_complete}).stuck
+
+
+def test_numbered_texts_stay_in_order_even_if_the_network_duplicates_them():
+    assert not explore_the_change_that_holds("everyone has acknowledged", messages="set").violations
 
 
 @every_game

@@ -62,6 +62,8 @@ class _NumberingMember(LamportMember):
         return super().to_others(_Numbered(already_sent + 1, message))
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
+        if message.number <= self.handled.get(source, 0):  # a duplicate
+            return self, ()
         if message.number > self.handled.get(source, 0) + 1:
             return replace(self, early=self.early | {(source, message)}), ()
         node, effects = super().on_message(source, message.content)

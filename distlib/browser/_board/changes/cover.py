@@ -224,8 +224,8 @@ class _ObedientBank(tpc.Bank):  # type: ignore[misc]
     """A participant that applies its half of the payment for every commit message, including duplicates."""
 
     def settle(self, transfer: str, state: str) -> Any:
-        known = self.log[transfer]
-        if not known.state == state == tpc.COMMITTED:
+        known = self.log.get(transfer)
+        if known is None or not known.state == state == tpc.COMMITTED:
             return super().settle(transfer, state)
         log = self.log | {transfer: tpc.Entry(state, known.amount + (AMOUNT if known.amount > 0 else -AMOUNT))}
         return replace(self, log=log), (Save(log),)
@@ -272,8 +272,8 @@ _SABOTAGES = (
         rule="The coordinator still writes “Commit” to disk, but it keeps “Abort” only in memory.",
         so_far="Both banks have voted yes, but neither vote has reached the coordinator.",
         why=(
-            "An empty disk already means “Abort”, so forgetting an abort is harmless. This shortcut is called "
-            "presumed abort. The record matters only if a payment can be put to a second vote."
+            "An empty disk already means “Abort”, a shortcut called presumed abort. It is safe here because nobody "
+            "retries the payment. The puzzle “A short log” shows what a retry can do."
         ),
         display=CarefulBanks(dollars_per_unit=1),
         arguments=payment(mistakes.ThriftyCoordinator),

@@ -146,8 +146,8 @@ _DEAF_BANK = (
         rule="A bank that is told to abort erases the payment from its disk, as if it had never voted.",
         so_far="Both banks have voted yes. The coordinator has Bob’s vote, and Alice’s is still in flight.",
         why=(
-            "A forgetful bank may vote yes again, but the coordinator remembers the abort, so no money moves. The "
-            "bank’s own record just stops it from voting again in vain."
+            "A forgetful bank may vote yes again, but the coordinator remembers the abort, so no money moves. A "
+            "bank that cancels on its own, before voting, must still keep a record."
         ),
         display=Payment(),
         arguments={"nodes": chapter.banks(2, bank=_ForgetfulBank)},

@@ -36,6 +36,11 @@ class _AcknowledgingServer(sharding.Server):  # type: ignore[misc]
         node, effects = super().on_take(server, move, text)
         return node, (*effects, Send(server, sharding.Taken(move)))
 
+    def on_give(self, directory: str, move: int, target: str) -> Any:
+        if self.copy.state == sharding.NONE:  # the chunk has been handed over, but the directory hasn't heard
+            return self, (Send(directory, sharding.Taken(move)),)
+        return super().on_give(directory, move, target)
+
     def on_taken(self, server: str, move: int) -> Any:
         return self.on_drop(server, move)
 

@@ -150,7 +150,7 @@ _PATCHES = (
         so_far=_SYNCED,
         why=(
             "The phone forgets the photo but remembers that it is at version 2, so a copy from version 1 is always "
-            "stale. That one number does the tombstone’s job."
+            "stale. A single number is enough only because the laptop never edits the photo."
         ),
         display=_Versions(),
         arguments={"nodes": deletion(_VersionedReplica)},

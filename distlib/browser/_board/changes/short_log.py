@@ -260,8 +260,8 @@ _SHORT_LOG = (
         so_far="Both yes votes were late, so the coordinator saved and sent “Abort”. Alice’s app has retried.",
         hint="Once the abort has been erased, how would the coordinator recognize Alice’s request, or an old yes?",
         why=(
-            "Both banks were done with the payment, but the network wasn’t. With the abort erased, a duplicate "
-            "request looked new, and two stale yes votes committed it."
+            "With the abort erased, a duplicate request looked new, and two stale yes votes committed it. Tidying "
+            "up is safe only if each attempt at a payment has its own ID."
         ),
         display=_Tidy(),
         arguments={
