@@ -55,12 +55,13 @@ class Entry(NamedTuple):
 class Token(NamedTuple):
     """A coin, a parcel or anything else that can be counted. A gap separates tokens of different groups.
 
-    `symbol` is a character, or the name of an icon in `static/board/dom.js`.
+    `symbol` is a character, or the name of an icon in `static/board/dom.js`. A token that `is_extra` shouldn't exist.
     """
 
     symbol: str
     group: int = 0
     is_missing: bool = False
+    is_extra: bool = False
 
 
 class Stake(NamedTuple):

@@ -82,8 +82,8 @@
   };
 
   const figure = ({ caption, value }) => el(".amount", {}, el("span.blank", {}, caption), " ", el("b", {}, value));
-  const token = ({ symbol, group, is_missing: isMissing }, place, all) => {
-    const looks = `span.token${isMissing ? ".missing" : ""}${place && all[place - 1].group !== group ? ".apart" : ""}`;
+  const token = ({ symbol, group, is_missing: isMissing, is_extra: isExtra }, place, all) => {
+    const looks = `span.token${isMissing ? ".missing" : ""}${isExtra ? ".extra" : ""}${place && all[place - 1].group !== group ? ".apart" : ""}`;
     return el(looks, {}, isIcon(symbol) ? icon(symbol) : el("span", { "data-symbol": symbol }));
   };
   const claim = ({ name, isGoal, text: meaning }, isBroken) => {
