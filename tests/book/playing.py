@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Locator
 
 MOST_PRESSES = 150  # A step takes several presses if it has a to-do list or a choice of outcomes.
-MOVES_BEFORE_VERDICT = 12
+MOVES_BEFORE_VERDICT = 8
 
 
 def press(board: Locator, *actions: str) -> None:

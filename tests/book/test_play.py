@@ -321,3 +321,25 @@ def test_surviving_mutants_are_reported_after_the_verdict(page: Page) -> None:
     assert "always holds" in str(answers.nth(0).text_content())
     expect(answers.nth(0)).to_be_in_viewport(timeout=PATIENCE_SECONDS * 1000)  # despite the long code above it
     assert "The claims also hold if any one of these is removed" in str(answers.nth(1).text_content())
+
+
+def test_any_bonus_task_unlocks_the_verdict(page):
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
+    board.scroll_into_view_if_needed()
+    press(board, "deliver customer>shop", "next", "plug")  # which strands the order, so it isn't a blocked attack
+    expect(board.get_by_role("button", name="Nobody can break it")).to_be_enabled()
+
+
+def test_only_a_move_that_counts_as_a_step_is_numbered_and_only_sent_votes_are_in_the_diagram(page):
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-majority-with-a-liar]")
+    board.scroll_into_view_if_needed()
+    press(board, "send liar>a Vote(value x", "deliver liar>a")
+    expect(board.locator(".db-step")).to_have_text("Step 1")
+    press(board, "send liar>b Vote(value y")
+    expect(board.locator(".db-step")).to_have_count(0)
+    press(board, "deliver liar>b", "replay")
+    board.get_by_role("slider").press("End")
+    expect(board.get_by_role("button", name="Back to the result")).to_be_visible()
+    expect(board.locator(".db-arrow")).to_have_count(4)  # two of Mal's four votes, and the two honest ones

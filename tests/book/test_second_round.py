@@ -130,3 +130,22 @@ def test_the_choice_of_a_change_fits_on_a_phone_and_is_accessible(page, theme):
         board.locator("[data-do=begin]").wait_for()
     expect(board.locator(".db-workshop")).to_be_in_viewport(ratio=0.99)
     assert not barriers(page)
+
+
+def test_in_a_rematch_the_player_steps_through_the_to_do_list_and_pulls_the_plug(page):
+    page.goto("/book/index.html")
+    board = page.locator(".board-place")
+    board.get_by_role("button", name="Your turn").click()
+    win_by_keyboard(board)
+    for name in ("Round 2", "Write to disk first", "Try the attack again"):
+        board.get_by_role("button", name=name).click()
+    coordinator = board.get_by_role("group", name="Coordinator", exact=True)
+    press(board, "finale")
+    expect(coordinator.locator(".db-disk")).to_contain_text("Empty")
+    press(board, "finale")
+    expect(coordinator.locator(".db-disk")).to_contain_text("commit")
+    press(board, "finale")
+    expect(board.locator(".db-pointed")).to_have_text("Pull the plug")
+    press(board, "finale")
+    expect(coordinator).to_contain_text("Crashed")
+    expect(board.locator(".db-envelope")).to_have_count(1)  # the second bank was never told

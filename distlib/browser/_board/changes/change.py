@@ -90,15 +90,21 @@ def search(board: Board) -> Json:
 
 
 def scripted_frames(board: Board, script: Sequence[Move]) -> Iterator[Json]:
-    """Yield the event of each scripted move, and the scene after it."""
-    run, scene, is_shown = "", board.scene(""), False
+    """Yield the event of each scripted move, the scene after it, and the scene that it would give without a crash."""
+    run, is_shown = "", False
+    keeps_messages = board.space.network == "set"
     for wanted in script:
-        event, step = _event(scene, wanted, keeps_messages=board.space.network == "set")
-        run += step
         scene = board.scene(run)
+        event, step = _event(scene, wanted, keeps_messages=keeps_messages)
+        _, whole_step = _event(scene, wanted._replace(crash_after=None), keeps_messages=keeps_messages)
         is_shown |= bool(wanted.note)
-        picture = {key: scene[key] for key in ("nodes", "flying", "stake", "crashes")}
-        yield {"event": event, "scene": picture, "isShown": is_shown}
+        after, uncut = (_picture(board.scene(run + each)) for each in (step, whole_step))
+        yield {"event": event, "scene": after, "uncut": uncut, "isShown": is_shown}
+        run += step
+
+
+def _picture(scene: Json) -> Json:
+    return {key: scene[key] for key in ("nodes", "flying", "stake")}
 
 
 def _event(scene: Json, wanted: Move, *, keeps_messages: bool) -> tuple[Json, str]:

@@ -1,9 +1,10 @@
 /* Turn the model checker's advice into the next button to press. */
 "use strict";
 dsBoard.Adviser = class {
-  /* `onProgress` is called with the number of states checked, while a search is still running. */
-  constructor(run, onProgress) {
-    Object.assign(this, { run, onProgress });
+  /* `known` is the level's own `search`, if it has one. `onProgress` is called with the number of states checked, while a
+   * search is still running. */
+  constructor(run, known, onProgress) {
+    Object.assign(this, { run, known, onProgress });
     this.searches = 0;
   }
 
@@ -14,6 +15,7 @@ dsBoard.Adviser = class {
 
   /* Search from the end of a run until there is a verdict. It is "cancelled" if the player moves first. */
   async search(steps) {
+    if (this.known?.distance === null) return { verdict: "safe", states: dsBoard.statesIn(this.known) };
     const mine = this.searches;
     for (;;) {
       const advice = await this.run.source.advice(steps);

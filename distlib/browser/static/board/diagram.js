@@ -67,7 +67,7 @@
     };
     const partway = (message, share, top) => ({ x: x(message.from) + share * (x(message.to) - x(message.from)), y: top });
 
-    const flying = frames[0].scene.flying.map((message) => ({ message, row: 0 }));
+    const flying = (frames[0].flying ?? frames[0].scene.flying).map((message) => ({ message, row: 0 }));
     const lastSent = new Map(flying.map(({ message }) => [message.id, 0]));
     const downSince = new Map();
     const down = (id, until) => lanes.push(svg("path.outage", { d: `M${x(id)},${y(downSince.get(id))}V${until}` }));
@@ -117,7 +117,7 @@
       [lanes, arrows, marks, placed(labels, lines, width)],
     );
     const names = el(".lane-names", {}, cast.ids.map((id) => el("span", hue(id), cast.name(id))));
-    element.replaceChildren(names, picture, el(".legend", {}, text("timeRunsDown"), " ", picture.querySelector("rect.db-event") && text("square")));
+    element.replaceChildren(names, picture, el(".legend", {}, text("timeRunsDown"), " ", picture.querySelector("rect.db-event") && text("square"), " ", flying.length > 0 && text("dashed")));
     element.scrollTop = element.scrollHeight;
   };
 })();

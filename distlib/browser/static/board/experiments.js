@@ -27,10 +27,6 @@
       return this.list.length > 0 && !this.open.length;
     }
 
-    get haveMetSafeguard() {
-      return [...this.done].some((number) => this.list[number].isBlocked);
-    }
-
     /* Tick off the experiments that a frame's event completes, and return whether there were any. */
     credit(frame) {
       const fresh = this.open.filter((number) => frame.event.experiments?.includes(number));

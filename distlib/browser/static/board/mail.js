@@ -7,14 +7,15 @@
   const GAP = 10; // between two envelopes
   const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
   const MOST_ABREAST = 3;
+  const NARROW_PIXELS = 600; // as in board.css
 
   const overlap = (one, other, margin) =>
     Math.abs(one.x - other.x) < (one.width + other.width) / 2 + margin && Math.abs(one.y - other.y) < (one.height + other.height) / 2 + margin;
 
   dsBoard.Mail = class {
-    /* `cardOf` returns the element of a node's card. */
-    constructor(stage, network, cast, cardOf) {
-      Object.assign(this, { stage, network, cast, cardOf });
+    /* `cardOf` returns the element of a node's card. If `mayReorder`, envelopes wait side by side rather than in a queue. */
+    constructor(stage, network, cast, cardOf, mayReorder) {
+      Object.assign(this, { stage, network, cast, cardOf, mayReorder });
       this.wires = svg("svg.wires", { "aria-hidden": true });
       this.envelopes = new Map();
       this.receivers = new Set();
@@ -95,8 +96,9 @@
       return places;
     }
 
-    /* Return a slot for each envelope, or undefined if they don't fit with at most `abreast` side by side in a lane. */
-    layOut(area, lanes, taken, { abreast, keeps, lead }) {
+    /* Return a slot for each envelope, or undefined if they don't fit with at most `abreast` side by side in a lane. If
+     * `isCentred`, those on their way up wait nearer the middle, clear of those on their way down. */
+    layOut(area, lanes, taken, { abreast, keeps, lead, isCentred }) {
       const slots = new Map();
       for (const { x, side, left, room, queue } of lanes) {
         const places = this.places(queue, keeps);
@@ -105,7 +107,7 @@
         const kept = Math.max(...queue.map(({ slot }) => (keeps && slot?.columns) || 1));
         const columns = Math.max(1, Math.min(Math.max(kept, Math.min(abreast, places.length)), Math.floor(room / (width + GAP))));
         const half = (columns * (width + GAP)) / 2;
-        const centre = Math.max(left + half, Math.min(left + room - half, x));
+        const centre = Math.max(left + half, Math.min(left + room - half, isCentred && side < 0 ? area.x : x));
         for (const envelope of queue) {
           const place = places.indexOf(envelope);
           const depth = lead + Math.floor(place / columns) * (height + GAP) + height / 2;
@@ -127,9 +129,10 @@
       for (const envelope of this.envelopes.values()) envelope.size = { width: envelope.element.offsetWidth, height: envelope.element.offsetHeight };
       const taken = obstacle.hidden ? [] : [this.box(obstacle)];
       for (const keeps of [true, false]) {
-        for (let abreast = 1; abreast <= MOST_ABREAST; abreast++) {
+        for (let abreast = this.mayReorder ? 2 : 1; abreast <= MOST_ABREAST; abreast++) {
           for (let lead = this.network.matches(".db-crowded") ? LEAST_LEAD : MOST_LEAD; lead >= LEAST_LEAD; lead -= GAP) {
-            const slots = this.layOut(area, lanes, taken, { abreast, keeps, lead });
+            const attempt = (isCentred) => this.layOut(area, lanes, taken, { abreast, keeps, lead, isCentred });
+            const slots = attempt(false) ?? attempt(true);
             if (slots) return slots;
           }
         }
@@ -147,6 +150,7 @@
       const { network, envelopes } = this;
       if (this.width !== network.offsetWidth) this.loosen();
       this.width = network.offsetWidth;
+      network.classList.toggle("db-narrow", this.width < NARROW_PIXELS);
       network.style.minHeight = "";
       if (!envelopes.size || !network.offsetWidth) return this.wires.replaceChildren();
       let slots = this.plan(obstacle);

@@ -75,29 +75,30 @@
     return el("button.letter", { type: "button", "data-do": "finale", "aria-label": text("deliver", about), click: go }, view.face(message));
   };
 
-  const todo = (game) => {
-    const { job, cuts } = game.run;
-    const { cast } = game.view;
-    return [
-      el(".caption", {}, text("todo", { node: cast.name(job.event.node) })),
-      cast.list(job.event.effects, job.done),
-      el(
-        ".choice",
-        {},
-        offer(game, "next", () => game.advance(1), { look: "primary" }, text("nextLine")),
-        offer(game, "all", () => game.advance(Infinity), {}, text("allLines")),
-        offer(game, "plug", () => game.unplug(), { look: "danger", symbol: "plug", isOff: !cuts.length }, text("unplug")),
-      ),
-      game.run.isMidway && game.run.picture.flying.length > 0 && el(".aside", {}, text("othersWait")),
-    ];
-  };
+  /* Return the to-do list of a handler in progress, with the buttons that carry it out. */
+  dsBoard.todoList = (cast, { event, done }, ...buttons) => [
+    el(".caption", {}, text("todo", { node: cast.name(event.node) })),
+    cast.list(event.effects, done),
+    el(".choice", {}, buttons),
+  ];
+
+  const todo = (game) => [
+    dsBoard.todoList(
+      game.view.cast,
+      game.run.job,
+      offer(game, "next", () => game.advance(1), { look: "primary" }, text("nextLine")),
+      offer(game, "all", () => game.advance(Infinity), {}, text("allLines")),
+      offer(game, "plug", () => game.unplug(), { look: "danger", symbol: "plug", isOff: !game.run.cuts.length }, text("unplug")),
+    ),
+    game.run.isMidway && game.run.picture.flying.length > 0 && el(".aside", {}, text("othersWait")),
+  ];
 
   const tools = (game, isOver) => {
     const { run, level, options } = game;
     const tool = (action, perform, symbol, word, isOff, looks) =>
       offer(game, action, () => isOff || perform(), { symbol, isOff, ...looks }, text(word));
     const isAtStart = run.frames.length === 1 && !run.job && !game.proof;
-    const [symbol, word] = game.hasEnded && game.experiments.open.length ? ["star", "untried"] : ["reset", "startOver"];
+    const [symbol, word] = game.hasEnded && !game.wasGuided && game.experiments.open.length ? ["star", "untried"] : ["reset", "startOver"];
     const back = [
       options.back && button("back", options.back.go, { symbol: "previous" }, options.back.label),
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
@@ -156,7 +157,7 @@
     const isTold = level.goal && won?.harm; // the story has its own goal, and never mentions the claims
     const facts = won
       ? [text(run.length === 1 ? "wonInOne" : "wonIn", { count: run.length }), ...(isTold ? [] : won.claims.map(failure))]
-      : [text("checked", { count: level.search ? dsBoard.statesIn(level.search) : proof.states.toLocaleString("en") }), assumes];
+      : [text("checked", { count: proof.states.toLocaleString("en") }), assumes];
     const remark = game.message ?? (options.isPuzzle && game.wasGuided && !options.run && !options.par && text("usedHint"));
     const isScored = options.isPuzzle && !options.run && (proof || shortest);
     const mayEarnStar = isScored && !game.wasGuided && lacksBonus(game) && game.experiments.list.length > 0;

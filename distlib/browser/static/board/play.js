@@ -7,7 +7,7 @@
   const SETTLING_MILLISECONDS = 1500;
   const SPEED_UP = 0.8; // each step of a recovery is shorter than the last, so that a long one doesn't drag
   const MOST_SETTLING_STEPS = 40;
-  const MOVES_BEFORE_VERDICT = 12; // unless an experiment has been blocked, or a run has been played out
+  const MOVES_BEFORE_VERDICT = 8; // unless an experiment has been done, or a run has been played out
   const STEPS_BEFORE_QUIET_END = 4;
   const STEPS_BEFORE_DEAD_END = 6;
   const STEPS_OF_SUSPENSE = 12;
@@ -18,7 +18,7 @@
       Object.assign(this, { place, level, options });
       this.view = new View(place, level, level.opening);
       this.run = new Run(level, options.source ?? dsBoard.precomputed(level.scenes));
-      this.adviser = new Adviser(this.run, (states) => {
+      this.adviser = new Adviser(this.run, level.search, (states) => {
         if (this.isGuided || this.waiting) this.tell(say("looking", { count: states.toLocaleString("en") }));
       });
       this.experiments = new Experiments(level.experiments, this.run.source, options.ticks);
@@ -49,7 +49,7 @@
 
     /* Whether a puzzle still needs an attempt before it accepts a verdict. */
     get needsAttempt() {
-      return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT && !this.experiments.haveMetSafeguard && !this.hasFailed;
+      return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT && !this.experiments.done.size && !this.hasFailed;
     }
 
     /* Whether this run can't be won, and has neither an experiment to offer nor any suspense left. */

@@ -34,22 +34,42 @@
       return this.run.now;
     }
 
+    /* Make the next move. One that ends in a crash opens its to-do list, which takes a press for each line. */
+    async step() {
+      const { run } = this;
+      const { event, uncut } = this.rest[0];
+      if (!run.job) await this.view.carry(event, run.now.scene);
+      const done = run.job ? run.job.done + 1 : 0;
+      if (done <= event.done) run.job = { event: { ...event, done: undefined }, after: uncut, done };
+      else this.last = this.take();
+    }
+
     advance() {
       this.view.mail.hurry();
       this.view.root.setAttribute("aria-busy", true);
       this.queue = this.queue.then(async () => {
-        if (this.rest.length) await this.view.carry(this.rest[0].event, this.run.now.scene);
-        if (this.rest.length) this.last = this.take();
+        if (this.rest.length) await this.step();
         this.draw(true);
         this.view.keepInView();
         if (!this.rest.length) this.view.celebrate();
       });
     }
 
+    /* Whether the to-do list has reached the line at which the plug is pulled. */
+    get isAtCrash() {
+      return this.run.job.done === this.rest[0].event.done;
+    }
+
+    todo() {
+      const control = (word, looks, isNext) => button(isNext ? "finale" : word, () => isNext && this.advance(), { ...looks, isOff: !isNext }, text(word));
+      const buttons = [control("nextLine", { look: "primary" }, !this.isAtCrash), control("unplug", { look: "danger", symbol: "plug" }, this.isAtCrash)];
+      return dsBoard.todoList(this.view.cast, this.run.job, buttons);
+    }
+
     cardButtons({ id, name }) {
       const { kind, node, timer } = this.rest[0].event;
       const next = (looks, words) => [button("finale", () => this.advance(), looks, ...(words ? [words] : []))];
-      if (node !== id) return [];
+      if (node !== id || this.run.job) return [];
       if (kind === "timer") return next({ look: "timer" }, timer.text);
       if (kind === "crash") return next({ look: "crash", symbol: "plug", label: text("unplugNode", { node: name }) });
       return kind === "start" ? next({ look: "start", symbol: "power" }, text("plugIn")) : [];
@@ -57,20 +77,23 @@
 
     /* Say what the next move is. */
     prompt() {
-      const { kind, node, envelope, timer, done } = this.rest[0].event;
+      if (this.run.job) return el(".remark", {}, text("nextMove", { move: text(this.isAtCrash ? "unplug" : "runNextLine") }));
+      const { kind, node, envelope, timer } = this.rest[0].event;
       const { cast } = this.view;
       const fields = { node: cast.name(node), timer: timer?.text, ...(envelope && cast.about(envelope)) };
       const isDuplicate = this.run.now.event?.kind === "duplicate" && !envelope.offer;
       const key = { deliver: isDuplicate ? "deliverAgain" : "deliver", lose: "lose", timer: "pressTimer", crash: "unplugNode", start: "plugInNode" }[kind];
-      return el(".remark", {}, text(done === undefined ? "nextMove" : "nextMoveCut", { move: text(key, fields), node: fields.node }));
+      return el(".remark", {}, text("nextMove", { move: text(key, fields) }));
     }
 
     draw(isLively = false) {
-      this.prepare();
       const { view, level, options, last, rest } = this;
-      const { scene, flying } = this.run.now;
+      const { job } = this.run;
+      if (!job) this.prepare();
+      const { scene, flying } = this.run.picture;
       const isOver = !rest.length;
-      const told = last && el(".said", {}, view.cast.narrate(last, true), last.event.done !== undefined && [" ", last.event.note]);
+      const frame = job ? { event: { ...job.event, note: " " }, scene } : last; // a note describes the crash, so it waits
+      const told = frame && el(".said", {}, view.cast.narrate(frame, true), frame.event.done !== undefined && [" ", frame.event.note]);
       const ending = () => [
         el(".headline", {}, text(options.headline)),
         last.event.note && el(".facts", {}, last.event.note),
@@ -79,25 +102,26 @@
       ];
       view.draw({
         mode: "play",
-        mood: isOver ? "held" : last ? "" : "fresh",
+        mood: isOver ? "held" : frame ? "" : "fresh",
         scene: { ...scene, crashes: null },
         flying: isOver ? [] : flying,
-        working: isOver ? undefined : last?.event.node,
+        working: isOver ? undefined : frame?.event.node,
         isLively,
         buttons: isOver ? undefined : (node) => this.cardButtons(node),
-        envelope: isOver ? undefined : (message) => dsBoard.scriptedEnvelope(view, message, rest[0].event, () => this.advance()),
+        envelope: isOver || job ? undefined : (message) => dsBoard.scriptedEnvelope(view, message, rest[0].event, () => this.advance()),
         goal: [el("b", {}, text("role")), " ", text("rematchGoal")],
         stamp: isOver && el(".verdict.held", {}, level.triumph),
         note: isOver ? ending() : [told ?? dsBoard.soFar(level), this.prompt()],
+        todo: job && this.todo(),
         tools: [
           button("back", options.back.go, { symbol: "previous" }, options.back.label),
-          button("reset", () => this.start(), { symbol: "reset", isOff: !last }, text("startOver")),
+          button("reset", () => this.start(), { symbol: "reset", isOff: !frame }, text("startOver")),
         ],
       });
       view.root.setAttribute("aria-busy", false);
       const pointed = view.point("finale");
       if (pointed && view.root.contains(document.activeElement)) pointed.focus({ preventScroll: true });
-      if (last) view.announce(view.note);
+      if (frame) view.announce(view.note);
     }
   }
 

@@ -7,8 +7,6 @@
   const MOST_DOTS = 13; // in one column
   const SEARCH_MILLISECONDS = 2200;
 
-  const total = (layers) => layers.reduce((sum, count) => sum + count, 0);
-
   /* Return the dots of each column, each of which has a `parent` in the column before it. */
   const columnsOf = (layers, height) => {
     const columns = [];
@@ -34,7 +32,7 @@
     return svg("g.attack", {}, svg("path", { d: path.join("") }), svg("circle", { cx: last.x, cy: last.y, r: 7 }));
   };
 
-  dsBoard.statesIn = ({ layers }) => total(layers).toLocaleString("en");
+  dsBoard.statesIn = ({ layers }) => layers.reduce((sum, count) => sum + count, 0);
 
   /* Draw a level's `search` in `element`, a column at a time if `isLively`, and return a promise that is fulfilled when
    * it is complete. A `cover` is an element that goes over the picture instead of the verdict. */
@@ -50,7 +48,7 @@
     for (const [depth, column] of columns.entries()) {
       const dots = column.map(({ x, y }) => svg("circle", { cx: x, cy: y, r: 2.8 }));
       picture.prepend(svg("g", {}, svg("path", { d: column.map(curve).join("") }), dots));
-      count.textContent = text("statesChecked", { count: dsBoard.statesIn({ layers: layers.slice(0, depth + 1) }) });
+      count.textContent = text("statesChecked", { count: dsBoard.statesIn({ layers: layers.slice(0, depth + 1) }).toLocaleString("en") });
       if (isLively && !isStill()) await sleep(SEARCH_MILLISECONDS / columns.length);
     }
     frame.dataset.tone = distance === null ? "good" : "bad";

@@ -52,7 +52,7 @@
       const arena = el(".arena", {}, this.stage, this.diagram, this.sheet);
       this.table = el(".table", {}, el(".gauges", {}, this.stake, this.experiments), arena, this.note, this.todo, this.tools);
       this.root = el(".layout", {}, this.brief, this.table, this.reader);
-      this.mail = new Mail(this.stage, this.network, this.cast, (id) => this.cards.get(id).element);
+      this.mail = new Mail(this.stage, this.network, this.cast, (id) => this.cards.get(id).element, ["set", "multiset"].includes(level.network));
       this.padlock = new Padlock(this.cards);
       place.replaceChildren(el(".board", { role: "group", "aria-label": level.title || text("board") }, this.root));
       new ResizeObserver(() => requestAnimationFrame(() => this.arrange())).observe(this.stage);

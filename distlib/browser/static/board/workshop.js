@@ -156,7 +156,7 @@
       if (!chosen.level) return el(".said", {}, this.message);
       const { search, rematch } = chosen.level;
       const praise = rematch && words === PATCHING && chosen.isFirstChoice && [el("b", {}, text("firstTry")), " "];
-      const verdict = rematch ? say(words.holds, { count: statesIn(search) }) : say(words.breaks, { count: search.distance });
+      const verdict = rematch ? say(words.holds, { count: statesIn(search).toLocaleString("en") }) : say(words.breaks, { count: search.distance });
       const begin = button("begin", () => this.begin(), { look: "primary", symbol: "next" }, text(rematch ? words.rematch : "breakItYourself"));
       return [el(".said", {}, praise, verdict), el(".actions", {}, begin)];
     }
