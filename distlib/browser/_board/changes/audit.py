@@ -177,8 +177,9 @@ class _Rechecked(Audit):
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         entries = super().entries(name, world)
         (auditor,) = world.of(_RecheckingReader)
-        if entries and name in auditor.doubted and not entries[0].is_firm:
-            return [entries[0]._replace(text=f"${auditor.doubted[name]}"), *entries[1:]]
+        node: Any = world.nodes[name]
+        if entries and name in auditor.doubted and not entries[0].is_firm and not node.delayed:
+            return [entries[0]._replace(text=f"${auditor.doubted[name]}")]
         return entries
 
     def explain(self, step: Happening) -> str:
@@ -225,7 +226,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Postdate the payment",
             symbol="timer",
-            rule="If a bank has already answered, the payment is dated after the audit, and both answers leave it out.",
+            rule=(
+                "A bank that has answered asks to date the payment after the audit. “Commit” carries that date, so "
+                "both answers omit the $10."
+            ),
             so_far="Bob’s bank is ready, but Alice’s bank hasn’t heard of the payment and has told the auditor $100.",
             why=(
                 "The payment has one date, or timestamp, so both banks put it on the same side of the audit. "

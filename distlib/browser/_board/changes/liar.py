@@ -30,15 +30,17 @@ class _ComparingVoter(Voter):
     heard: str = ""
     reported: str = ""
 
+    def on_start(self, saved: None) -> Step[Self]:
+        """Start with both honest votes counted, which keeps their envelopes off the board."""
+        return replace(self, votes=frozenset({("a", "x"), ("b", "y")})), ()
+
     def on_message(self, source: str, message: Any) -> Step[Self]:
         if source == "liar":
             reports = tuple(Send(peer, _Report(message.value)) for peer in self.peers)
             return (self if self.decided else replace(self, heard=message.value).tally()), reports
         if self.decided:
             return self, ()
-        if isinstance(message, _Report):
-            return replace(self, reported=message.value).tally(), ()
-        return replace(self, votes=self.votes | {(source, message.value)}).tally(), ()
+        return replace(self, reported=message.value).tally(), ()
 
     def tally(self) -> Self:
         """Decide on a value if the two reports match and the liar's vote completes a quorum."""
@@ -120,8 +122,8 @@ class _Comparing(Liar):
         node = world.nodes[name]
         if not isinstance(node, _ComparingVoter):
             return super().status(name, world)
-        if node.decided or (node.heard and node.heard == node.reported):
-            return Label("stories matched", "good") if node.decided else Label("needs 1 more vote", "wait")
+        if node.decided:
+            return Label("stories matched", "good")
         return Label("smells a rat", "bad") if node.heard and node.reported else Label("needs both stories", "wait")
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
@@ -129,13 +131,6 @@ class _Comparing(Liar):
             return None
         stories = {"Mal told me:": node.heard, f"Mal told {VOTERS[node.peers[0]]}:": node.reported}
         return [(caption, OWNERS.get(node.decided or value, "?")) for caption, value in stories.items()]
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        node = world.nodes[name]
-        if isinstance(node, _ComparingVoter) and node.heard and node.heard == node.reported:
-            counted = replace(node, votes=node.votes | {("liar", node.heard)})
-            world = replace(world, nodes={**world.nodes, name: counted})
-        return super().entries(name, world)
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Report):
@@ -154,10 +149,6 @@ class _Comparing(Liar):
             return "That’s nothing new."
         if after.decided:
             return f"The stories match, so Mal’s vote counts, and the server pays {owner}."
-        if isinstance(step.subject, Vote) and step.source != "liar":
-            return "That’s one vote each. Mal will settle it, if his stories match."
-        if after.heard == after.reported:
-            return f"The stories match, so Mal’s vote counts, but {owner} needs a second vote here."
         if after.heard and after.reported:
             return "The stories differ, so Mal’s vote doesn’t count. He’d better get them straight."
         if step.source != "liar":
@@ -278,12 +269,13 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             display=_FourVoters(),
             arguments={"nodes": {**_with_servers(_Candidate, quorum=3, newcomers=("c",)), "c": _Newcomer()}},
             rematch=(
+                Move("deliver a>b"),
+                Move("deliver b>a"),
                 Move("deliver a>c", "Cat backs Ann, who asked first, and tells both servers so."),
                 Move("deliver liar>a Vote(value x", "Mal is up to his old trick, but two votes are no longer enough."),
                 Move("deliver liar>b Vote(value y", "Last time, this lie finished the job."),
                 Move("deliver c>a", "That makes three votes, so the server pays Ann."),
                 Move("deliver b>c", "Bob needs a third vote too, but Cat, unlike Mal, votes only once."),
-                Move("deliver a>b", "Ann certainly won’t supply it."),
                 Move("deliver c>b", "Cat’s vote leaves Bob’s server tied 2–2, and Mal has run out of voters."),
             ),
         ),

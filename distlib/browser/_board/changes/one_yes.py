@@ -76,7 +76,7 @@ class _EagerWithAmount(WithAmount):
         if before or after != tpc.COMMITTED:
             return ""
         if step.name in OWNERS:
-            return "“Commit” has overtaken “Prepare”, but it carries the amount, so the bank moves the full $40."
+            return "It hasn’t received “Prepare”, but “Commit” carries the amount, so the bank moves the full $40."
         return "One yes is still enough, so it commits without hearing from the other bank."
 
     def warning(self, world: World) -> str:

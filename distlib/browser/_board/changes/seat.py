@@ -104,7 +104,7 @@ class _ResumingSeat(Seat):
         old: Any = step.before.nodes["a1"]
         saved: Any = step.after.saved["a1"]
         if step.kind is Kind.CRASH and saved:
-            return f"Its memory is wiped, but {_PEOPLE[saved.latest[0]]}’s request is on disk."
+            return f"{_PEOPLE[saved.latest[0]]}’s request is safe on disk."
         if step.kind is Kind.START and saved:
             app, number = saved.latest
             if number <= saved.promised:
@@ -201,7 +201,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="The box office saves each promise before sending it. Requests that get no promise aren’t saved.",
             why=(
                 "Any promise an app has received is already on disk, so no crash can take it back. That’s the rule "
-                "in Paxos, which calls these numbers ballots: save, then send."
+                "in Paxos: save, then send."
             ),
             display=_SavingSeat(),
             arguments={"nodes": synod(acceptors=1)},
@@ -211,7 +211,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("deliver a1>p Promise"),
                 Move("deliver q>a1 Prepare", "Bob outranks Ann, and this time the promise to him goes on disk."),
                 Move("deliver a1>q Promise", "Both have now heard “Seat is free”, just as before."),
-                Move("crash a1", "Here comes your crash, and the memory is wiped."),
+                Move("crash a1", "Last time, this crash erased the promise."),
                 Move("start a1", "The box office reads its promise back from the disk."),
                 Move("deliver p>a1 Accept", "Ann’s booking bounces off the promise that you tried to erase."),
                 Move("deliver q>a1 Accept", "Bob was told that the seat is free, and it still is."),

@@ -51,9 +51,9 @@ class Audit(Story):
             lambda step: _new_answer(step) not in (None, _OPENING),
         ),
         Experiment(
-            "Get a bank to answer $100, and then to change its balance.",
-            "The bank commits anyway, and never corrects its answer.",
-            lambda step: isinstance(step.subject, snapshots.CommitAt) and step.name in given_answers(step.before),
+            "Get a bank to answer $100, and then to get ready.",
+            "The bank gets ready anyway, and never corrects its answer.",
+            lambda step: isinstance(step.subject, snapshots.Prepare) and step.name in given_answers(step.before),
         ),
     )
     hint = "Each bank answers either before the payment or after it. Must both banks do the same?"
@@ -75,7 +75,7 @@ class Audit(Story):
                 return Label("sent “Commit”" if name == "writer" else "finished counting", "good")
             return Label("needs 2 replies" if len(missing) > 1 else "needs 1 more reply", "wait")
         if node.prepared:
-            return Label("ready, auditor waits" if node.delayed else "ready", "wait")
+            return Label("ready", "wait")
         return Label("committed", "good") if len(node.versions) > 1 else Label("no payment yet")
 
     def figure(self, name: str, world: World) -> str:
@@ -86,17 +86,15 @@ class Audit(Story):
         return "$10 to Bob" if name == "writer" else f"${node.versions[max(node.versions)]}"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return what a bank has told the auditor, and its half of the payment."""
+        """Return what a bank has told the auditor. A second box wouldn't fit beside the balance on a phone."""
         if name in self.top:
             return None
         node: Any = world.nodes[name]
         answer = given_answers(world).get(name)
-        reader, writer = map([*world.nodes].index, ("reader", "writer"))
-        told = Entry(f"${answer}" if answer else "nothing", "told auditor", reader, is_firm=bool(answer))
-        change = "−$10" if name == "x" else "+$10"
-        if node.prepared:
-            return [told, Entry(change, "pending", writer, is_firm=False)]
-        return [told, Entry(change, "done", writer)] if len(node.versions) > 1 else [told]
+        shade = [*world.nodes].index("reader")
+        if node.delayed:
+            return [Entry("waiting", "auditor", shade, is_firm=False)]
+        return [Entry(f"${answer}" if answer else "nothing", "told auditor", shade, is_firm=bool(answer))]
 
     def message(self, message: Any) -> Label:
         """Return the label of an envelope."""
@@ -154,6 +152,7 @@ class Audit(Story):
         """Return the auditor's total, beside the correct one."""
         figures = [("Correct total", f"${_TOTAL}"), ("Audit total", f"${_counted(world)}")]
         coins = [Token("$", is_missing=dollars >= _counted(world)) for dollars in range(0, _TOTAL, 10)]
+        coins += [Token("$", is_extra=True) for _ in range(_TOTAL, _counted(world), 10)]
         answers = given_answers(world)
         early = [_OWNERS[bank] for bank, answer in answers.items() if answer == _OPENING]
         late = [_OWNERS[bank] for bank, answer in answers.items() if answer != _OPENING]

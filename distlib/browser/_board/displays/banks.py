@@ -164,7 +164,8 @@ class Banks(Display):
             note, tone = (warning, "wait") if warning else ("Every dollar is there.", "good")
             third = ("Owed to Bob" if gap > 0 else "Owed by Alice", f"${abs(gap)}") if gap else third
         missing = [Token("$", 1, is_missing=True)] * (gap // COIN)
-        coins = [*[Token("$", 0)] * (alice // COIN), *missing, *[Token("$", 2)] * (bob // COIN)]
+        extra = [Token("$", 2, is_extra=True)] * (-gap // COIN if harm else 0)  # until then, Alice may still pay
+        coins = [*[Token("$", 0)] * (alice // COIN), *missing, *[Token("$", 2)] * (bob // COIN - len(extra)), *extra]
         return Stake(note, tone, [("Alice", f"${alice}"), ("Bob", f"${bob}"), third], coins)
 
     def warning(self, world: World) -> str:

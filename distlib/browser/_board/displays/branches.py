@@ -155,6 +155,7 @@ class Branches(Story):
             ("Audit finds" if _has_result(world) else "Counted so far", f"${found}"),
         ]
         coins = [Token("$", is_missing=dollars > found) for dollars in range(20, _TOTAL + 1, 20)]
+        coins += [Token("$", is_extra=True) for _ in range(_TOTAL, found, 20)]
         waiting = [self.name(name) for name in _uncounted(world)]
         if self.harm(world):
             note = "The audit missed a payment." if found < _TOTAL else "The audit counted a payment twice."

@@ -170,7 +170,7 @@ class _OneYes(Payment):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Decision) and not before and after == tpc.COMMITTED:
-            return "“Commit” has overtaken “Prepare”, which carries the amount, so the bank moves $0."
+            return "It hasn’t received “Prepare”, which carries the amount, so it moves $0."
         if isinstance(step.subject, tpc.Vote) and not before and after == tpc.COMMITTED:
             (other,) = OWNERS.keys() - {step.source}
             return f"One yes is enough for an optimist, so it commits without hearing from {self.name(other)}."

@@ -32,9 +32,9 @@ class Seat(Story):
 
     title = "A promise in memory"
     story = (
-        "Ann and Bob both want the last seat, and his request (#2) outranks hers (#1). The box office’s “Seat is free” "
-        "is a promise to ignore lower numbers. It then accepts the booking without rechecking. Bookings go on disk, "
-        "but promises stay in memory."
+        "Ann and Bob both want the last seat, and his request (#2) outranks hers (#1). First, an app asks. The box "
+        "office’s “Seat is free” is a promise to ignore lower numbers. The app then books, relying on that promise. "
+        "Bookings go on disk, but promises stay in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
     normal = "When nothing fails, the promise to Bob keeps Ann’s booking out, and Bob gets the seat."
@@ -80,7 +80,11 @@ class Seat(Story):
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
-        return "" if name == "a1" else f"Request #{node.ballot}"
+        if name == "a1":
+            return ""
+        if node.chosen:
+            return "Has a ticket" if node.chosen == _VALUES[node.ballot] else "No ticket"
+        return f"Request #{node.ballot}"
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":
@@ -200,7 +204,7 @@ def _explain_crash(step: Happening) -> str:
         rebuilt = f"The booking on disk came from request #{saved.promised}, so it rebuilds that promise"
         return f"{rebuilt}, but not the later one to Bob." if forgotten else f"{rebuilt}."
     if not forgotten:
-        return "Its memory is wiped, but the booking is safe on disk." if saved else "It hadn’t made any promises."
+        return "The booking is safe on disk." if saved else "It hadn’t made any promises."
     if step.kind is Kind.CRASH:
         return f"Its promise to {ASKERS[forgotten]} was only in memory, and is gone."
     return f"With no booking on its disk to remind it, it has forgotten its promise to {ASKERS[forgotten]}."
