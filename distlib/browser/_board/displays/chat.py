@@ -150,6 +150,8 @@ class Chat(Story):
             return Stake("Everyone has seen “Pizza”, so sushi can’t win.", "good", figures)
         if pizza:
             return Stake("Pizza is on. Will everyone else follow?", "good", figures)
+        if has_seen(world.nodes["ann"], "cat") and not has_seen(world.nodes["ann"], "bob"):
+            return Stake("Ann has “Sushi”, but must hear from Bob first.", "good", figures)
         return Stake("Everyone is hungry, and nobody has left yet.", "good", figures)
 
     def harm(self, world: World) -> str:

@@ -35,10 +35,15 @@ def _has_heard(world: World) -> bool:
     return bool(client.written)
 
 
+def _old_copy_state(world: World) -> str:
+    """Return whether the old server is serving its copy, has frozen it or has none."""
+    server: Any = world.nodes["s1"]
+    return str(server.copy.state)
+
+
 def _is_save_at_old_server(step: Happening, state: str) -> bool:
     """Return whether “Save essay” has reached the old server while its copy is in the given state."""
-    server: Any = step.before.nodes["s1"]
-    return step.name == "s1" and isinstance(step.subject, sharding.Write) and server.copy.state == state
+    return step.name == "s1" and isinstance(step.subject, sharding.Write) and _old_copy_state(step.before) == state
 
 
 def _brings_blank_file(step: Happening) -> bool:
@@ -75,8 +80,10 @@ class Essay(Story):
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
 
     def figure(self, name: str, world: World) -> str:
-        """Mark a server that has the essay."""
-        return "Essay ✓" if name in disks_with_essay(world) else ""
+        """Say whether a server has the essay."""
+        if name in self.top:
+            return ""
+        return "Essay ✓" if name in disks_with_essay(world) else "No essay"
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the address or the file that is on a disk."""
@@ -137,7 +144,7 @@ class Essay(Story):
                 return "It records the new address, and tells the old server to delete its copy."
             case sharding.Drop():
                 return "It wipes its disk, so everything now depends on the new server."
-            case sharding.Where():
+            case sharding.Where() if not node.moved:
                 return "It answers with the address on its disk, which may soon be stale."
             case sharding.At():
                 return "Ann’s laptop will use that server from now on."
@@ -154,16 +161,21 @@ class Essay(Story):
         holders = disks_with_essay(world)
         figures = [("Ann sees", "“Saved”" if _has_heard(world) else "saving…"), ("Essay on", _PLACES[holders])]
         pages = [Token("page")] * len(holders) or [Token("page", is_missing=True)]
-        if self.harm(world):
-            return Stake(self.cause, "bad", figures, pages)
-        if not holders and was_sent(world, sharding.Answer):
-            return Stake("No disk has the essay, yet Ann is about to be told that it’s safe!", "wait", figures, pages)
+        note, tone = (self.cause, "bad") if self.harm(world) else self.outlook(world)
+        return Stake(note, tone, figures, pages)
+
+    def outlook(self, world: World) -> tuple[str, str]:
+        """Say why the essay doesn't count as lost yet, in one line of a phone's screen, and return a tone to match."""
+        holders = disks_with_essay(world)
+        if not holders and was_sent(world, sharding.Answer):  # the player may have lost that reply
+            return "No disk has it. Deliver or resend “Essay is here”.", "wait"
         if not holders:
-            return Stake("Ann hasn’t been promised anything yet.", "wait", figures, pages)
+            return "Ann hasn’t been promised anything yet.", "wait"
         if holders == ("s1",) and was_sent(world, sharding.Give):
-            return Stake("The only copy is on a server that must give it up.", "wait", figures, pages)
-        note = "Two disks have the essay, for now." if holders[1:] else "The essay is safe on one disk."
-        return Stake(note, "good", figures, pages)
+            return "The only copy is on a server that must give it up.", "wait"
+        if holders == ("s2",) and _old_copy_state(world) == sharding.NONE:
+            return "The old disk is wiped, but the new one has it.", "good"
+        return "Two disks have the essay, for now." if holders[1:] else "The essay is safe on one disk.", "good"
 
     def is_last_copy(self, message: Any) -> bool:
         """Return whether a message carries the essay to the new server."""
@@ -174,7 +186,17 @@ class Essay(Story):
         return "" if sharding.nothing_lost(world) else "Ann’s essay is gone"
 
 
-class _EagerMove(Essay):
+class _FullMove(Essay):
+    """A game in which the laptop and the directory each have a button until their work is done."""
+
+    def figure(self, name: str, world: World) -> str:
+        """Fill the row that a button leaves, so that its card doesn't collapse."""
+        node: Any = world.nodes[name]
+        is_done = (name == "client" and node.found is not None) or (name == "directory" and node.moved)
+        return "Done" if is_done else super().figure(name, world)
+
+
+class _EagerMove(_FullMove):
     title = "A file moves"
     story = _SETTING + "The old server sends the file, and deletes its own copy straight away."
     experiments = (
@@ -204,14 +226,14 @@ class _EagerMove(Essay):
     )
 
 
-class _SlowMove(Essay):
+class _SlowMove(_FullMove):
     title = "A file moves slowly"
     story = _SETTING + "The old server sends the file, and later wipes its disk on the directory’s word alone."
     experiments = (
         Experiment(
-            "Get the essay onto both disks at the same time.",
-            "The new server has the essay before the old server lets go of it.",
-            lambda step: len(disks_with_essay(step.before)) < len(disks_with_essay(step.after)) == 2,
+            "Make the old server send the file.",
+            "It keeps a frozen copy, but only until it is told to delete it.",
+            lambda step: _old_copy_state(step.before) == sharding.SERVES != _old_copy_state(step.after),
         ),
         Experiment(
             "Get “Save essay” to the old server just after it sends the file.",
@@ -232,6 +254,23 @@ class _SlowMove(Essay):
         "can’t save anything that would be left behind, and the new server ignores a duplicate of the file."
     )
     triumph = "The essay survives"
+
+    def outlook(self, world: World) -> tuple[str, str]:
+        """Name the next danger at each stage of the move."""
+        holders, state = disks_with_essay(world), _old_copy_state(world)
+        client: Any = world.nodes["client"]
+        was_blank = any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight)
+        if holders == ("s1",) and not was_sent(world, sharding.Give):
+            return "The essay is saved, but the move is still to come.", "wait"
+        if holders == ("s1",) and state == sharding.STOPPED:
+            return "Even if the file is lost, the old disk has it. For now.", "wait"
+        if holders[1:]:
+            return "Two disks have it, but one is due to be wiped.", "wait"
+        if was_blank and not holders:
+            return "The file left blank, but Ann hasn’t seen “Saved”.", "wait"
+        if was_blank and client.found is None:
+            return "The new disk has it, but “Blank file” can be resent.", "wait"
+        return super().outlook(world)
 
 
 DISPLAYS: dict[str, Display] = {"a file moves": _EagerMove(), "a file moves slowly": _SlowMove()}

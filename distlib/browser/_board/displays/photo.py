@@ -146,6 +146,8 @@ class Photo(Story):
             return ("A copy has left the phone.", "wait") if is_copied else ("Only the phone has the photo.", "good")
         if not is_copied:
             return "No copy left the phone, so it’s gone. Try “Undo”.", "good"
+        if not _has_photo("b", world):  # the player may have lost the only copy
+            return "The laptop has no copy. Deliver or resend “Photo”.", "wait"
         if phone.data.time:
             return "Only the tombstone keeps the old copy out.", "wait"
         return "The tombstone is gone, but a copy got away.", "wait"

@@ -19,6 +19,11 @@ def _is_on_its_way(world: World) -> bool:
     return any(isinstance(message, outbox.Deliver) for *_, message in world.in_flight)
 
 
+def _is_confirmed(name: str, world: World) -> bool:
+    """Return whether a node is Mia's phone, and has her confirmation."""
+    return name == "customer" and getattr(world.nodes[name], "taken", False)
+
+
 def _strands_the_order(step: Happening) -> bool:
     """Return whether the shop has crashed between saving the order and telling the warehouse."""
     orders, parcels = outbox.saved(step.after)
@@ -68,6 +73,10 @@ class BikeShop(Story):
         """Return the label of the phone's timer, which is the only one that does anything."""
         return "Time out: order again" if name == "customer" else ""
 
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Remove the phone's button once it has stopped retrying."""
+        return "" if _is_confirmed(name, world) else self.timer(name, timer)
+
     def status(self, name: str, world: World) -> Label:
         """Return how far a node has got with the order."""
         node: Any = world.nodes[name]
@@ -80,6 +89,10 @@ class BikeShop(Story):
 
     def figure(self, name: str, world: World) -> str:
         """Return how many bikes have been sold or shipped."""
+        if world.nodes[name] is None:
+            return ""  # the Restart button needs the row
+        if _is_confirmed(name, world):
+            return "Done"  # fills the row that the button leaves
         orders, parcels = map(len, outbox.saved(world))
         return {"shop": f"{orders} sold", "warehouse": f"{parcels} shipped"}.get(name, "")
 
@@ -129,13 +142,17 @@ class BikeShop(Story):
         bikes = [Token("bike")] * parcels or [Token("bike", is_missing=True)]
         if harm := self.harm(world):
             return Stake(harm, "bad", figures, bikes)
+        if parcels and world.nodes["warehouse"] is None:
+            return Stake("The scan survives on disk.", "good", figures, bikes)
+        if orders and world.nodes["shop"] is None and _is_on_its_way(world):
+            return Stake("The order survives on disk.", "good" if parcels else "wait", figures, bikes)
         if parcels:
             return Stake("One bike. Can you make it two?", "good", figures, bikes)
         if not orders:
             return Stake("No order, no bike. So far.", "good", figures, bikes)
         if _is_on_its_way(world):
             return Stake("Mia is waiting for her bike.", "wait", figures, bikes)
-        return Stake("No bike for Mia. Sad, but no freebie.", "wait", figures, bikes)
+        return Stake("No bike, and so no freebie.", "wait", figures, bikes)
 
     def harm(self, world: World) -> str:
         """Return a headline if a bike has been shipped without an order of its own."""
