@@ -116,16 +116,58 @@ def test_the_results_of_the_experiments_do_not_reveal_whether_a_puzzle_can_be_br
     assert {experiment.is_blocked for experiment in DISPLAYS[name].experiments} == {False, True}
 
 
-def test_the_cache_shows_who_holds_its_lock_and_who_is_refused_when_bob_is_locked_out():
-    wins = tour("a page for two").wins
-    assert wins
-    for scene in wins:
-        aftermath = scene["won"]["aftermath"]
-        cache = next(
-            card for card in (aftermath[-1]["scene"] if aftermath else scene)["nodes"] if card["id"] == "cache"
-        )
-        assert cache["status"]["text"] == "locked for Ann"
-        assert [(entry["text"], entry["tag"]) for entry in cache["entries"]] == [("Bob", "refused")]
+def run_of(board: Board, *keys: str) -> str:
+    """Return the run that makes these moves, each of which is named by the start of its key."""
+    run = ""
+    for key in keys:
+        run += next(move for move in board.scene(run)["moves"] if move["key"].startswith(key))["outcomes"][0]["step"]
+    return run
+
+
+ANN_QUERIES = ("timer r1 come", "deliver r1>cache", "deliver cache>r1 Miss")
+
+
+@pytest.mark.parametrize(
+    ("progress", "fatal"),
+    [
+        ((), ("lose", "Query")),
+        (("deliver r1>database",), ("deliver", "Goodbye")),
+        (("deliver r1>database", "timer database"), ("lose", "Query result")),
+    ],
+)
+def test_the_player_wins_if_ann_leaves_with_the_lock_after_she_has_sent_her_query(progress, fatal):
+    board = tour("a page for two").board
+    before, run = run_of(board, *ANN_QUERIES, *progress), run_of(board, *ANN_QUERIES, *progress, "timer r1 patience")
+    assert not board.scene(before)["won"]
+    assert board.advice(before) == {"verdict": "breakable", "distance": 1, "step": run.removeprefix(before)}
+    won = board.scene(run)["won"]
+    events = [frame["event"] for frame in won["aftermath"]]
+    told = [(event["kind"], event["envelope"]["text"]) for event in events if "envelope" in event]
+    assert (won["claims"], won["harm"]) == (["nobody waits"], "Bob is locked out")
+    assert fatal in told
+    assert told[-1] == ("deliver", "Wait")
+
+
+def test_a_link_can_play_on_after_a_conceded_win():
+    board = tour("a page for two").board
+    rescue = ("deliver r1>database Fetch", "timer database", "deliver database>r1", "deliver r1>cache Fill")
+    scene = board.scene(run_of(board, *ANN_QUERIES, "timer r1 patience", *rescue))
+    assert (scene["won"], scene["nodes"][2]["status"]["text"]) == (None, "filled")
+
+
+def test_ann_holds_the_lock_and_the_database_never_answers_once_bob_is_locked_out():
+    wins = [scene for scene in tour("a page for two").board.every_scene(5_000) if scene["won"]]
+    frames = [frame for scene in wins for frame in scene["won"]["aftermath"]]
+    assert {frame["scene"]["nodes"][2]["status"]["text"] for frame in frames} == {"locked for Ann"}
+    assert ("timer", "database") not in {(frame["event"]["kind"], frame["event"]["node"]) for frame in frames}
+
+
+def test_the_cache_names_the_holder_each_time_that_its_lease_changes_hands():
+    board, keys = tour("a page for two, for a while").board, ["timer r1 come", "timer r2 come"]
+    for fan, name in (("r1", "Ann"), ("r2", "Bob"), ("r1", "Ann")):
+        keys.append(f"deliver {fan}>cache")
+        assert board.scene(run_of(board, *keys))["nodes"][2]["status"]["text"] == f"locked for {name}"
+        keys.append("timer cache")
 
 
 def test_bob_hears_that_he_must_wait_before_the_win_is_stamped():
@@ -134,12 +176,11 @@ def test_bob_hears_that_he_must_wait_before_the_win_is_stamped():
 
 
 def test_of_two_equally_short_endings_the_board_shows_the_one_that_gets_the_total_wrong():
-    board, run = Board(display=DISPLAYS["a short log"], **puzzle("a short log")), ""
+    board = Board(display=DISPLAYS["a short log"], **puzzle("a short log"))
     begin, timeout = "deliver customer>coordinator", "timer coordinator"
     prepare = ["deliver coordinator>p1 Prepare", "deliver coordinator>p2 Prepare"]
     forget = [timeout, "crash coordinator", "start coordinator", "deliver coordinator>p1 Decision"]
-    for key in (begin, *prepare, *forget, begin, "deliver p1>coordinator", "deliver p2>coordinator"):
-        run += next(move for move in board.scene(run)["moves"] if move["key"].startswith(key))["outcomes"][0]["step"]
+    run = run_of(board, begin, *prepare, *forget, begin, "deliver p1>coordinator", "deliver p2>coordinator")
     assert board.scene(run)["won"]["harm"] == "$40 out of thin air"
 
 

@@ -132,13 +132,28 @@ class Board(Game):
         if self._path[-1] not in self._ways and self._path[-1] not in self._safe:
             self.look_further()
         state = self._path[-1]
-        if way := self._ways.get(state):
+        if way := self._way_to_concession(state) or self._ways.get(state):
             steps = [step.letters for step in self._choices() if way[1:2] == [step.state]]
             return {"verdict": "breakable", "distance": len(way) - 1, "step": next(iter(steps), "")}
         if state in self._safe:
             recovery = self._recovering_step(state) if self._initial in self._safe else ""
             return {"verdict": "safe", "states": len(self._safe), "recovery": recovery}
         return {"verdict": "unknown" if self._ahead.is_over else "looking", "states": len(self._ahead.states)}
+
+    def _way_to_concession(self, start: int) -> list[int]:
+        """Return the states on a shortest way to one that the display concedes, unless the search has won sooner."""
+        if type(self.display).is_conceded is Display.is_conceded:
+            return []
+        longest = len(self._ways.get(start, ())) or MOST_STATES_AT_ONCE
+        ways = {start: [start]}
+        waiting = deque(ways)
+        while waiting and len(ways) < MOST_STATES_AT_ONCE and len(way := ways[waiting.popleft()]) <= longest:
+            if self.display.is_conceded(self.space.world(way[-1])):
+                return way
+            new = {step.state: [*way, step.state] for step in self._steps(way[-1]) if step.state not in ways}
+            ways |= new
+            waiting += new
+        return []
 
     def every_scene(self, most: int) -> list[Json] | None:
         """Return all reachable scenes, or None if there are more than `most`. With these, a page needs no Python.
@@ -219,17 +234,24 @@ class Board(Game):
         state, broken, lost = position
         scene = {**self._picture_of(state), "crashes": self._crashes_left(state), "moves": [], "won": None}
         if broken or lost:
-            aftermath = self._way_to_harm(state)
-            last = aftermath[-1].state if aftermath else state
-            frames = [*self._frames(state, aftermath), *self._fatal_losses(last)]
-            harm = self.display.harm(self.space.world(last))
-            return {**scene, "won": {"claims": [*broken, *lost], "harm": harm, "aftermath": frames}}
+            return {**scene, "won": self._win(state, [*broken, *lost], loses_first=False)}
+        if self.goals and self.display.is_conceded(self.space.world(state)):
+            # The scene keeps its moves, because a stored link may play on from here.
+            scene["won"] = self._win(state, [*self.goals], loses_first=True)
         if type(self.display).recovery_timer is not Display.recovery_timer:
             timer = self.display.recovery_timer(self.space.world(state))
             scene["recoveryMove"] = f"timer {timer[0]} {words(timer[1])}" if timer else ""
         moves = self._moves(state)
         boots = [self._boot_move(step) for step in self._boots if is_opening]
         return {**scene, "moves": [*moves, *boots]}
+
+    def _win(self, state: int, claims: list[str], *, loses_first: bool) -> Json:
+        """Return a win with the frames that lead to its harm, and with any fatal losses before or after those."""
+        aftermath = self._way_to_harm(state)
+        last = aftermath[-1].state if aftermath else state
+        played = self._frames(state, aftermath)
+        frames = [*self._fatal_losses(state), *played] if loses_first else [*played, *self._fatal_losses(last)]
+        return {"claims": claims, "harm": self.display.harm(self.space.world(last)), "aftermath": frames}
 
     def _crashes_left(self, state: int) -> int | None:
         """Return the number of crashes that the player may still cause, or None if the rules allow none at all."""

@@ -215,6 +215,13 @@ class Display:
         """
         return ""
 
+    def is_conceded(self, world: World) -> bool:
+        """Return whether the player can now keep the goals out of reach merely by losing messages, which is a win.
+
+        The model checker assumes that any message that has been sent can still arrive, but the player is the network.
+        """
+        return False
+
     def damage(self, world: World) -> float:
         """Return the size of the harm. Of two equally short ways to end a won game, the board shows the worse."""
         return 0

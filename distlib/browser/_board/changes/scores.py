@@ -7,7 +7,7 @@ from importlib import import_module
 from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Move
-from distlib.browser._board.displays.scores import FANS, Scores, site
+from distlib.browser._board.displays.scores import Scores, site
 from distlib.node import CancelTimer, Send, World
 
 runs: Any = import_module("distlib.caching.fault_tolerance.runs")
@@ -56,18 +56,11 @@ def both_asking(cache: Any, ann: Any = site.Reader, bob: Any = site.Reader) -> d
 
 
 class ChangedScores(Scores):
-    """Shows the fans and a cache that tracks its lock holder."""
+    """Shows the fans and a cache that tracks the readers that it has refused."""
 
     goal = "Keep Bob waiting forever, without losing a message."
     hopes: ClassVar[tuple[type, ...]] = (site.Fetch, site.Row, site.Fill, site.Hit)
     """The messages that could still rescue Bob, whichever node they are addressed to."""
-
-    def holder(self, world: World) -> str:
-        cache: Any = world.nodes["cache"]
-        return FANS.get(cache.holder, "")
-
-    def entries(self, name: str, world: World) -> None:
-        return None  # beside the lock's button, a list of refused fans would crowd the cache's card
 
     def outlook(self, world: World) -> str:
         nodes: Any = world.nodes

@@ -136,10 +136,13 @@ class _Trusting(_Expiring):
 
 
 class _Calling(_Expiring):
-    when_stuck = "No fan is fetching the score. Bob won’t ask again, even when the lock is free."
+    when_stuck = "The lock is free, but Bob will never ask for it."
 
     def outlook(self, world: World) -> str:
         cache: Any = world.nodes["cache"]
+        ann: Any = world.nodes["r1"]
+        if "r2" in cache.refused and ann.state == "gone" and not self.has_hope(world):
+            return "Ann has left. Can the time limit save Bob?"
         if "r2" in cache.refused:
             return "Bob won’t ask again, but Ann could still fill the cache."
         return super().outlook(world)
@@ -153,10 +156,16 @@ class _Calling(_Expiring):
                 return f"{FANS[step.name]} trusts the cache’s promise, and won’t ask again."
             case site.Fill() if node.refused:
                 return "It stores the score, and keeps its promise to the waiting fan."
+            case "page 1" if "r2" in node.refused:
+                return "Time’s up, and the lock is free. Bob only has to ask, but he was told to wait."
         return super().explain(step)
 
     def is_blocking(self, cache: Any) -> bool:
-        return True
+        return not cache.leases  # Bob is stuck either way, but a free lock shows why
+
+    def harm(self, world: World) -> str:
+        has_heard = ("cache", "r2", site.Wait()) not in world.in_flight
+        return super().harm(world) if has_heard else ""
 
 
 _SABOTAGE = (
@@ -210,7 +219,7 @@ _SABOTAGE = (
         so_far=BOTH_HAVE_ASKED,
         hint="When the lease expires, the lock goes to the next fan who asks. What if no fan does?",
         why=(
-            "Bob was waiting for Ann’s score, which never came. Her lease can expire, but that only frees the lock for "
+            "Bob was waiting for Ann’s score, which never came. Her lease expired, but that only freed the lock for "
             "the next fan who asks. A lease is no use without a retry."
         ),
         display=_Calling(),

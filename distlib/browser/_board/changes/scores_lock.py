@@ -111,15 +111,8 @@ class _Dutiful(_Locking):
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
-        if step.subject == "patience":
-            return "Ann goes off to make tea, and tells the database not to bother."
         if isinstance(step.subject, site.Miss) and node.state == "gone":
             return "Ann has left, but her browser does its duty and asks the database."
-        if isinstance(step.subject, site.Cancel):
-            is_running = any(query.reader == step.source for query in node.running)
-            return (
-                "It drops Ann’s query. The cache isn’t told." if is_running else "Ann has no query running to cancel."
-            )
         return super().explain(step)
 
 
@@ -152,7 +145,7 @@ _PATCHES = (
         so_far=BOTH_HAVE_ASKED,
         hint="Suppose Ann leaves, and her query starts anyway. What else does she send the database?",
         why=(
-            "Ann’s browser started the query, but her cancellation stopped it, and the cache wasn’t told. If a lock is "
+            "Ann’s browser started the query, but her “Goodbye” cancelled it, and the cache wasn’t told. If a lock is "
             "released only on success, any failure leaves it stuck."
         ),
         display=_Dutiful(),

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
+from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -34,25 +34,33 @@ def _node(name: str, world: World) -> Any:
     return world.nodes[name]
 
 
+def _holder(world: World) -> str:
+    return FANS.get(_node("cache", world).holder, "")
+
+
 def _has_expired(fan: str, world: World) -> bool:
-    """Return whether a fan who has had the lock is known to have lost it."""
-    return not _node("cache", world).leases and fan in _told(world, site.Miss)
+    """Return whether a fan has lost the lock to its time limit, and the cache is still empty."""
+    return fan in _told(world, site.Miss) and fan != _holder(world) and not _node("cache", world).pages
+
+
+def _has_ann_walked_off(world: World) -> bool:
+    """Return whether Ann has left and holds the lock."""
+    return _holder(world) == "Ann" and _node("r1", world).state == "gone"
+
+
+def _has_sent(world: World, kind: type) -> bool:
+    return any(isinstance(message, kind) for _, _, message in world.in_flight)
 
 
 def _is_refusal(step: Happening) -> bool:
     """Return whether the cache has said “Wait” to a fan who has never had the lock."""
-    is_refused = isinstance(step.subject, site.Get) and bool(_node("cache", step.before).leases)
+    is_refused = isinstance(step.subject, site.Get) and bool(_holder(step.before))
     return is_refused and FANS[step.source or ""] not in _told(step.before, site.Miss)
 
 
-def _has_ann_queried(world: World) -> bool:
-    return any(source == "r1" and isinstance(message, site.Fetch) for source, _, message in world.in_flight)
-
-
-def _is_bob_stranded(world: World) -> bool:
-    """Return whether Ann has left with the lock, and the cache has told Bob to wait."""
-    has_lock = bool(_node("cache", world).leases) and _told(world, site.Miss) == ["Ann"]
-    return has_lock and _node("r1", world).state == "gone" and "Bob" in _told(world, site.Wait)
+def _grants(step: Happening, fan: str) -> bool:
+    """Return whether a step gives the lock to this fan."""
+    return not _holder(step.before) and _holder(step.after) == fan
 
 
 class Scores(Story):
@@ -72,16 +80,11 @@ class Scores(Story):
     normal_timers = (("r1", "come"), ("database", "slice"), ("r2", "come"))
     lock_button = ""
     when_time_passes = ""
-    when_stuck = "Ann left with the lock, which never expires, so Bob will wait forever."
+    when_stuck = "Ann left with the lock, so Bob will wait forever."
 
     def holder(self, world: World) -> str:
-        """Return the fan who has the lock, or an empty string if it is free or the state doesn't tell.
-
-        The cache doesn't record the holder. Once both fans have had the lock, a resent request could have won it back
-        for either of them.
-        """
-        fans = _told(world, site.Miss)
-        return fans[0] if len(fans) == 1 and _node("cache", world).leases else ""
+        """Return the fan who has the lock, or an empty string if it is free."""
+        return _holder(world)
 
     def timer(self, name: str, timer: Hashable) -> str:
         """Return the label of a timer's button."""
@@ -97,28 +100,20 @@ class Scores(Story):
         """Return what a fan, the cache or the database is doing."""
         node: Any = world.nodes[name]
         if name == "cache" and node.leases:
-            return Label(f"locked for {self.holder(world)}" if self.holder(world) else "locked again", "wait")
+            return Label(f"locked for {self.holder(world)}", "wait")
         if name == "cache":
-            return Label("filled" if node.pages else "unlocked")
+            return Label("filled" if node.pages else "empty, unlocked")
         if name == "database":
             fans = [FANS[query.reader] for query in node.running]
             return Label(f"serving {'both' if fans[1:] else fans[0]}", "wait") if fans else Label("idle")
         return _STATES[node.state]
 
     def figure(self, name: str, world: World) -> str:
-        """Return the score, as far as this node knows it."""
+        """Return the score, as far as this node knows it. Every card always has a figure, which steadies its height."""
         node: Any = world.nodes[name]
         if name in FANS:
-            return {"served": "2–1", "gone": ""}.get(node.state, "?–?")
-        return "2–1" if name == "database" or node.pages else "empty"
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return the fans whom the locked cache has refused."""
-        node: Any = world.nodes[name]
-        if name != "cache" or not node.leases:
-            return None
-        refused = {*_told(world, site.Wait)} - {*_told(world, site.Miss)}
-        return [Entry(fan, "refused", 3) for fan in sorted(refused)] or None
+            return {"served": "2–1", "gone": "Tea break"}.get(node.state, "?–?")
+        return "2–1" if name == "database" or node.pages else "?–?"
 
     def message(self, message: Any) -> Label:
         """Return the label of a message's envelope."""
@@ -128,7 +123,7 @@ class Scores(Story):
             site.Miss: Label("Lock granted", detail="fetch the score"),
             site.Wait: Label("Wait", "bad", "it’s locked"),
             site.Fetch: Label("Query", detail="for the score"),
-            site.Cancel: Label("Cancellation", detail="of my query"),
+            site.Cancel: Label("Goodbye", detail="cancel any query"),
             site.Row: Label("Query result", "good", "2–1"),
             site.Fill: Label("Fresh score", "good", "store it, and unlock"),
         }
@@ -141,8 +136,12 @@ class Scores(Story):
         match step.subject:
             case site.Get() if node.pages:
                 return f"It has the score, so {fan} needn’t bother the database."
+            case site.Get() if step.source == node.holder:
+                return f"It says “Wait” to every request while it is locked, even though the lock is {fan}’s."
             case site.Get() if node.leases:
                 return f"It is sure that the score will be along any minute, so it tells {fan} to wait."
+            case site.Get() if _has_ann_walked_off(step.after):
+                return "It can’t tell that Ann has left, so it gives her the lock."
             case site.Get():
                 return f"It has no score, so it gives {fan} the lock. Everything now depends on {fan}."
             case site.Miss() | site.Wait() | site.Hit() if node.state != "waiting":
@@ -155,8 +154,10 @@ class Scores(Story):
                 return f"2–1! {fan} has the score at last."
             case site.Fetch():
                 return f"It starts on {fan}’s query, and will answer when the query finishes."
+            case site.Cancel() if any(query.reader == step.source for query in node.running):
+                return "It drops Ann’s query. The cache isn’t told."
             case site.Cancel():
-                return f"It drops {fan}’s query, if there is one. The cache isn’t told."
+                return "Ann has no query running, so there is nothing to cancel."
             case site.Row() if node.state == "gone":
                 return "Ann left her browser open, and it passes the score on to the cache."
             case site.Row():
@@ -170,7 +171,7 @@ class Scores(Story):
             case "slice":
                 return "The query was dropped, so there is no answer to send."
             case "patience":
-                return "Ann goes off to make tea, without a word to the cache."
+                return "Ann goes off to make tea. She tells the database, but not the cache."
             case "page 1" if node.leases:
                 return self.when_time_passes
             case "page 1":
@@ -179,11 +180,9 @@ class Scores(Story):
 
     def stake(self, world: World) -> Stake:
         """Return who has the lock and what Bob sees."""
-        cache: Any = world.nodes["cache"]
         bob: Any = world.nodes["r2"]
-        lock = "free" if not cache.leases else f"{self.holder(world)}’s" if self.holder(world) else "passed on"
         figures = [
-            ("The lock is", lock),
+            ("The lock is", f"{self.holder(world)}’s" if self.holder(world) else "free"),
             ("Bob sees", {"served": "2–1", "waiting": "a spinner"}.get(bob.state, "nothing")),
         ]
         if self.harm(world):
@@ -194,23 +193,20 @@ class Scores(Story):
 
     def outlook(self, world: World) -> str:
         """Return the stake's note while Bob still has hope."""
-        cache: Any = world.nodes["cache"]
         ann: Any = world.nodes["r1"]
-        if cache.pages:
+        if _node("cache", world).pages:
             return "The cache has the score, so Bob only has to ask."
-        if not cache.leases and ann.state == "gone" and "Ann" not in _told(world, site.Miss):
+        if self.holder(world) == "Bob":
+            return "Bob has the lock, so he doesn’t need Ann."
+        if _has_ann_walked_off(world):
+            return "Ann has walked off with the lock!"
+        if self.holder(world) == "Ann" and ann.state == "served":
+            return "Ann has sent the score, which can always be resent."
+        if self.holder(world) == "Ann":
+            return "Ann has the lock. Bob needs her."
+        if ann.state == "gone":
             return "Ann has left, but the cache doesn’t know that."
-        if not cache.leases:
-            return "The lock is free for the next fan who asks."
-        if len(_told(world, site.Miss)) == 2:
-            return "One fan’s lease has expired, and the other has the lock."
-        if _told(world, site.Miss) == ["Bob"]:
-            return "Bob has been sent to fetch the score himself."
-        if ann.state == "gone" and _has_ann_queried(world):
-            return "Ann has left, but her query could still fill the cache."
-        return (
-            "Ann has left, and she still has the lock!" if ann.state == "gone" else "Ann has the lock. Bob needs her."
-        )
+        return "The lock is free for the next fan who asks."
 
 
 class Locked(Scores):
@@ -233,28 +229,37 @@ class Locked(Scores):
         Experiment(
             "Make Ann give up while Bob has the lock.",
             "Bob doesn’t need Ann, because this time the lock is his.",
-            lambda step: (
-                step.subject == "patience"
-                and _node("cache", step.after).leases
-                and _told(step.after, site.Miss) == ["Bob"]
-            ),
+            lambda step: step.subject == "patience" and _holder(step.after) == "Bob",
             is_blocked=True,
         ),
     )
-    hint = "The cache is counting on the fan with the lock. Which fan could let it down, and how early?"
+    hint = "The cache is counting on the fan with the lock. Which fan could let it down?"
     why = (
-        "The cache gave its lock to Ann, who left without fetching the score. Nothing else frees the lock, so Bob will "
-        "hear “Wait” forever. Whoever holds a lock may disappear with it."
+        "Ann left with the lock, and the score never reached the cache. Nothing else frees the lock, so Bob will hear "
+        "“Wait” forever. Whoever holds a lock may disappear with it."
     )
     lock_button = "Wait an hour"
     when_time_passes = "An hour later, the cache is still locked, because this lock has no time limit."
 
+    def explain(self, step: Happening) -> str:
+        if step.subject != "patience" or not self.is_conceded(step.after) or not _has_sent(step.after, site.Fetch):
+            return super().explain(step)
+        if _has_sent(step.after, site.Row):
+            return "Ann goes off to make tea. Bob’s last hope is the answer to her query, and you control the network."
+        return "Ann goes off to make tea. Bob’s last hope is her query, and you control the network."
+
+    def is_conceded(self, world: World) -> bool:
+        return _has_ann_walked_off(world)
+
+    def is_last_copy(self, message: Any) -> bool:
+        return isinstance(message, site.Fetch | site.Row)
+
     def harm(self, world: World) -> str:
-        ann: Any = world.nodes["r1"]
-        sent = {(type(message), target) for _, target, message in world.in_flight}
-        can_be_filled = (site.Fetch, "database") in sent or (site.Miss, "r2") in sent
-        is_stuck = ann.state == "gone" and not can_be_filled and (site.Wait, "r2") in sent
-        return "Bob is locked out" if is_stuck else ""
+        is_stuck = self.is_conceded(world) and not _node("database", world).running
+        return "Bob is locked out" if is_stuck and "Bob" in _told(world, site.Wait) else ""
+
+    def damage(self, world: World) -> float:
+        return not _has_sent(world, site.Row)  # a running query is cancelled rather than finished
 
     def brings_bad_news(self, target: str, message: Any) -> bool:
         return target == "r2" and isinstance(message, site.Wait)
@@ -264,31 +269,23 @@ class Leased(Scores):
     """The story of a lock that does expire."""
 
     title = "A page for two, for a while"
-    story = _SETTING + "This lock is called a lease. Ann can walk off with it, and the cache will never be told."
+    story = _SETTING + "This lock is a lease: it has a time limit, and you decide when the time is up."
     experiments = (
         Experiment(
-            "Have Ann get the lock and leave, and then have Bob ask the cache.",
-            "Bob must wait for a fan who has left. Is he stuck forever?",
-            lambda step: _is_bob_stranded(step.after) and not _is_bob_stranded(step.before),
+            "Get Ann the lock, and make her walk off with it.",
+            "Ann has the lock, and she isn’t coming back.",
+            lambda step: _has_ann_walked_off(step.after) and not _has_ann_walked_off(step.before),
         ),
         Experiment(
-            "Get the lock to Bob after Ann has had it.",
+            "Take the lock away from Ann, and get it to Bob.",
             "Ann never gave the lock back, but her lease expired.",
-            lambda step: (
-                step.source == "r2"
-                and _told(step.before, site.Miss) == ["Ann"]
-                and "Bob" in _told(step.after, site.Miss)
-            ),
+            lambda step: _grants(step, "Bob") and _has_expired("Ann", step.before),
+            is_blocked=True,
         ),
         Experiment(
-            "Expire a fan’s lease, and let that fan fill the cache while it is still unlocked.",
-            "Being slow does no harm: the cache accepts a late score.",
-            lambda step: (
-                isinstance(step.subject, site.Fill)
-                and not _node("cache", step.before).pages
-                and _has_expired(FANS[step.source or ""], step.before)
-            ),
-            is_blocked=True,
+            "Use “Resend” to win Ann a second lease after she has left.",
+            "A duplicate won Ann a new lease. Will this one last?",
+            lambda step: _has_expired("Ann", step.before) and _has_ann_walked_off(step.after),
         ),
     )
     hint = "Bob is stuck only if no button can ever help him again. Suppose Ann leaves: which buttons remain?"
@@ -297,13 +294,24 @@ class Leased(Scores):
         "gets a turn. You can delay Bob for as long as you like, but there is always a way forward."
     )
     triumph = "Saved by the lease"
-    lock_button = "Expire the lease"
+    lock_button = "Expire lease"
     when_time_passes = "Time’s up. The cache takes its lock back, and will give it to the next fan who asks."
 
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if name in FANS and _has_expired(FANS[name], world) and not _node("cache", world).pages:
-            return [Entry("expired", "lease", 3, is_firm=False)]
-        return super().entries(name, world)
+    def status(self, name: str, world: World) -> Label:
+        usual = super().status(name, world)
+        has_lost_it = name in FANS and _has_expired(FANS[name], world) and _node(name, world).state != "served"
+        return Label("lease expired", usual.tone) if has_lost_it else usual
+
+    def outlook(self, world: World) -> str:
+        if _has_ann_walked_off(world) and _has_expired("Bob", world):
+            return "Ann has snatched the lock from Bob! Is he doomed?"
+        if _has_ann_walked_off(world):
+            return "Ann has walked off with the lock! Is Bob doomed?"
+        if self.holder(world) == "Bob":
+            return "Bob has the lock. Can you still stop him?"
+        if not self.holder(world) and _has_sent(world, site.Miss) and not _node("cache", world).pages:
+            return "The lease has expired. Who will grab the lock next?"
+        return super().outlook(world)
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
         nodes: Any = world.nodes
