@@ -39,8 +39,8 @@
       // A person who is waiting for an unknown figure sees a spinner.
       const isLoading = node.symbol === "person" && status.tone === "wait" && node.figure?.startsWith("?");
       fill(controls, node.figure && el(isLoading ? "span.figure.loading" : "span.figure", {}, node.figure), others);
-      // A row with a figure keeps its height when its button goes, so that the card doesn't jump about.
-      if (node.figure && controls.querySelector(".db-timer")) controls.classList.add("db-used");
+      // The row keeps its height when its button goes, so that the card doesn't jump about.
+      if (controls.querySelector(".db-button")) controls.classList.add("db-used");
       if (isLively && this.figure !== node.figure && node.figure) flash(controls.firstChild);
       this.figure = node.figure;
 

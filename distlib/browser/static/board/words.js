@@ -107,7 +107,7 @@ dsBoard.WORDS = {
   // Experiments
   experiments: "Bonus tasks {done}/{count}",
   try: "Bonus {number}:",
-  tryAgain: "In another run:",
+  tryAgain: "Next run:",
   allTried: "You’ve done all three bonus tasks.",
   experiment: "Show bonus task {number}",
   experimentDone: "Show the result of bonus task {number}",
@@ -150,7 +150,7 @@ dsBoard.WORDS = {
   stuck: "The goal “{name}” can never be reached now.",
   aftermath: "You’ve done enough. Now watch the consequences.",
   finale: "Flaw found at step {count}! Deliver the highlighted envelope to see what it leads to.",
-  fatalLoss: "Flaw found at step {count}! The only copy is in flight, so press its highlighted cross to lose it.",
+  fatalLoss: "Flaw found at step {count}! Now press the highlighted cross to lose that message.",
   settling: "You’re right. The faults stop here, so watch the protocol finish the job.",
   skipAhead: "Skip",
   usedHint: "The gold ring helped. To solve the puzzle, start over and win without it.",
