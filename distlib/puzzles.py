@@ -12,7 +12,7 @@ network that may delay, duplicate or lose messages.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from importlib import import_module
 from typing import Any, Self
 
@@ -47,30 +47,6 @@ class _Equivocator(Node[Any, None]):
         return self, tuple(Send(server, Vote(value)) for server in "ab" for value in "xy")
 
 
-@dataclass(frozen=True)
-class _TrackedLease(ft.LeasingCache):  # type: ignore[misc]
-    """A leasing cache for one page, with a ghost field: the board shows `holder`, but no handler depends on it."""
-
-    holder: str = ""
-
-    def on_get(self, reader: str, page: str) -> Any:
-        return self._track(reader, *super().on_get(reader, page))
-
-    def on_fill(self, reader: str, page: str) -> Any:
-        return self._track("", *super().on_fill(reader, page))
-
-    def on_timer(self, page: str) -> Any:
-        return self._track("", *super().on_timer(page))
-
-    def _track(self, holder: str, node: Any, effects: Any) -> Any:
-        """Return a handler's result, with a new holder if the handler has granted or released the lease."""
-        return node if node.leases == self.leases else replace(node, holder=holder), effects
-
-
-class _TrackedLock(_TrackedLease, ft.LockingCache):  # type: ignore[misc]
-    """A cache whose lock never expires, with the same ghost field."""
-
-
 def _transfer(**who: Any) -> dict[str, Any]:
     return {"nodes": tpc.banks(2, **who), "crashes": 1, "always": {"all or nothing": tpc.all_or_nothing}}
 
@@ -95,8 +71,8 @@ _PUZZLES: dict[str, Callable[[], dict[str, Any]]] = {
     "a file moves slowly": _chunk,
     "vote, then save": lambda: _transfer(bank=banks.HastyBank),
     "a deaf bank": lambda: _transfer(bank=banks.DeafBank),
-    "a page for two": lambda: _page(_TrackedLock()),
-    "a page for two, for a while": lambda: _page(_TrackedLease()),
+    "a page for two": lambda: _page(ft.LockingCache()),
+    "a page for two, for a while": lambda: _page(ft.LeasingCache()),
     "a bank times out": lambda: _transfer(bank=banks.ImpatientBank),
     "everybody in doubt": lambda: _transfer(bank=banks.AgreeingBank),
     "money in flight": lambda: {"nodes": cp.bank(), "messages": "fifo", "always": {"adds up": cp.in_full(300)}},

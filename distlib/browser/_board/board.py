@@ -50,7 +50,7 @@ class Board(Game):
 
     def __init__(self, nodes: Mapping[str, Node[Any, Any]], display: Display | None = None, **options: Any) -> None:
         self.display = display or Display()
-        super().__init__(nodes, **options)
+        super().__init__(self.display.with_ghost_fields(nodes), **options)
         self._with_history(lambda: self._go_to(""))
 
     def _begin(self) -> None:

@@ -11,7 +11,7 @@ Label(text='Vote', tone='calm', detail='transfer: t1, answer: yes')
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import fields, is_dataclass
 from typing import Any, NamedTuple
 
@@ -140,6 +140,10 @@ class Display:
     """The headline for a protocol that nobody can break, such as "Saved by the lease"."""
     top: Sequence[str] = ()
     """The nodes in the upper row. By default, it holds the first half of the nodes."""
+
+    def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return the nodes to play with. They must behave as the given ones do, but may record more for the display."""
+        return nodes
 
     def name(self, name: str) -> str:
         """Return the name on a node's card."""

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Mapping
+from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar
 
@@ -11,6 +12,7 @@ from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
 site: Any = import_module("distlib.caching.fault_tolerance.protocol")
+_chapter: Any = import_module("distlib.caching.fault_tolerance")
 
 _SETTING = (
     "Ann and Bob want the football score, but the cache is empty. The first fan to ask gets a lock and goes to the "
@@ -63,6 +65,30 @@ def _grants(step: Happening, fan: str) -> bool:
     return not _holder(step.before) and _holder(step.after) == fan
 
 
+@dataclass(frozen=True)
+class _TrackedLease(site.LeasingCache):  # type: ignore[misc]
+    """A leasing cache for one page, with a ghost field: the board shows `holder`, but no handler depends on it."""
+
+    holder: str = ""
+
+    def on_get(self, reader: str, page: str) -> Any:
+        return self._track(reader, *super().on_get(reader, page))
+
+    def on_fill(self, reader: str, page: str) -> Any:
+        return self._track("", *super().on_fill(reader, page))
+
+    def on_timer(self, page: str) -> Any:
+        return self._track("", *super().on_timer(page))
+
+    def _track(self, holder: str, node: Any, effects: Any) -> Any:
+        """Return a handler's result, with a new holder if the handler has granted or released the lease."""
+        return node if node.leases == self.leases else replace(node, holder=holder), effects
+
+
+class _TrackedLock(_TrackedLease, _chapter.LockingCache):  # type: ignore[misc]
+    """A cache whose lock never expires, with the same ghost field."""
+
+
 class Scores(Story):
     """Two fans, the cache whose lock they compete for, and the database."""
 
@@ -81,6 +107,12 @@ class Scores(Story):
     lock_button = ""
     when_time_passes = ""
     when_stuck = "Ann left with the lock, so Bob will wait forever."
+
+    def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Replace the chapter's cache with one that records who holds its lock."""
+        cache = nodes.get("cache")
+        kind = {site.LeasingCache: _TrackedLease, _chapter.LockingCache: _TrackedLock}.get(type(cache))
+        return {**nodes, "cache": kind(**vars(cache))} if kind else nodes
 
     def holder(self, world: World) -> str:
         """Return the fan who has the lock, or an empty string if it is free."""
