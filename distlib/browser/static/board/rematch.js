@@ -115,7 +115,7 @@
         todo: job && this.todo(),
         tools: [
           button("back", options.back.go, { symbol: "previous" }, options.back.label),
-          button("reset", () => this.start(), { symbol: "reset", isOff: !frame }, text("startOver")),
+          button("reset", () => (this.queue = this.queue.then(() => this.start())), { symbol: "reset", isOff: !frame }, text("startOver")),
         ],
       });
       view.root.setAttribute("aria-busy", false);

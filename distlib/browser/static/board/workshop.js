@@ -40,11 +40,6 @@
       this.changes = game.level.changes.map((change) => ({ ...change, level: null, isPlayed: false }));
       this.chosen = null;
       this.host = el("");
-      this.host.addEventListener("boardwon", (event) => {
-        event.stopPropagation(); // the page keeps track of first rounds only
-        this.chosen.isPlayed = true;
-        this.chosen.harm = event.detail.harm;
-      });
       for (const part of ["brief", "changes", "bench", "note", "tools"]) this[`${part}Part`] = el(`.${part}`);
       this.notePart.role = "status";
       this.root = el(".workshop", {}, this.briefPart, this.changesPart, this.benchPart, this.notePart, this.toolsPart);
@@ -121,7 +116,13 @@
 
     /* Open the chosen change on a board of its own. */
     begin() {
-      const { chosen, words, host } = this;
+      const { chosen, words } = this;
+      const place = el("");
+      place.addEventListener("boardwon", (event) => {
+        event.stopPropagation(); // the page keeps track of first rounds only
+        Object.assign(chosen, { isPlayed: true, harm: event.detail.harm });
+      });
+      this.host.replaceChildren(place);
       const back = { label: text(words.back), go: () => this.show() };
       const isLast = this.open.every((other) => other === chosen);
       const { level } = chosen;
@@ -129,10 +130,10 @@
       const another = level.rematch ? words.others : words.another;
       const exits = { onward: { ...back, label: text(isLast ? "finishRound" : another) }, aside: this.onward };
       const { view } = level.rematch
-        ? dsBoard.rematch(host, level, { ...exits, back, headline: words.headline })
-        : dsBoard.play(host, level, { ...exits, back, isPuzzle: true, par: level.search.distance });
+        ? dsBoard.rematch(place, level, { ...exits, back, headline: words.headline })
+        : dsBoard.play(place, level, { ...exits, back, isPuzzle: true, par: level.search.distance });
       view.bringIntoView();
-      host.querySelector(".db-pointed, button.db-letter, .db-card button")?.focus({ preventScroll: true });
+      place.querySelector(".db-pointed, button.db-letter, .db-card button")?.focus({ preventScroll: true });
     }
 
     card(change, place) {
