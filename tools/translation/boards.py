@@ -18,6 +18,8 @@ from tools.translation.segments import Finder, hints
 
 GAMES, MOVES = 12, 14
 """How much of each puzzle is played. Visiting every scene would take half a minute."""
+_MOVE_KEY = re.compile(r"deliver \w+>|\w+\(sender ")
+"""Matches the key of a scripted move, or the message that such a key names."""
 
 
 def missing(known: Iterable[str], puzzles: Iterable[str]) -> list[str]:
@@ -63,7 +65,8 @@ def _played(board: Board) -> Iterator[Json]:
 
 def _in_displays() -> Iterator[str]:
     """Yield the sentences and the templates in the displays' source. Other strings there are mostly keys."""
-    for module in (
-        path for package in (displays, changes) for path in sorted(Path(package.__file__).parent.glob("*.py"))
-    ):
-        yield from (text for text in hints(module) if re.match("[A-Z]", text) or FIELD.search(text))
+    modules = (path for package in (displays, changes) for path in sorted(Path(package.__file__).parent.glob("*.py")))
+    for module in modules:
+        if module.name != "change.py":  # Its messages are for developers.
+            texts = (text for text in hints(module) if not _MOVE_KEY.match(text))
+            yield from (text for text in texts if re.match("[A-Z]", text) or FIELD.search(text))
