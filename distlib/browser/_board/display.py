@@ -43,13 +43,14 @@ class Entry(NamedTuple):
 
     Boxes with the same `shade` have the same colour, and `tag` is a small caption such as a term number. A box is
     filled if it `is_firm` (committed, say), and has a dashed outline otherwise. A negative `shade` leaves
-    only the text.
+    only the text. A `symbol` names an icon in `static/board/dom.js`, which turns the box into a large picture.
     """
 
     text: str
     tag: str = ""
     shade: int = 0
     is_firm: bool = True
+    symbol: str = ""
 
 
 class Token(NamedTuple):

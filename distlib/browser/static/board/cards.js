@@ -12,10 +12,10 @@
   const store = (kind, ...content) => [el("span.caption", {}, icon(kind), text(kind)), el("span.content", {}, content)];
   const blank = (key) => el("span.blank", {}, text(key));
   const field = ({ caption, value }) => el("span.field", {}, caption && el("span.blank", {}, caption, " "), value);
-  const entry = ({ text: words, tag, shade, is_firm: isFirm }) =>
+  const entry = ({ text: words, tag, shade, is_firm: isFirm, symbol }) =>
     shade < 0
       ? el("span.blank", {}, words)
-      : el(isFirm ? "span.entry.firm" : "span.entry", { "data-hue": shade % SHADES }, tag && el("span.tag", {}, tag), words);
+      : el(isFirm ? "span.entry.firm" : "span.entry", { "data-hue": shade % SHADES }, tag && el("span.tag", {}, tag), isIcon(symbol) && icon(symbol), words);
 
   dsBoard.Card = class {
     constructor(name, hue) {
