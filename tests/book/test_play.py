@@ -146,7 +146,7 @@ def test_an_experiment_is_ticked_off_with_its_finding_and_stays_so_after_a_reloa
     expect(board.locator(".db-result")).to_have_text("Bonus 3!")
     experiment = DISPLAYS["a shop and its warehouse"].experiments[2]
     expect(board.locator(".db-experiment.db-tried")).to_contain_text(experiment.finding)
-    expect(board.locator(".db-experiment").nth(1)).to_contain_text("Next run")  # the bike can't ship now
+    expect(board.locator(".db-experiment").nth(1)).to_contain_text("After starting over")  # the bike can't ship now
     press(board, "reset")
     expect(board.locator(".db-result, .db-late")).to_have_count(0)
     page.reload()

@@ -97,8 +97,7 @@ def test_a_win_in_the_second_round_neither_solves_the_first_nor_disturbs_it(page
     board.get_by_role("button", name="Round 2").click()
     board.get_by_role("button", name="Grow to five voters").click()
     board.get_by_role("button", name="Break it yourself").click()
-    for server, vote in (("Ann", "Ann"), ("Bob", "Bob")):
-        board.get_by_role("button", name=f"To {server}: “Pay {vote}”").click()
+    press(board, "send liar>a", "send liar>b")
     press(board, *(f"deliver {link}" for link in ("liar>a", "liar>b", "a>c", "b>d", "c>a", "d>b")))
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")
     assert not page.locator(".solved").count()

@@ -65,7 +65,7 @@ def _played(board: Board) -> Iterator[Json]:
 
 def _in_displays() -> Iterator[str]:
     """Yield the sentences and the templates in the displays' source. Other strings there are mostly keys."""
-    modules = (path for package in (displays, changes) for path in sorted(Path(package.__file__).parent.glob("*.py")))
+    modules = (path for package in (displays, changes) for path in sorted(Path(*package.__path__).glob("*.py")))
     for module in modules:
         if module.name != "change.py":  # Its messages are for developers.
             texts = (text for text in hints(module) if not _MOVE_KEY.match(text))

@@ -147,7 +147,7 @@ _DEAF_BANK = (
         so_far="Both banks have voted yes. The coordinator has Bob’s vote, and Alice’s is still in flight.",
         why=(
             "A forgetful bank may vote yes again, but the coordinator remembers the abort, so no money moves. A "
-            "bank that cancels on its own, before voting, must still keep a record."
+            "bank that cancels on its own must still keep a record, since nobody else has one."
         ),
         display=Payment(),
         arguments={"nodes": chapter.banks(2, bank=_ForgetfulBank)},

@@ -177,7 +177,7 @@ class _Crowd(Liar):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Plea):
-            return Label(f"Back {OWNERS[message.value]}!", "wait")
+            return Label(f"Vote for {OWNERS[message.value]}?", "wait")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -223,8 +223,11 @@ class _FiveVoters(_Crowd):
         node = world.nodes[name]
         if not isinstance(node, Voter):
             return None
-        backers = [Entry(VOTERS[voter], "vote", "ab".index(name)) for voter, _ in sorted(node.votes)]
-        return [*backers, *[Entry("?", "vote", 2, is_firm=False)] * (node.quorum - len(backers))]
+        votes = [Entry(OWNERS[value], f"{VOTERS[voter]} says", "ab".index(name)) for voter, value in sorted(node.votes)]
+        return [*votes, *[Entry("?", shade=2, is_firm=False)] * (node.quorum - len(votes))]
+
+    def offer(self, source: str, target: str, message: Any) -> str:
+        return f"Flatter {VOTERS[target]}" if source == "liar" else ""
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)

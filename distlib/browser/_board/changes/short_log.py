@@ -261,7 +261,7 @@ _SHORT_LOG = (
         hint="Once the abort has been erased, how would the coordinator recognize Alice’s request, or an old yes?",
         why=(
             "With the abort erased, a duplicate request looked new, and two stale yes votes committed it. Tidying "
-            "up is safe only if each attempt at a payment has its own ID."
+            "up is safe only if a retry, and every message about it, carries a new ID."
         ),
         display=_Tidy(),
         arguments={
@@ -289,7 +289,7 @@ _SHORT_LOG = (
             Move("timer coordinator", "It aborts, in memory only. Its disk just says “started”."),
             Move("crash coordinator", "Your old trick: the crash erases the abort."),
             Move("start coordinator", "It finds “started” but no “commit”, so it counts the payment as aborted."),
-            Move("deliver customer", "This time it recognizes the duplicate, and ignores it."),
+            Move("deliver customer", "This time it recognizes the duplicate."),
             Move("deliver p1>coordinator Vote", "There’s no second vote, so this stale yes counts for nothing."),
             Move("deliver coordinator>p1 Decision", "It cancels its half."),
             Move("deliver coordinator>p2 Decision", "Both banks have cancelled, and the abort never touched the disk."),

@@ -301,7 +301,7 @@ class Leased(Scores):
     """The story of a lock that does expire."""
 
     title = "A page for two, for a while"
-    story = _SETTING + "This lock is a lease: it has a time limit, and you decide when the time is up."
+    story = _SETTING + "This lock is a lease: you can delay its expiry, but not prevent it."
     experiments = (
         Experiment(
             "Get Ann the lock, and make her walk off with it.",
@@ -315,7 +315,7 @@ class Leased(Scores):
             is_blocked=True,
         ),
         Experiment(
-            "Use “Resend” to win Ann a second lease after she has left.",
+            "Ann has left. Can you get her a second lease anyway?",
             "A duplicate won Ann a new lease. Will this one last?",
             lambda step: _has_expired("Ann", step.before) and _has_ann_walked_off(step.after),
         ),

@@ -7,6 +7,7 @@
   const GAP = 10; // between two envelopes
   const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
   const MOST_ABREAST = 3;
+  const MOST_ROOMY = 4; // more envelopes than this would fill a narrow stage, so they are flattened even if they fit
   const NARROW_PIXELS = 600; // as in board.css
 
   const overlap = (one, other, margin) =>
@@ -67,11 +68,15 @@
     lanes(area) {
       const cards = this.cast.ids.map((id) => ({ id, ...this.box(this.cardOf(id)) }));
       const lanes = new Map();
+      const sideOf = ({ y }) => Math.sign(y - area.y);
+      const isBusy = (card) => sideOf(card) > 0 || this.receivers.has(card.id); // an upper card that gets no mail needs no lane
+      const hasOneHub = cards.filter((card) => sideOf(card) < 0 && isBusy(card)).length === 1;
       for (const envelope of this.order.map((id) => this.envelopes.get(id)).filter(Boolean)) {
-        const card = cards.find(({ id }) => id === envelope.message.to);
-        const side = Math.sign(card.y - area.y);
-        const neighbours = cards.filter(({ x, y }) => Math.sign(y - area.y) === side && Math.abs(x - card.x) > 1);
-        const isBusy = ({ id }) => side > 0 || this.receivers.has(id); // an upper card that gets no mail needs no lane
+        const [sender, receiver] = [envelope.message.from, envelope.message.to].map((name) => cards.find(({ id }) => id === name));
+        const side = sideOf(receiver);
+        // On a narrow stage, the mail for a single upper card waits above its sender, so that it uses every column.
+        const card = side < 0 && hasOneHub && this.width < NARROW_PIXELS && sideOf(sender) > 0 ? sender : receiver;
+        const neighbours = cards.filter((other) => sideOf(other) === sideOf(card) && Math.abs(other.x - card.x) > 1);
         const borders = neighbours.filter(isBusy).map(({ x }) => (x + card.x) / 2);
         const left = Math.max(area.x - (area.width + GAP) / 2, ...borders.filter((x) => x < card.x));
         const right = Math.min(area.x + (area.width + GAP) / 2, ...borders.filter((x) => x > card.x));
@@ -153,6 +158,7 @@
       network.classList.toggle("db-narrow", this.width < NARROW_PIXELS);
       network.style.minHeight = "";
       if (!envelopes.size || !network.offsetWidth) return this.wires.replaceChildren();
+      if (this.width < NARROW_PIXELS && envelopes.size > MOST_ROOMY) network.classList.add("db-crowded");
       let slots = this.plan(obstacle);
       if (!slots) network.classList.add("db-crowded");
       for (let tries = 0; !slots && tries < 200; tries++) {

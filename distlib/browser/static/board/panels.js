@@ -119,7 +119,7 @@
     const price = level.hint && !game.wasNudged ? "freeHint" : "costlyHint";
     const hintWord = options.isPuzzle && !game.wasGuided ? price : "hint";
     // While it is too early for a verdict, the button looks disabled, but a press still explains why.
-    const declare = offer(game, "declare", () => isOver || game.declare(), { symbol: "shield", isOff: isOver || game.needsAttempt }, text("nobodyCan"));
+    const declare = offer(game, "declare", () => isOver || game.declare(), { symbol: game.needsAttempt ? "lock" : "shield", isOff: isOver || game.needsAttempt }, text("nobodyCan"));
     const mayResend = run.resendable(game.advice?.resent).length > 0;
     return [
       back,
@@ -225,6 +225,7 @@
     const step = isStep && [el("span.step", {}, text("stepTaken", { count: run.length })), " "];
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
     const closing = el(".opening", {}, el(".remark", {}, text(game.proof ? "settling" : "aftermath")), skip);
+    if (game.proof) return closing; // a recovery is too quick for a caption on each step
     return [
       el(".said", {}, step, view.cast.narrate(now, !now.isAftermath)),
       effects.length > 0 && view.cast.list(effects, done ?? Infinity),

@@ -4,7 +4,7 @@
   const { say, text, sleep, isStill, View, Run, Adviser, Experiments, playFrames } = dsBoard;
   const PATIENCE_MILLISECONDS = 900;
   const AFTERMATH_MILLISECONDS = 1700;
-  const SETTLING_MILLISECONDS = 1500;
+  const SETTLING_MILLISECONDS = 500;
   const SPEED_UP = 0.8; // each step of a recovery is shorter than the last, so that a long one doesn't drag
   const MOST_SETTLING_STEPS = 40;
   const MOVES_BEFORE_VERDICT = 8; // unless an experiment has been done, or a run has been played out
@@ -252,7 +252,7 @@
 
     report() {
       this.awaitsApplause = true;
-      const detail = { isSolved: !this.wasGuided, run: this.steps, harm: this.won?.harm };
+      const detail = { isSolved: !this.wasGuided, run: this.steps };
       this.place.dispatchEvent(new CustomEvent("boardwon", { bubbles: true, detail }));
     }
 
@@ -504,6 +504,7 @@
    * onward         a button {label, go} to offer after a win
    * aside          a second such button
    * load           takes the number of a change, and returns a promise of its level; this enables the second round
+   * secondRound    a name for that round instead of the usual one
    * sequel         a button that replaces `onward` in the second round, once the change that holds has been played
    * isSolved       whether the second round is open from the start
    * par            the length of the shortest win, if the player is to be told that there is one

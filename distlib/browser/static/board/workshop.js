@@ -46,7 +46,7 @@
     }
 
     get invitation() {
-      return text(this.words.title);
+      return this.game.options.secondRound ?? text(this.words.title);
     }
 
     get open() {
@@ -120,7 +120,7 @@
       const place = el("");
       place.addEventListener("boardwon", (event) => {
         event.stopPropagation(); // the page keeps track of first rounds only
-        Object.assign(chosen, { isPlayed: true, harm: event.detail.harm });
+        chosen.isPlayed = true;
       });
       this.host.replaceChildren(place);
       const back = { label: text(words.back), go: () => this.show() };
@@ -137,9 +137,9 @@
     }
 
     card(change, place) {
-      const { title, text: rule, symbol, level, harm } = change;
+      const { title, text: rule, symbol, level, isPlayed } = change;
       const tone = level && (level.rematch ? "good" : "bad");
-      const result = level && (level.rematch ? text("holds") : harm ? [icon("check"), harm] : text("breakable"));
+      const result = level && (level.rematch ? text("holds") : text(isPlayed ? "youBrokeIt" : "breakable"));
       const attributes = { type: "button", "data-do": `change ${place}`, "data-hue": place, "aria-pressed": change === this.chosen };
       return el(
         "button.change",
