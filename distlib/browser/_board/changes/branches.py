@@ -7,8 +7,8 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.branches import Branches, adds_up, money_in_flight, snapshot
+from distlib.browser._board.display import Happening, Stake
+from distlib.browser._board.displays.branches import Branches, adds_up, has_counted_payment, money_in_flight, snapshot
 from distlib.node import World
 
 checkpointing: Any = import_module("distlib.fault_tolerance.checkpointing")
@@ -36,8 +36,7 @@ class _Reordered(_Sabotaged):
         node: Any = step.before.nodes[step.name]
         match step.subject:
             case snapshot.Money(amount=amount):
-                payer: Any = step.before.nodes[str(step.source)]
-                is_counted_by_payer = payer.recorded == payer.balance + amount
+                is_counted_by_payer = has_counted_payment(step.before.nodes[str(step.source)])
                 is_counted_by_payee = node.recorded is None or step.source in node.awaiting_marker
                 if is_counted_by_payer and is_counted_by_payee:
                     return f"The ${amount} overtook “Counted”! Leeds has counted it, and York will count it too."
@@ -53,19 +52,18 @@ class _Reordered(_Sabotaged):
 class _Greedy(_Sabotaged):
     """Shows branches that never stop recording incoming payments."""
 
-    def status(self, name: str, world: World) -> Label:
+    def is_catching(self, name: str, world: World) -> bool:
         node: Any = world.nodes[name]
-        is_catching = node.recorded is not None and name != "a"  # no branch pays Leeds
-        return Label("catching payments", "wait") if is_catching else super().status(name, world)
+        return node.recorded is not None and name != "a"  # no branch pays Leeds
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
         match step.subject:
             case snapshot.Money(amount=amount) if node.recorded is not None and step.source not in node.awaiting_marker:
                 return f"It adds the ${amount} to its count, although the payer has counted it already!"
-            case snapshot.Marker() if node.recorded is None:
+            case snapshot.Marker() if node.recorded is None and not self.harm(step.after):
                 return f"It counts its ${node.balance}, and will catch every payment from now on."
-            case snapshot.Marker():
+            case snapshot.Marker() if node.recorded is not None:
                 return "It has counted already, so this changes nothing."
         return super().explain(step)
 
@@ -87,7 +85,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             display=Branches(),
             arguments={"nodes": {name: replace(node, looks=0.0) for name, node in _NODES.items()}},
             rematch=(
-                Move("timer b c", "The $20 leaves, and Sid rubs his hands."),
+                Move("timer b c", "York pays Hull, so for now the $20 is in neither branch."),
                 Move("timer c look", "Hull counts its own $100, without the $20."),
                 Move("timer a look", "Leeds hasn’t heard from Hull, so there are now two rival counts."),
                 Move("deliver a>b Marker", "York joins Leeds’s count with $80. Neither count has the $20!"),
@@ -100,8 +98,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="link",
             rule="A message may overtake an earlier one on the same link. Every message still arrives, exactly once.",
             why=(
-                "The $10 and Leeds’s “Counted” swapped places, so the money was counted twice or not at all. “Counted” "
-                "separates earlier payments from later ones only if links deliver in order (FIFO)."
+                "The $10 and Leeds’s “Counted” swapped places, so York misjudged whether Leeds had counted it. "
+                "“Counted” separates earlier payments from later ones only on in-order (FIFO) links."
             ),
             hint="What if a payment and its payer’s “Counted” swap places?",
             display=_Reordered(),

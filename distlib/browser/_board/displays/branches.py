@@ -12,9 +12,17 @@ from distlib.node import World
 
 snapshot: Any = import_module("distlib.fault_tolerance.checkpointing.protocol")
 
+_OPENING = 100
 _TOTAL = 300
 _PAYERS = {"b": "a", "c": "b"}
 """Each payee's only payer. Only that payer's marker stops the payee from recording in-flight payments."""
+_ERRORS = {
+    -10: "Neither Leeds nor York counted the $10.",
+    10: "Leeds and York both counted the same $10.",
+    20: "York and Hull both counted the same $20.",
+    30: "Leeds and York both counted the $10, and York and Hull both counted the $20.",
+}
+"""What went wrong in a sabotaged audit, by the size of its error."""
 
 
 def _uncounted(world: World) -> list[str]:
@@ -22,9 +30,19 @@ def _uncounted(world: World) -> list[str]:
     return [name for name, node in world.nodes.items() if getattr(node, "recorded", None) is None]
 
 
+def _payments(world: World) -> list[tuple[str, int]]:
+    """Return the payer and the amount of each payment in flight."""
+    return [(payer, message.amount) for payer, _, message in world.in_flight if isinstance(message, snapshot.Money)]
+
+
+def has_counted_payment(payer: Any) -> bool:
+    """Return whether a branch counted its cash before it paid. Paying always takes it below its opening balance."""
+    return payer.recorded is not None and payer.recorded >= _OPENING
+
+
 def money_in_flight(world: World) -> int:
     """Return the amount of money in flight."""
-    return sum(message.amount for _, _, message in world.in_flight if isinstance(message, snapshot.Money))
+    return sum(amount for _, amount in _payments(world))
 
 
 def _has_result(world: World) -> bool:
@@ -45,12 +63,12 @@ def _is_late_money(step: Happening, *, is_caught: bool) -> bool:
 
 
 class Branches(Story):
-    """The result is shown as soon as it is known, so that the player needn't deliver markers that change nothing."""
+    """The audit ends once no branch can catch a payment, so the player needn't deliver the remaining markers."""
 
     title = "Money in flight"
     story = (
-        "Sid will pocket any money that the bank’s audit misses. Each branch counts its cash and tells the others: "
-        "“Counted”. A branch also counts payments that arrive before the payer’s “Counted”."
+        "The bank is auditing its $300. Each branch counts its cash, tells the others “Counted”, and adds any payment "
+        "that arrives before the payer’s “Counted”. Each link delivers its messages in order."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
     normal = "York’s $20 is in flight during the count, and Hull catches it."
@@ -61,15 +79,15 @@ class Branches(Story):
             lambda step: _uncounted(step.before) and not _uncounted(step.after),
         ),
         Experiment(
-            "Have York pay. Hold the $20 back until Hull has counted.",
-            "The $20 beat York’s “Counted”, so Hull adds it to its count.",
-            lambda step: step.name == "c" and _is_late_money(step, is_caught=True),
+            "Try to hide a payment from both its payer and its payee.",
+            "Caught! The payer’s “Counted” can’t overtake the money, so the payee adds it.",
+            lambda step: _is_late_money(step, is_caught=True),
             is_blocked=True,
         ),
         Experiment(
-            "Have Leeds count first and then pay. Deliver the $10.",
-            "The $10 can’t overtake “Counted”, so only Leeds counts it.",
-            lambda step: step.name == "b" and _is_late_money(step, is_caught=False),
+            "Try to get the same payment counted by two branches.",
+            "The money can’t overtake the payer’s “Counted”, so only the payer counts it.",
+            lambda step: _is_late_money(step, is_caught=False),
             is_blocked=True,
         ),
     )
@@ -78,7 +96,7 @@ class Branches(Story):
         "“Counted” is a marker: it separates the payments a branch made before counting from those it made afterwards. "
         "Each link delivers in order, so every dollar is counted once. This is the Chandy–Lamport snapshot."
     )
-    triumph = "Nothing for Sid"
+    triumph = "Every dollar counted once"
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
     symbols: ClassVar = dict.fromkeys(names, "bank")
     timers: ClassVar = {"look": "Start the count", ("b", 10): "Pay York $10", ("c", 20): "Pay Hull $20"}
@@ -91,14 +109,18 @@ class Branches(Story):
         "deliver b>c Marker",
     )
 
+    def is_catching(self, name: str, world: World) -> bool:
+        """Return whether a branch has counted its cash and would still add an incoming payment."""
+        node: Any = world.nodes[name]
+        return _PAYERS.get(name) in node.awaiting_marker
+
     def status(self, name: str, world: World) -> Label:
         """Return whether a branch has counted, and whether it may still catch a payment."""
-        node: Any = world.nodes[name]
-        if node.recorded is None:
+        if name in _uncounted(world):
             return Label("hasn’t counted")
-        if _PAYERS.get(name) in node.awaiting_marker:
+        if self.is_catching(name, world) and not self.harm(world):
             return Label("catching payments", "wait")
-        return Label("count is final", "good")
+        return Label("count is final" if name in _PAYERS else "final: nobody pays it", "good")
 
     def figure(self, name: str, world: World) -> str:
         """Return a branch's cash."""
@@ -131,6 +153,10 @@ class Branches(Story):
                 return f"Caught in flight! The ${amount} beat {sender}’s “Counted”, so it goes into the count."
             case snapshot.Money(amount=amount):
                 return f"The ${amount} came after “Counted”, so it is already in {sender}’s count."
+            case snapshot.Marker() if node.recorded is None and self.harm(step.after):
+                return f"It counts its ${node.balance}, which completes the audit."
+            case snapshot.Marker() | "look" if node.recorded is None and not payer:
+                return f"It counts ${node.balance} and tells the others. No branch pays Leeds, so its count is final."
             case snapshot.Marker() | "look" if node.recorded is None and payer and payer != step.source:
                 return (
                     f"It counts ${node.balance}, and will catch any payment that beats {self.name(payer)}’s “Counted”."
@@ -150,30 +176,30 @@ class Branches(Story):
     def stake(self, world: World) -> Stake:
         """Return the count so far, beside the real total."""
         found = snapshot.adds_up(world)
-        figures = [
-            ("Real total", f"${_TOTAL}"),
-            ("Audit finds" if _has_result(world) else "Counted so far", f"${found}"),
-        ]
+        waiting = [self.name(name) for name in _uncounted(world)]
+        catching = [self.name(name) for name in self.names if self.is_catching(name, world)]
+        is_final = bool(self.harm(world)) or not (waiting or catching)
+        figures = [("Real total", f"${_TOTAL}"), ("Audit finds" if is_final else "Counted so far", f"${found}")]
         coins = [Token("$", is_missing=dollars > found) for dollars in range(20, _TOTAL + 1, 20)]
         coins += [Token("$", is_extra=True) for _ in range(_TOTAL, found, 20)]
-        waiting = [self.name(name) for name in _uncounted(world)]
         if self.harm(world):
-            note = "The audit missed a payment." if found < _TOTAL else "The audit counted a payment twice."
-            return Stake(note, "bad", figures, coins)
-        if _has_result(world):
-            return Stake("All three have counted: exactly $300. Nothing for Sid.", "good", figures, coins)
-        if moving := money_in_flight(world):
-            return Stake(f"${moving} is in flight, and Sid has his eye on it.", "wait", figures, coins)
+            return Stake(_ERRORS[found - _TOTAL], "bad", figures, coins)
+        if is_final and found == _TOTAL:
+            return Stake("The audit finds exactly $300, so every dollar was counted once.", "good", figures, coins)
+        if at_risk := sum(amount for payer, amount in _payments(world) if not has_counted_payment(world.nodes[payer])):
+            return Stake(f"${at_risk} is in flight, and no branch has counted it.", "wait", figures, coins)
         if len(waiting) == len(self.names):
-            return Stake("Sid is waiting for the count to start.", "good", figures, coins)
-        return Stake(f"{waiting[0]} hasn’t counted yet.", "wait", figures, coins)
+            return Stake("The branches hold $300, and the count hasn’t started.", "good", figures, coins)
+        if waiting:
+            return Stake(f"{waiting[0]} hasn’t counted yet.", "wait", figures, coins)
+        return Stake(f"All three have counted, but {catching[0]} is still catching payments.", "wait", figures, coins)
 
     def harm(self, world: World) -> str:
         """Return a headline that gives the audit's error."""
         if adds_up(world):
             return ""
         gap = _TOTAL - snapshot.adds_up(world)
-        return f"Sid pockets ${gap}" if gap > 0 else f"${-gap} out of thin air"
+        return f"${gap} vanished" if gap > 0 else f"${-gap} out of thin air"
 
 
 DISPLAYS: dict[str, Display] = {"money in flight": Branches()}
