@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.display import Happening, Label
+from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.photo import Photo
 from distlib.file_systems.gossip import deletion
 from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
@@ -65,9 +66,10 @@ def _photo_on_both(phone: type[Replica]) -> dict[str, Replica]:
 class _Versions(Photo):
     triumph = "Deleted for good"
 
-    def status(self, name: str, world: World) -> Label:
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
-        return Label(f"version {node.seen.get('a', 0)}", "wait" if node.data.value else "good")
+        (picture,) = super().entries(name, world)
+        return [picture._replace(text=f"version {node.seen.get('a', 0)}")]
 
     def message(self, message: Any) -> Label:
         return super().message(message)._replace(detail=f"version {message.seen.get('a', 0)}")

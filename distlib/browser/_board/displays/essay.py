@@ -236,13 +236,13 @@ class _SlowMove(_FullMove):
             lambda step: _old_copy_state(step.before) == sharding.SERVES != _old_copy_state(step.after),
         ),
         Experiment(
-            "Get “Save essay” to the old server just after it sends the file.",
+            "Try to get Ann’s save left behind when the file moves.",
             "The old server’s copy is frozen, so it refuses the save.",
             lambda step: _is_save_at_old_server(step, sharding.STOPPED),
             is_blocked=True,
         ),
         Experiment(
-            "Move a blank file, save the essay, then deliver “Blank file” again.",
+            "Try to overwrite the saved essay with something older.",
             "The new server spots the duplicate, and keeps the essay.",
             lambda step: _brings_blank_file(step) and "s2" in disks_with_essay(step.before),
             is_blocked=True,
@@ -267,9 +267,9 @@ class _SlowMove(_FullMove):
         if holders[1:]:
             return "Two disks have it, but one is due to be wiped.", "wait"
         if was_blank and not holders:
-            return "The file left blank, but Ann hasn’t seen “Saved”.", "wait"
+            return "The old server sent a blank file.", "wait"
         if was_blank and client.found is None:
-            return "The new disk has it, but “Blank file” can be resent.", "wait"
+            return "The file arrived blank, but now it holds the essay.", "good"
         return super().outlook(world)
 
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.file_systems.gossip.protocol import stays_deleted
 from distlib.node import World
@@ -21,6 +21,10 @@ def _has_tombstone(world: World) -> bool:
     """Return whether the phone holds a tombstone."""
     phone: Any = world.nodes["a"]
     return bool(phone.data.time) and not phone.data.value
+
+
+def _reaches_laptop(step: Happening) -> bool:
+    return _has_photo("b", step.after) and not _has_photo("b", step.before)
 
 
 def _bounces(step: Happening) -> bool:
@@ -46,18 +50,18 @@ class Photo(Story):
         Experiment(
             "Take a photo, and get it onto the laptop.",
             "The laptop has its own copy now, and sends it whenever it syncs.",
-            lambda step: _has_photo("b", step.after) and not _has_photo("b", step.before),
+            _reaches_laptop,
         ),
         Experiment(
-            "With a copy on the laptop, delete the photo and try to sync it back.",
+            "Make the phone refuse Ann’s own photo.",
             "The tombstone is newer than the photo, so the phone refuses the copy.",
             _bounces,
             is_blocked=True,
         ),
         Experiment(
-            "Get the phone to forget that Ann deleted the photo.",
-            "The tombstone is gone, and the laptop never even saw it.",
-            lambda step: _has_tombstone(step.before) and not _has_tombstone(step.after),
+            "Get the laptop to save a photo that Ann has already deleted.",
+            "Deleting the photo does nothing to a copy that is in flight.",
+            lambda step: _reaches_laptop(step) and not _has_photo("a", step.before),
         ),
     )
     hint = "Without its tombstone, how would the phone tell a deleted photo from a new one?"
@@ -85,12 +89,14 @@ class Photo(Story):
             return Label("keeps the photo out", "good")
         return Label("no photo, no tombstone" if name == "a" else "no photo")
 
-    def figure(self, name: str, world: World) -> str:
-        """Return what a device holds."""
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        """Return a picture of what a device holds."""
         node: Any = world.nodes[name]
         if node.data.value:
-            return "party.jpg"
-        return "Tombstone" if node.data.time else ""
+            return [Entry("party.jpg", shade=1, symbol="photo")]
+        if node.data.time:
+            return [Entry("Tombstone", symbol="tombstone")]
+        return [Entry("No photo", is_firm=False, symbol="photo")]
 
     def disk(self, name: str, saved: Any) -> str:
         """Leave the disk off every card."""
