@@ -31,7 +31,7 @@ book.levels = {};
       aside: chapter && { label: "Read the chapter", go: () => chapter.click() },
     };
     if (name === hasty) return { ...exits, opensNormally: true, showsDeadEnds: true, sequel: { label: "Stress-test it", go } };
-    return { ...exits, isPuzzle: true, secondRound: "Finale: sabotage it" };
+    return { ...exits, isPuzzle: true, isSolved: Boolean(book.store.get(SOLVED + name)), secondRound: "Finale: sabotage it" };
   };
 
   /* A solved puzzle leads to the next unsolved one, and to the chapter that its explanation links to. */

@@ -128,7 +128,9 @@
       const { level } = chosen;
       chosen.isPlayed ||= Boolean(level.rematch);
       const another = level.rematch ? words.others : words.another;
-      const exits = { onward: { ...back, label: text(isLast ? "finishRound" : another) }, aside: this.onward };
+      const again = { ...back, label: text(isLast ? "finishRound" : another) };
+      const { sequel } = this.game.options;
+      const exits = sequel && level.rematch && !isLast ? { onward: sequel, aside: again } : { onward: again, aside: this.onward };
       const { view } = level.rematch
         ? dsBoard.rematch(place, level, { ...exits, back, headline: words.headline })
         : dsBoard.play(place, level, { ...exits, back, isPuzzle: true, par: level.search.distance });
