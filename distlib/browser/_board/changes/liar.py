@@ -251,7 +251,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="Mal must tell both servers the same story. Must he stick to it?",
             why=(
                 "Mal’s stories matched for Ann and also for Bob, because each server vouched for whatever he said "
-                "last. Bracha’s broadcast echoes only the first value, and needs four nodes."
+                "last. Checking up on a liar takes at least four voters."
             ),
             so_far="Ann and Bob have voted for themselves. Mal’s buttons are waiting for you.",
             display=_Comparing(),

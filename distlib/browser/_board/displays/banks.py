@@ -183,7 +183,7 @@ class Banks(Display):
             if state == tpc.COMMITTED and not is_settled(other, world):
                 return f"Only {name} has committed."
             if state == tpc.IN_DOUBT and decision == tpc.ABORTED:
-                return f"{name} hasn’t heard “Abort”."
+                return f"{name} hasn’t cancelled yet."
             if state == other_state == tpc.IN_DOUBT:
                 return "Both banks are in doubt."
             if state == tpc.IN_DOUBT and not other_state:

@@ -301,7 +301,7 @@ class Leased(Scores):
     """The story of a lock that does expire."""
 
     title = "A page for two, for a while"
-    story = _SETTING + "This lock is a lease: you can delay its expiry, but not prevent it."
+    story = _SETTING + "This lock is a lease, which means that it has a time limit."
     experiments = (
         Experiment(
             "Get Ann the lock, and make her walk off with it.",

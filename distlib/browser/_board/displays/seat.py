@@ -32,9 +32,9 @@ class Seat(Story):
 
     title = "A promise in memory"
     story = (
-        "Ann and Bob both want the last seat, and his request (#2) outranks hers (#1). First, an app asks. The box "
-        "office’s “Seat is free” is a promise to ignore lower numbers. The app then books, relying on that promise. "
-        "Bookings go on disk, but promises stay in memory."
+        "Ann and Bob both want the last seat, and his request (#2) outranks hers (#1). Each app asks if the seat is "
+        "free, and then books it. The box office accepts any booking, unless it has promised the seat to a higher "
+        "number. Bookings go on disk, but promises stay in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
     normal = "When nothing fails, the promise to Bob keeps Ann’s booking out, and Bob gets the seat."

@@ -101,8 +101,8 @@
       if (this.view.isInSight) this.view.bringIntoView();
       this.view.celebrate();
       for (const [place, star] of this.view.note.querySelectorAll(".db-earned").entries()) {
-        const pop = { scale: [0, 1.6, 1], rotate: ["-90deg", "10deg", "0deg"] };
-        if (!isStill()) star.animate(pop, { duration: 450, delay: 400 * (place + 1), fill: "backwards" }).onfinish = () => place === 2 && this.view.celebrate();
+        const pop = { scale: [1, 1.8, 1], rotate: ["0deg", "20deg", "0deg"] };
+        if (!isStill()) star.animate(pop, { duration: 450, delay: 400 * (place + 1) }).onfinish = () => place === 2 && this.view.celebrate();
       }
       while (this.options.isPuzzle && this.won && !this.shortest && !this.waiting) {
         const { verdict, distance } = await this.run.source.advice("").catch(() => ({}));

@@ -176,7 +176,7 @@ dsBoard.WORDS = {
   engineer: "Now you are the engineer.",
   saboteur: "Now you are the saboteur.",
   pickPatch: "Only one of these patches works. Which would you ship?",
-  pickRule: "Two of these changes let you do some damage, and one is harmless. Pick one that you can exploit.",
+  pickRule: "Two of these changes let you break it or jam it forever, and one is harmless. Which will you exploit?",
   patches: "Patches",
   rules: "Changes",
   anotherPatch: "Try another patch",
