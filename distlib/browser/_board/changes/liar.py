@@ -223,7 +223,8 @@ class _FiveVoters(_Crowd):
         node = world.nodes[name]
         if not isinstance(node, Voter):
             return None
-        votes = [Entry(OWNERS[value], f"{VOTERS[voter]} says", "ab".index(name)) for voter, value in sorted(node.votes)]
+        cast = sorted((voter, str(value)) for voter, value in node.votes)
+        votes = [Entry(OWNERS[value], f"{VOTERS[voter]} says", "ab".index(name)) for voter, value in cast]
         return [*votes, *[Entry("?", shade=2, is_firm=False)] * (node.quorum - len(votes))]
 
     def offer(self, source: str, target: str, message: Any) -> str:
