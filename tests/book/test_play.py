@@ -215,7 +215,7 @@ def test_the_recovery_can_be_skipped(page: Page) -> None:
     press(board, "timer a look", "declare")
     # Timers are disabled after the click, so the recovery can end only if it doesn't pause again.
     board.locator("[data-do=skip]").evaluate("skip => { skip.click(); window.setTimeout = () => {}; }")
-    board.locator(".db-held").wait_for()
+    board.locator(".db-stamp .db-held").wait_for()
 
 
 def test_a_message_that_must_wait_for_an_earlier_one_says_so(page: Page) -> None:
