@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from functools import cache
+from functools import cache, partial
 
 import pytest
 
@@ -11,6 +11,7 @@ from distlib import explore
 from distlib.browser._board import cover, games, standalone
 from distlib.browser._board.changes.change import search
 from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.browser.game import Ahead
 from distlib.consistency.leader_election.protocol import all_done
 from distlib.fault_tolerance.checkpointing import protocol as snapshots
 from distlib.file_systems.sharding.protocol import cleaned_up, migration_complete
@@ -138,3 +139,9 @@ def test_the_search_counts_the_states_at_each_depth_and_stops_at_the_nearest_win
     found = search(games.board("a majority with a liar"))
     assert found["layers"][0] == 1
     assert len(found["layers"]) == found["distance"] + 1
+
+
+def test_a_search_that_is_cut_short_never_says_that_a_protocol_holds(monkeypatch):
+    monkeypatch.setattr("distlib.browser._board.changes.change.Ahead", partial(Ahead, max_states=10))
+    with pytest.raises(ValueError, match="gave up"):
+        search(games.board("a shop and its warehouse"))
