@@ -69,18 +69,18 @@ class _InstantDatabase(site.Database):  # type: ignore[misc]
 
 
 class _Selfish:
-    """Makes a reader keep the database's answer to itself."""
+    """A mixin that stops a reader from writing the database's answer to the cache."""
 
     def on_row(self: Any, database: str, page: str) -> Any:
         return self.on_hit(database) if self.state == "waiting" else (self, ())
 
 
 class _SelfishReader(_Selfish, site.Reader):  # type: ignore[misc]
-    """A reader that may time out, and never fills the cache."""
+    """A reader that may time out and never fills the cache."""
 
 
 class _SelfishStubbornReader(_Selfish, runs.StubbornReader):  # type: ignore[misc]
-    """A reader that keeps retrying, and never fills the cache."""
+    """A reader that keeps retrying and never fills the cache."""
 
 
 def _with_duplicates(cache: Any) -> dict[str, Any]:

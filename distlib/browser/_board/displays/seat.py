@@ -33,8 +33,8 @@ class Seat(Story):
     title = "A promise in memory"
     story = (
         "Ann and Bob both want the last seat, and his request (#2) outranks hers (#1). Each app asks if the seat is "
-        "free, and then books it. The box office accepts any booking, unless it has promised the seat to a higher "
-        "number. Bookings go on disk, but promises stay in memory."
+        "free, and then books it. The box office accepts any booking, unless it has promised the seat to a "
+        "higher-ranked request. Bookings go on disk, but promises stay in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
     normal = "When nothing fails, the promise to Bob keeps Ann’s booking out, and Bob gets the seat."
@@ -53,7 +53,7 @@ class Seat(Story):
         ),
         Experiment(
             "Get the seat booked, then crash the box office and restart it.",
-            "It rebuilds a promise from the booking. What if there is no booking yet?",
+            "The saved booking restores its promise. What if there is no booking yet?",
             lambda step: step.kind is Kind.START and step.name == "a1" and step.before.saved["a1"],
         ),
     )
