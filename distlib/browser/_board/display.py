@@ -91,16 +91,16 @@ class Happening(NamedTuple):
 
 
 class Experiment(NamedTuple):
-    """Something for the player to try, and the `finding` that replaces it once a step completes it.
+    """A feat that earns the player a medal, and teaches one of the protocol's rules.
 
-    An experiment `is_blocked` if the protocol copes with it. Every puzzle has both kinds, so that the results
-    don't reveal whether it can be broken.
+    At first the board shows only the `title`, which is a riddle. The player may ask for the `text`, which says what to
+    do. The `finding` appears once a step completes the experiment.
     """
 
+    title: str
     text: str
     finding: str
     is_done_by: Callable[[Happening], object]
-    is_blocked: bool = False
 
 
 def plain(value: object) -> str:
@@ -132,7 +132,7 @@ class Display:
     normal_moves: Sequence[str] = ()
     """The keys of that run's moves, such as "timer a look", if it needs a particular order."""
     experiments: Sequence[Experiment] = ()
-    """Three things to try, which the board calls bonus tasks, in an order that teaches the protocol's rules."""
+    """Three things to try, each of which earns a medal, from the easiest to the hardest."""
     hint: str = ""
     """A nudge that is shown before the board gives away any moves."""
     why: str = ""
