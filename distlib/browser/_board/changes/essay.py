@@ -107,9 +107,7 @@ class _AcknowledgedMove(_QuietMove):
     triumph = "The essay survives"
 
     def message(self, message: Any) -> Label:
-        return (
-            Label("Receipt", detail="got the file") if isinstance(message, sharding.Taken) else super().message(message)
-        )
+        return Label("Receipt") if isinstance(message, sharding.Taken) else super().message(message)
 
 
 class _ExpiringMove(_QuietMove):
@@ -136,9 +134,6 @@ class _SavingAhead(Essay):
             return Label("expects the file", "wait")
         return super().status(name, world)
 
-    def disk(self, name: str, saved: Any) -> str:
-        return "" if name == "directory" else super().disk(name, saved)  # Ann no longer asks it for the address
-
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         new_server: Any = world.nodes["s2"]
@@ -157,6 +152,12 @@ class _SavingAhead(Essay):
 
 class _Unfrozen(Essay):
     cause = "The new server got the blank file, and the essay was wiped with the old copy."
+
+    def outlook(self, world: World) -> tuple[str, str]:
+        files = [message for *_, message in world.in_flight if isinstance(message, sharding.Take)]
+        if disks_with_essay(world) == ("s1",) and not all(file.text for file in files):
+            return "The file left blank, and the essay stayed behind.", "wait"
+        return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
         match step.subject:
@@ -195,9 +196,6 @@ class _EarlyAddress(Essay):
         if name == "directory":
             return Label("points to new server" if node.has_started else "points to old server")
         return super().status(name, world)
-
-    def disk(self, name: str, saved: Any) -> str:
-        return "" if name == "directory" else super().disk(name, saved)  # its answers no longer come from its disk
 
 
 # The changes ----------------------------------------------------------------------------------------------------------

@@ -49,8 +49,6 @@ class _CountingWarehouse(outbox.Warehouse):  # type: ignore[misc]
 
 
 class _Counting(BikeShop):
-    goal = "Get Mia a second bike for free."
-
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "warehouse":
             return None
@@ -109,8 +107,6 @@ def _is_refunded(world: World) -> bool:
 
 
 class _Refunding(BikeShop):
-    goal = "Get Mia a bike that she doesn’t pay for."
-
     def timer(self, name: str, timer: Hashable) -> str:
         return "Time out: refund" if timer == "refund" else super().timer(name, timer)
 
@@ -133,6 +129,8 @@ class _Refunding(BikeShop):
                 return "It saves the order, tells the warehouse and starts the clock."
             case outbox.Deliver() if _is_refunded(step.before):
                 return "It knows nothing about the refund, so it ships the bike."
+            case outbox.Taken() if _is_refunded(step.before):
+                return "The confirmation is stale, but Mia’s phone believes it and stops retrying."
             case outbox.Delivered():
                 return "The warehouse has answered, so there will be no refund."
         return super().explain(step)
@@ -143,7 +141,9 @@ class _Refunding(BikeShop):
             return stake._replace(note="Mia has the bike and her money.")
         if _is_refunded(world):
             return stake._replace(note="Mia has her money back, and no bike. So far.", tone="wait")
-        return stake._replace(note="One bike, paid for. So far.") if parcels else stake
+        if parcels:
+            return stake._replace(note="One bike, paid for. So far.")
+        return stake._replace(note="Mia has paid. The clock is ticking.") if world.saved["shop"] else stake
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {

@@ -2,19 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
 sharding: Any = import_module("distlib.file_systems.sharding.protocol")
 
 _SETTING = (
-    "Ann is saving her essay and will read it back. A directory, which tracks where files live, is moving hers to a "
-    "new server. "
+    "Ann is saving her essay into a blank file. Meanwhile a directory, which tracks where files live, is moving that "
+    "file to a new server. "
 )
 _PLACES = {(): "no disk", ("s1",): "old disk", ("s2",): "new disk", ("s1", "s2"): "both"}
 
@@ -50,10 +50,23 @@ def _brings_blank_file(step: Happening) -> bool:
     return isinstance(step.subject, sharding.Take) and not step.subject.text
 
 
+def _is_misdirected(step: Happening) -> bool:
+    """Return whether a stale address has sent Ann's laptop back from the new server to the old one."""
+    before: Any = step.before.nodes["client"]
+    after: Any = step.after.nodes["client"]
+    return (before.place, after.place) == ("s2", "s1") and after.found is None
+
+
+def _is_old_news(step: Happening) -> bool:
+    """Return whether Ann has first seen “Saved” from the old server, when only the new one has her essay."""
+    is_news = _has_heard(step.after) and not _has_heard(step.before)
+    return is_news and step.source == "s1" and disks_with_essay(step.after) == ("s2",)
+
+
 class Essay(Story):
     """The story of a move, whichever rules the servers follow."""
 
-    goal = "Make Ann see “Saved” while neither disk has her essay."
+    goal = "Let Ann see “Saved”, but lose her essay."
     normal = "When nothing fails, Ann saves her essay, and it moves to the new server with the file."
     cause = "The old server said that the essay was safe and then wiped its disk, so one lost envelope is fatal."
     """What the stake says once the essay is gone."""
@@ -79,34 +92,33 @@ class Essay(Story):
         texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: "no file"}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
 
-    def figure(self, name: str, world: World) -> str:
-        """Say whether a server has the essay."""
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Return a picture of what is on a server's disk."""
         if name in self.top:
-            return ""
-        return "Essay ✓" if name in disks_with_essay(world) else "No essay"
+            return None
+        if name in disks_with_essay(world):
+            return [Entry("Ann’s essay", symbol="page")]
+        server: Any = world.nodes[name]
+        if server.copy.state == sharding.NONE or (name == "s2" and not world.saved[name]):
+            return [Entry("Empty disk", is_firm=False, symbol="disk")]
+        return [Entry("Blank file", is_firm=False, symbol="page")]
 
     def disk(self, name: str, saved: Any) -> str:
-        """Return the address or the file that is on a disk."""
-        if name == "directory":
-            return "use new server" if saved else "use old server"
-        if saved is None:
-            return "blank file" if name == "s1" else ""
-        if saved.state == sharding.NONE:
-            return ""
-        return "Ann’s essay" if saved.text else "blank file"
+        """Leave the disk off every card."""
+        return ""  # a server's picture shows its disk, and so does the directory's status
 
     def message(self, message: Any) -> Label:
         """Return the label of an envelope."""
         match message:
             case sharding.Take():
                 return Label("File with essay", "good") if message.text else Label("Blank file")
-            case sharding.Answer():  # a save and a read get the very same reply, so its label must suit both
-                return Label("Essay is here", "good", "safe on my disk") if message.text else Label("Nothing found")
+            case sharding.Answer():  # a save and a read get the very same reply, so their labels must suit it
+                return Label("Essay saved", "good") if message.text else Label("Nothing found")
             case sharding.At():
                 return Label("Use old server" if message.server == "s1" else "Use new server")
         texts = {
             sharding.Write: "Save essay",
-            sharding.Read: "Read essay",
+            sharding.Read: "Still there?",
             sharding.Where: "Which server?",
             sharding.Give: "Send the file",
             sharding.Taken: "Got the file",
@@ -129,9 +141,9 @@ class Essay(Story):
             case sharding.Read():
                 return "It looks on its disk and tells Ann what it finds."
             case sharding.Answer() if _has_heard(step.before):
-                return "Ann has read her essay back and closes her laptop."
+                return "Ann has now been told twice, so she closes her laptop."
             case sharding.Answer():
-                return "The laptop shows “Saved”. Ann believes it, and asks to read her essay back."
+                return "The laptop shows “Saved”. Ann believes it, but she checks anyway."
             case sharding.Give() if node.copy.state == sharding.NONE:
                 return "It sends the file and wipes its own disk, with touching faith in the network."
             case sharding.Give():
@@ -145,7 +157,11 @@ class Essay(Story):
             case sharding.Drop():
                 return "It wipes its disk, so everything now depends on the new server."
             case sharding.Where() if not node.moved:
-                return "It answers with the address on its disk, which may soon be stale."
+                return "It answers with the old address, which may soon be stale."
+            case sharding.Where():
+                return "The move is complete, so it answers with the new address."
+            case sharding.At() if _is_misdirected(step):
+                return "The address is stale, but the laptop can’t tell. Back it goes to the old server."
             case sharding.At():
                 return "Ann’s laptop will use that server from now on."
             case "move" if node.moved:
@@ -168,7 +184,7 @@ class Essay(Story):
         """Say why the essay doesn't count as lost yet, in one line of a phone's screen, and return a tone to match."""
         holders = disks_with_essay(world)
         if not holders and was_sent(world, sharding.Answer):  # the player may have lost that reply
-            return "No disk has it. Deliver or resend “Essay is here”.", "wait"
+            return "No disk has it. Deliver or resend “Essay saved”.", "wait"
         if not holders:
             return "Ann hasn’t been promised anything yet.", "wait"
         if holders == ("s1",) and was_sent(world, sharding.Give):
@@ -193,7 +209,7 @@ class _FullMove(Essay):
         """Fill the row that a button leaves, so that its card doesn't collapse."""
         node: Any = world.nodes[name]
         is_done = (name == "client" and node.found is not None) or (name == "directory" and node.moved)
-        return "Done" if is_done else super().figure(name, world)
+        return "Done" if is_done else ""
 
 
 class _EagerMove(_FullMove):
@@ -201,22 +217,22 @@ class _EagerMove(_FullMove):
     story = _SETTING + "The old server sends the file, and deletes its own copy straight away."
     experiments = (
         Experiment(
-            "Move the file to the new server while it is still blank.",
-            "The file travels in an envelope, and the new server takes charge.",
-            lambda step: _brings_blank_file(step) and not step.before.saved["s2"],
+            "In the post",
+            "Get the old server to send the file with the essay in it.",
+            "The essay travels inside the file, and you are the postman.",
+            lambda step: disks_with_essay(step.before) and not disks_with_essay(step.after),
         ),
         Experiment(
+            "Nobody home",
             "Get “Save essay” to the old server after the file has left.",
             "With no file to write to, the old server promises nothing.",
             lambda step: _is_save_at_old_server(step, sharding.NONE),
-            is_blocked=True,
         ),
         Experiment(
-            "Get the essay wiped from a disk before Ann sees “Saved”.",
-            "Only an envelope has the essay now, but Ann is still waiting.",
-            lambda step: (
-                disks_with_essay(step.before) and not disks_with_essay(step.after) and not _has_heard(step.after)
-            ),
+            "Old news",
+            "Have the essay reach the new server before Ann hears from the old one.",
+            "The sender’s disk is empty by now. A reply tells you only what used to be true.",
+            _is_old_news,
         ),
     )
     hint = "Watch both disks during a move. Is the file always on one of them?"
@@ -228,24 +244,25 @@ class _EagerMove(_FullMove):
 
 class _SlowMove(_FullMove):
     title = "A file moves slowly"
-    story = _SETTING + "The old server sends the file, and later wipes its disk on the directory’s word alone."
+    story = _SETTING + "The old server sends the file, with or without the essay, and wipes its disk when told to."
     experiments = (
         Experiment(
-            "Make the old server send the file.",
-            "It keeps a frozen copy, but only until it is told to delete it.",
-            lambda step: _old_copy_state(step.before) == sharding.SERVES != _old_copy_state(step.after),
-        ),
-        Experiment(
+            "Cold shoulder",
             "Try to get Ann’s save left behind when the file moves.",
             "The old server’s copy is frozen, so it refuses the save.",
             lambda step: _is_save_at_old_server(step, sharding.STOPPED),
-            is_blocked=True,
         ),
         Experiment(
+            "Draw a blank",
             "Try to overwrite the saved essay with something older.",
             "The new server spots the duplicate, and keeps the essay.",
             lambda step: _brings_blank_file(step) and "s2" in disks_with_essay(step.before),
-            is_blocked=True,
+        ),
+        Experiment(
+            "The runaround",
+            "Once Ann’s laptop has switched to the new server, send it back.",
+            "One stale address, and Ann is knocking at the wrong door. You can do this all day.",
+            _is_misdirected,
         ),
     )
     hint = "The essay could be left behind, overwritten or deleted too early. Can you make any of those happen?"
@@ -254,6 +271,17 @@ class _SlowMove(_FullMove):
         "can’t save anything that would be left behind, and the new server ignores a duplicate of the file."
     )
     triumph = "The essay survives"
+
+    def explain(self, step: Happening) -> str:
+        """Say why an attack has failed."""
+        match step.subject:
+            case sharding.Write() if _is_save_at_old_server(step, sharding.STOPPED):
+                return "Its copy froze when the file left, so it ignores the save and promises Ann nothing."
+            case sharding.Take() if _brings_blank_file(step) and disks_with_essay(step.before):
+                return "It is about to overwrite the essay when it notices that it has had this file before. So close!"
+            case sharding.Drop() if disks_with_essay(step.before)[1:] and not step.is_ignored:
+                return "There goes the essay! But that order was sent only once the new server had its own copy."
+        return super().explain(step)
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Name the next danger at each stage of the move."""
@@ -266,10 +294,12 @@ class _SlowMove(_FullMove):
             return "Even if the file is lost, the old disk has it. For now.", "wait"
         if holders[1:]:
             return "Two disks have it, but one is due to be wiped.", "wait"
+        if was_blank and not holders and world.saved["s2"]:
+            return "The file has arrived, but the essay hasn’t.", "wait"
         if was_blank and not holders:
-            return "The old server sent a blank file.", "wait"
+            return "The file left blank. Can you strand the essay?", "wait"
         if was_blank and client.found is None:
-            return "The file arrived blank, but now it holds the essay.", "good"
+            return "The essay is on one disk. Could you overwrite it?", "wait"
         return super().outlook(world)
 
 

@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
 outbox: Any = import_module("distlib.transactions.log_based.outbox")
+
+_STOCK = ("2 bikes in stock", "1 bike in stock", "No bikes left")  # by the number shipped
 
 
 def _is_on_its_way(world: World) -> bool:
@@ -24,10 +26,9 @@ def _is_confirmed(name: str, world: World) -> bool:
     return name == "customer" and getattr(world.nodes[name], "taken", False)
 
 
-def _strands_the_order(step: Happening) -> bool:
-    """Return whether the shop has crashed between saving the order and telling the warehouse."""
-    orders, parcels = outbox.saved(step.after)
-    return step.after.nodes["shop"] is None and bool(orders) and not parcels and not _is_on_its_way(step.after)
+def _confirms_in_vain(step: Happening) -> bool:
+    """Return whether Mia has got her confirmation, although the shop will never tell the warehouse."""
+    return isinstance(step.subject, outbox.Taken) and not _is_on_its_way(step.after)
 
 
 class BikeShop(Story):
@@ -35,35 +36,36 @@ class BikeShop(Story):
 
     title = "A shop and its warehouse"
     story = (
-        "Mia is ordering one bike, and wouldn’t mind two. The shop passes orders to its warehouse, where one scan at "
-        "the door both ships a bike and records it. Mia’s phone keeps retrying until the shop confirms."
+        "Mia is buying one bike, and wouldn’t mind two. Her phone repeats the order until the shop confirms it, and a "
+        "crash wipes a machine’s memory. The warehouse ships on the shop’s word, and never asks whether Mia has paid."
     )
-    goal = "Get Mia a free bike: a second one, or one with no saved order."
-    normal = "When nothing fails, the shop saves one order and the warehouse ships one bike."
+    goal = "Get Mia a bike that she doesn’t pay for."
+    normal = "When nothing fails, Mia pays for one bike and the warehouse ships one bike."
     experiments = (
         Experiment(
+            "Same again!",
             "Get the same order to the shop twice.",
-            "The shop recognizes order #1 and doesn’t sell a second bike.",
+            "A duplicate carries the same number, which is how the shop can tell.",
             lambda step: isinstance(step.subject, outbox.Order) and step.before.saved["shop"],
-            is_blocked=True,
         ),
         Experiment(
-            "Once the bike has shipped, resend “Ship #1” and deliver it.",
-            "The warehouse checks its disk and sends no second bike.",
-            lambda step: isinstance(step.subject, outbox.Deliver) and step.before.saved["warehouse"],
-            is_blocked=True,
+            "Mia who?",
+            "Have the warehouse wake up from a crash after Mia’s bike has left.",
+            "A crash wipes a machine’s memory, but not its disk.",
+            lambda step: step.kind is Kind.START and step.name == "warehouse" and step.before.saved["warehouse"],
         ),
         Experiment(
-            "Pull the plug on the shop just after it saves the order.",
-            "Mia has ordered but gets no bike at all. That’s bad, but it isn’t a free bike.",
-            _strands_the_order,
+            "Rob Mia instead",
+            "Get “Confirmed” to Mia without the shop ever sending “Ship #1”.",
+            "Mia has paid for a bike that will never come. Your heist has made the shop richer.",
+            _confirms_in_vain,
         ),
     )
     hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
     why = (
-        "The shop saves before it sends, and the warehouse remembers what it has shipped. That is safety: nothing bad "
-        "ever happens. Liveness means that something good eventually does, and this shop lacks it, because a crash "
-        "can leave Mia with no bike at all."
+        "The shop records the payment before it sends “Ship #1”, and the warehouse’s disk remembers what has shipped. "
+        "That is safety: nothing bad ever happens. Liveness means that something good eventually does, and this shop "
+        "lacks it, because a crash can leave Mia with no bike at all."
     )
     triumph = "No free bikes"
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}
@@ -85,44 +87,62 @@ class BikeShop(Story):
         orders, parcels = outbox.saved(world)
         if name == "shop":
             return Label("order saved", "good") if orders else Label("no order yet")
-        return Label("bike shipped", "good") if parcels else Label("bike in stock")
+        return Label("bike shipped", "good") if parcels else Label("nothing shipped")
 
     def figure(self, name: str, world: World) -> str:
-        """Return how many bikes have been sold or shipped."""
-        if world.nodes[name] is None:
-            return ""  # the Restart button needs the row
-        if _is_confirmed(name, world):
-            return "Done"  # fills the row that the button leaves
-        orders, parcels = map(len, outbox.saved(world))
-        return {"shop": f"{orders} sold", "warehouse": f"{parcels} shipped"}.get(name, "")
+        """Return how many bikes the shop has sold."""
+        if name != "shop" or world.nodes[name] is None:  # the Restart button needs the row
+            return ""
+        orders, _ = outbox.saved(world)
+        return f"{len(orders)} sold"
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Return a picture of the bikes that Mia has, or of those that are left in the warehouse."""
+        paid, shipped = map(len, outbox.saved(world))
+        if name == "shop":
+            return None
+        if name == "warehouse":
+            return [Entry(_STOCK[shipped], shade=2, is_firm=shipped < 2, symbol="bike")]
+        if not shipped:
+            return [Entry("No bike", is_firm=False, symbol="bike")]
+        own, free = Entry("Mia’s bike", symbol="bike"), Entry("Free bike!", shade=4, symbol="bike")
+        return [own if number < paid else free for number in range(shipped)]
 
     def disk(self, name: str, saved: Any) -> str:
-        """Return the shop's record of the order, or the warehouse's record of the scan."""
+        """Return the shop's record of the order, or the warehouse's record of the shipment."""
         if not saved:
             return ""
-        return "order #1: Mia" if name == "shop" else "#1 scanned out"
+        return "#1 paid" if name == "shop" else "#1 shipped"
 
     def message(self, message: Any) -> Label:
         """Return a message in everyday words."""
         labels = {
-            outbox.Order: Label("Order #1", detail="one bike, please"),
-            outbox.Taken: Label("Confirmed", "good", "order #1"),
-            outbox.Deliver: Label("Ship #1", detail="a bike for Mia"),
+            outbox.Order: Label("Order #1"),
+            outbox.Taken: Label("Confirmed", "good"),
+            outbox.Deliver: Label("Ship #1"),
         }
         return labels.get(type(message), Label("Shipped #1", "good"))
+
+    def pauses(self, step: Happening) -> bool:
+        """Skip the warehouse's to-do list, since a crash partway through it would only lose the reply."""
+        return step.name != "warehouse"
 
     def explain(self, step: Happening) -> str:
         """Explain what a node does about the order."""
         orders, parcels = outbox.saved(step.before)
         match step.subject:
+            case outbox.Order() if orders and not _is_on_its_way(step.before):
+                return "Order #1 is on its disk, so it cheerfully confirms. It never tells the warehouse."
             case outbox.Order() if orders:
                 return "Nice try: order #1 is already on its disk, so it just confirms again."
             case outbox.Order():
-                return "Order #1 is new, so it has three things to do: save it, tell the warehouse and confirm."
+                return "It has three things to do: record Mia’s payment, tell the warehouse and confirm."
             case outbox.Deliver() if parcels:
-                return "Its disk says that #1 has shipped, so the second bike stays on the shelf."
+                return "It wheels the second bike to the door, finds “#1 shipped” on its disk, and wheels it back."
             case outbox.Deliver():
-                return "The order is new to it, so it scans the bike out: shipping and writing to disk are one step."
+                return "Out goes a bike, no questions asked. One scan at the door both ships it and records it."
+            case outbox.Taken() if _confirms_in_vain(step):
+                return "Mia goes to wait by the door. She may want a chair."
             case outbox.Taken():
                 return "Mia has her confirmation, so her phone stops retrying."
             case "again" if step.name == "customer":
@@ -131,28 +151,34 @@ class BikeShop(Story):
             return ""
         if step.name == "customer":
             return "It has forgotten everything, so it sends order #1 again."
+        if step.name == "warehouse" and parcels:
+            return "It has never heard of Mia! Then it reads its disk, which says “#1 shipped”. So close."
         if step.name == "warehouse":
-            return "It still knows that #1 has shipped." if parcels else "It has shipped nothing so far."
+            return "It has shipped nothing so far."
         return "It finds order #1, and assumes that the warehouse was told." if orders else "It has never heard of Mia."
 
     def stake(self, world: World) -> Stake:
-        """Return the numbers of orders and bikes."""
+        """Return how many bikes have been paid for and shipped."""
         orders, parcels = map(len, outbox.saved(world))
-        figures = [("Orders saved", str(orders)), ("Bikes shipped", str(parcels))]
+        figures = [("Paid for", str(orders)), ("Shipped", str(parcels))]
         bikes = [Token("bike")] * parcels or [Token("bike", is_missing=True)]
-        if harm := self.harm(world):
-            return Stake(harm, "bad", figures, bikes)
-        if parcels and world.nodes["warehouse"] is None:
-            return Stake("The scan survives on disk.", "good", figures, bikes)
-        if orders and world.nodes["shop"] is None and _is_on_its_way(world):
-            return Stake("The order survives on disk.", "good" if parcels else "wait", figures, bikes)
-        if parcels:
-            return Stake("One bike. Can you make it two?", "good", figures, bikes)
+        note, tone = (harm, "bad") if (harm := self.harm(world)) else self.outlook(world)
+        return Stake(note, tone, figures, bikes)
+
+    def outlook(self, world: World) -> tuple[str, str]:
+        """Say how the heist is going, and return a tone to match."""
+        orders, parcels = outbox.saved(world)
         if not orders:
-            return Stake("No order, no bike. So far.", "good", figures, bikes)
-        if _is_on_its_way(world):
-            return Stake("Mia is waiting for her bike.", "wait", figures, bikes)
-        return Stake("No bike, and so no freebie.", "wait", figures, bikes)
+            return "Can a bike leave before she pays?", "good"
+        if not _is_on_its_way(world):
+            return "Mia paid, but nothing is coming.", "wait"
+        if world.nodes["shop"] is None:
+            return "Will the shop forget the order?", "wait"
+        if not parcels:
+            return "“Ship #1” is worth a bike. Or two?", "wait"
+        if world.nodes["warehouse"] is None:
+            return "Will the warehouse forget Mia?", "wait"
+        return "One bike. Can you make it two?", "good"
 
     def harm(self, world: World) -> str:
         """Return a headline if a bike has been shipped without an order of its own."""
