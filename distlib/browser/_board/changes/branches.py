@@ -7,7 +7,7 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.display import Happening, Stake
+from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.branches import Branches, adds_up, has_counted_payment, money_in_flight, snapshot
 from distlib.node import World
 
@@ -30,8 +30,6 @@ class _Sabotaged(Branches):
 class _Reordered(_Sabotaged):
     """Shows branches whose links may reorder messages. Only Leeds makes a payment."""
 
-    goal = "Fool the audit, using only Leeds’s $10 payment."
-
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
         match step.subject:
@@ -39,13 +37,13 @@ class _Reordered(_Sabotaged):
                 is_counted_by_payer = has_counted_payment(step.before.nodes[str(step.source)])
                 is_counted_by_payee = node.recorded is None or step.source in node.awaiting_marker
                 if is_counted_by_payer and is_counted_by_payee:
-                    return f"The ${amount} overtook “Counted”! Leeds has counted it, and York will count it too."
+                    return f"The ${amount} overtook “Count now”! Leeds has counted it, and York will count it too."
                 if not (is_counted_by_payer or is_counted_by_payee):
-                    return f"“Counted” overtook the ${amount}! York assumes that Leeds counted it, but nobody did."
+                    return f"“Count now” overtook the ${amount}! York assumes that Leeds counted it, but nobody did."
+                if node.recorded is not None:
+                    return f"Nothing was overtaken, so the ${amount} is counted exactly once."
             case (_, amount) if node.recorded is None:
                 return f"The ${amount} is in flight, and a later message may overtake it."
-            case (_, amount):
-                return f"It has already counted this ${amount}, and sends it after “Counted”."
         return super().explain(step)
 
 
@@ -56,13 +54,20 @@ class _Greedy(_Sabotaged):
         node: Any = world.nodes[name]
         return node.recorded is not None and name != "a"  # no branch pays Leeds
 
+    def status(self, name: str, world: World) -> Label:
+        status = super().status(name, world)
+        return status._replace(text="still adding") if status.tone == "wait" else status
+
+    def last_wait(self, payee: str) -> str:
+        return "The total is right so far, but York and Hull never stop adding."
+
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
         match step.subject:
             case snapshot.Money(amount=amount) if node.recorded is not None and step.source not in node.awaiting_marker:
                 return f"It adds the ${amount} to its count, although the payer has counted it already!"
             case snapshot.Marker() if node.recorded is None and not self.harm(step.after):
-                return f"It counts its ${node.balance}, and will catch every payment from now on."
+                return f"It counts its ${node.balance}, and will add every payment from now on."
             case snapshot.Marker() if node.recorded is not None:
                 return "It has counted already, so this changes nothing."
         return super().explain(step)
@@ -79,7 +84,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="crown",
             rule="Any branch may start the count, not just Leeds, even if another branch has already started one.",
             why=(
-                "Each branch still counts once and then says “Counted”, so rival counts merge into one snapshot. "
+                "Each branch still counts once and then sends “Count now”, so rival counts merge into one snapshot. "
                 "Putting a branch in charge only settles when to count and where to send the results."
             ),
             display=Branches(),
@@ -89,19 +94,19 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("timer c look", "Hull counts its own $100, without the $20."),
                 Move("timer a look", "Leeds hasn’t heard from Hull, so there are now two rival counts."),
                 Move("deliver a>b Marker", "York joins Leeds’s count with $80. Neither count has the $20!"),
-                Move("deliver b>c Money", "But the $20 is still ahead of York’s “Counted”, so Hull catches it."),
+                Move("deliver b>c Money", "But the $20 is still ahead of York’s “Count now”, so Hull adds it."),
                 Move("deliver b>c Marker", "The two rival counts were really one: $100 + $80 + $120 = $300."),
             ),
         ),
         Change(
             title="Let messages overtake",
             symbol="link",
-            rule="A message may overtake an earlier one on the same link. Every message still arrives, exactly once.",
+            rule="A message may overtake an earlier one on the same link. This time, only Leeds makes a payment.",
             why=(
-                "The $10 and Leeds’s “Counted” swapped places, so York misjudged whether Leeds had counted it. "
-                "“Counted” separates earlier payments from later ones only on in-order (FIFO) links."
+                "The $10 and Leeds’s “Count now” swapped places, so York misjudged whether Leeds had counted it. "
+                "“Count now” separates earlier payments from later ones only on in-order (FIFO) links."
             ),
-            hint="What if a payment and its payer’s “Counted” swap places?",
+            hint="What if a payment and its payer’s “Count now” swap places?",
             display=_Reordered(),
             arguments={
                 "nodes": {**_NODES, "b": replace(_NODES["b"], pays=())},
@@ -110,12 +115,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             },
         ),
         Change(
-            title="Catch every late payment",
+            title="Add every late payment",
             symbol="lens",
-            rule="To be safe, a branch counts every payment, even one that arrives after the payer’s “Counted”.",
+            rule="To be safe, a branch adds every late payment, even one that arrives after the payer’s “Count now”.",
             why=(
                 "One branch counted its cash and then made a payment, which the receiving branch counted again. "
-                "A payment that arrives after the payer’s “Counted” is already in the payer’s count."
+                "A payment that arrives after the payer’s “Count now” is already in the payer’s count."
             ),
             hint="Can the same $10 be in Leeds’s count and in York’s?",
             display=_Greedy(),

@@ -28,32 +28,41 @@ def _new_answer(step: Happening) -> int | None:
     return None if step.name in given_answers(step.before) else given_answers(step.after).get(step.name)
 
 
+def _is_right_but_stale(world: World) -> bool:
+    """Return whether the auditor holds both opening balances, although both banks have committed."""
+    (auditor,) = world.of(snapshots.Reader)
+    have_committed = all(len(bank.versions) > 1 for bank in world.of(snapshots.Shard))
+    return have_committed and all(auditor.values.get(bank) == _OPENING for bank in _OWNERS)
+
+
 class Audit(Story):
     """The timestamps aren't shown, because every run dates the payment before the audit."""
 
     title = "An audit without locks"
     story = (
         "Alice is paying Bob $10. Her app tells both banks to get ready, and then to commit. Meanwhile, an auditor "
-        "adds up their balances. A bank answers immediately, unless it is ready and waiting for “Commit”."
+        "adds up their balances. A bank answers the auditor immediately, unless it is ready and waiting for “Commit”."
     )
     goal = "Make the auditor count a total that isn’t $200."
     normal = "When the payment reaches both banks first, the auditor waits for it, and counts $90 + $110."
     experiments = (
         Experiment(
-            "Deliver “Get ready” to a bank, and then “Balance?”.",
-            "The bank is in the middle of a payment, so the auditor has to wait.",
+            "Please hold",
+            "Make a bank keep the auditor waiting.",
+            "The bank is in the middle of a payment. Your audit is important to us.",
             lambda step: isinstance(step.subject, snapshots.ReadAt) and _new_answer(step) is None,
-            is_blocked=True,
         ),
         Experiment(
-            "Get a bank to answer the auditor with $90 or $110.",
-            "Once a bank has committed, its answer includes the payment.",
-            lambda step: _new_answer(step) not in (None, _OPENING),
-        ),
-        Experiment(
-            "Get a bank to answer $100, and then to get ready.",
+            "Spoke too soon",
+            "Get a bank to agree to the payment after it has answered the auditor.",
             "The bank gets ready anyway, and never corrects its answer.",
             lambda step: isinstance(step.subject, snapshots.Prepare) and step.name in given_answers(step.before),
+        ),
+        Experiment(
+            "Two wrongs",
+            "Give the auditor the right total from two balances that are out of date.",
+            "Two wrongs make a right, as long as both answers describe the same moment.",
+            lambda step: _is_right_but_stale(step.after) and not _is_right_but_stale(step.before),
         ),
     )
     hint = "Each bank answers either before the payment or after it. Must both banks do the same?"

@@ -21,10 +21,16 @@ def _leaves_for(step: Happening) -> str:
     return "" if dinner_of(step.before.nodes[step.name]) else dinner_of(step.after.nodes[step.name])
 
 
-def _ann_compares(step: Happening) -> bool:
-    """Return whether Ann leaves with both suggestions on her phone."""
-    phone = step.after.nodes["ann"]
-    return step.name == "ann" and bool(_leaves_for(step)) and has_seen(phone, "bob") and has_seen(phone, "cat")
+def _pizza_comes_from_behind(step: Happening) -> bool:
+    """Return whether Ann leaves for pizza although she saw the other suggestion first."""
+    phone = step.before.nodes["ann"]
+    return step.name == "ann" and _leaves_for(step) == "Pizza" and has_seen(phone, "cat")
+
+
+def _has_only_acknowledgements(step: Happening) -> bool:
+    """Return whether a phone has now heard from both friends, but holds no suggestion."""
+    phone = step.after.nodes[step.name]
+    return not _awaited(phone) and not any(has_seen(phone, friend) for friend in DISHES)
 
 
 def _bob_misses_the_sushi(step: Happening) -> bool:
@@ -37,8 +43,8 @@ class Chat(Story):
     title = "Everyone has acknowledged"
     story = (
         "Ann, Bob and Cat are choosing dinner. Bob texts “Pizza”, Cat texts “Sushi”, and phones answer “Got it”. The "
-        "earliest idea wins, and Bob beats Cat in a tie. Each friend leaves after hearing anything at "
-        "all from both of the others."
+        "earliest idea wins, and Bob beats Cat in a tie. Each friend leaves for dinner after hearing "
+        "anything at all from both of the others."
     )
     goal = "Send the friends to different restaurants."
     normal = "When texts arrive in the order in which they were sent, all three friends go for pizza."
@@ -52,20 +58,22 @@ class Chat(Story):
     )
     experiments = (
         Experiment(
-            "Deliver both “Pizza” and “Sushi” to Ann before she leaves.",
+            "Photo finish",
+            "Get Ann to see “Sushi” first, and still leave for pizza.",
             "Both were sent at 6:01. Bob wins the tie, whichever arrives first.",
-            _ann_compares,
-            is_blocked=True,
+            _pizza_comes_from_behind,
         ),
         Experiment(
+            "What sushi?",
             "Get Bob to leave without ever seeing “Sushi”.",
             "Cat’s “Got it” overtook her “Sushi”, and Bob didn’t wait for more.",
             _bob_misses_the_sushi,
         ),
         Experiment(
-            "Get someone to leave for sushi.",
-            "Bob’s “Got it” counted as his answer, so “Pizza” is too late.",
-            lambda step: _leaves_for(step) == "Sushi",
+            "Got what?",
+            "Let Ann hear from both friends, and still have no idea what’s for dinner.",
+            "Ann has two replies to texts that she has never seen. She’ll take the first offer.",
+            _has_only_acknowledgements,
         ),
     )
     hint = "Can Ann hear from Bob without hearing about pizza?"
