@@ -173,11 +173,11 @@ class _Crowd(Liar):
         node = world.nodes[name]
         if isinstance(node, _Newcomer):
             return Label(f"for {OWNERS[node.value]}") if node.value else Label("undecided", "wait")
-        return super().status(name, world)
+        return Label("shameless", "bad") if name == "liar" else super().status(name, world)
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Plea):
-            return Label(f"Vote for {OWNERS[message.value]}?", "wait")
+            return Label("Will you back me?", "wait")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -220,15 +220,10 @@ class _FiveVoters(_Crowd):
     """Shows how the honest voters are split, and names the two majorities of three."""
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        node = world.nodes[name]
-        if not isinstance(node, Voter):
-            return None
-        cast = sorted((voter, str(value)) for voter, value in node.votes)
-        votes = [Entry(OWNERS[value], f"{VOTERS[voter]} says", "ab".index(name)) for voter, value in cast]
-        return [*votes, *[Entry("?", shade=2, is_firm=False)] * (node.quorum - len(votes))]
+        return None  # five cards leave no room for the votes, and the status already counts them
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return f"Flatter {VOTERS[target]}" if source == "liar" else ""
+        return f"Back {VOTERS[target]}" if source == "liar" else ""
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
@@ -254,7 +249,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "Mal’s stories matched for Ann and also for Bob, because each server vouched for whatever he said "
                 "last. Checking up on a liar takes at least four voters."
             ),
-            so_far="Ann and Bob have voted for themselves. Mal’s buttons are waiting for you.",
+            so_far="Ann and Bob have voted for themselves, and Mal has yet to speak.",
             display=_Comparing(),
             arguments={"nodes": _with_servers(_ComparingVoter, quorum=2)},
         ),
@@ -269,7 +264,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "Any two majorities now share two voters, so one liar can’t split them. That’s safety, not liveness: "
                 "Mal can still force a tie, which is why real protocols add more rounds."
             ),
-            so_far="Ann and Bob have voted for themselves, and both have written to Cat.",
+            so_far="Ann and Bob have voted for themselves, and each is asking Cat for a vote.",
             display=_FourVoters(),
             arguments={"nodes": {**_with_servers(_Candidate, quorum=3, newcomers=("c",)), "c": _Newcomer()}},
             rematch=(
@@ -295,7 +290,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "You split the honest voters 2–2, so the two majorities shared only Mal. What counts is the overlap, "
                 "not the size of the crowd: five voters would need four votes."
             ),
-            so_far="Ann and Bob have voted for themselves, and both have written to Cat and Dan.",
+            so_far="Ann and Bob have voted for themselves, and each is asking Cat and Dan for a vote.",
             display=_FiveVoters(),
             arguments={"nodes": _five_voters()},
         ),

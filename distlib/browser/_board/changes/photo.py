@@ -90,11 +90,7 @@ class _SharedTombstone(Photo):
     """A game that starts with the photo on both devices, and in which a sync can carry the tombstone."""
 
     def message(self, message: Any) -> Label:
-        return (
-            Label("Tombstone", "good", "party.jpg is deleted")
-            if _is_tombstone(message.data)
-            else super().message(message)
-        )
+        return Label("Tombstone", "good") if _is_tombstone(message.data) else super().message(message)
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]

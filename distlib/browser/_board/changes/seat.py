@@ -7,7 +7,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.seat import ASKERS, Seat
+from distlib.browser._board.displays.seat import PROMISES, Seat
 from distlib.consistency.paxos.mistakes import UnsavedPromiseAcceptor
 from distlib.consistency.paxos.protocol import Prepare, Promise, Proposer
 from distlib.consistency.paxos.runs import synod
@@ -91,7 +91,7 @@ class _ResumingSeat(Seat):
     def disk(self, name: str, saved: Any) -> str:
         if name != "a1" or not saved:
             return ""
-        last = f"last request: #{saved.latest[1]}"
+        last = f"{_PEOPLE[saved.latest[0]]} asked last"
         return f"{super().disk(name, saved)}; {last}" if saved.accepted[0] else last
 
     def warning(self, world: World) -> str:
@@ -104,24 +104,24 @@ class _ResumingSeat(Seat):
         old: Any = step.before.nodes["a1"]
         saved: Any = step.after.saved["a1"]
         if step.kind is Kind.CRASH and saved:
-            return f"{_PEOPLE[saved.latest[0]]}’s request is safe on disk."
+            return f"{_PEOPLE[saved.latest[0]]}’s question is safe on disk."
         if step.kind is Kind.START and saved:
-            app, number = saved.latest
-            if number <= saved.promised:
-                return "The booking on its disk already covers the last saved request."
-            return (
-                f"The last request on its disk is {_PEOPLE[app]}’s, so it promises to ignore anything below #{number}."
-            )
+            if saved.latest[1] <= saved.promised:
+                return "The booking on its disk shows that it has already dealt with the last question."
+            if saved.latest[0] == "p":
+                return "The last question on its disk is Ann’s, so it tells her that the seat is free."
+            return "The last question on its disk is Bob’s, so it promises him again that it will ignore Ann."
         if not isinstance(step.subject, Prepare):
             return super().explain(step)
-        number, asker = step.subject.ballot, _PEOPLE[str(step.source)]
-        if number < old.promised:
-            return "Ann’s number is too low to get an answer, but her request is still saved."
-        if number == old.promised:
-            return f"It saves {asker}’s request again, but has already answered it."
+        if step.subject.ballot < old.promised:
+            return "It keeps its promise and doesn’t answer Ann, but it still saves her question."
+        if step.subject.ballot == old.promised:
+            return f"It has already answered {_PEOPLE[str(step.source)]}, but it saves the question again."
         if old.accepted[0]:
-            return "It saves Bob’s request, and tells him that the seat is taken."
-        return f"It saves {asker}’s request, and then promises to ignore anything below #{number}."
+            return "It saves Bob’s question, and tells him that the seat is taken."
+        if step.source == "p":
+            return "It saves Ann’s question, and tells her that the seat is free."
+        return "It saves Bob’s question, tells him that the seat is free, and promises to ignore Ann."
 
 
 class _SavingSeat(Seat):
@@ -131,12 +131,12 @@ class _SavingSeat(Seat):
 
     def disk(self, name: str, saved: Any) -> str:
         if name == "a1" and saved and not saved.accepted[0]:
-            return f"promise to {ASKERS[saved.promised]} (#{saved.promised})"
+            return PROMISES[int(saved.promised)]
         return super().disk(name, saved)
 
     def explain(self, step: Happening) -> str:
         if isinstance(step.subject, Prepare) and not step.is_ignored:
-            return f"It saves its promise to ignore anything below #{step.subject.ballot}, and only then answers."
+            return "It saves its answer on disk, and only then sends it."
         return super().explain(step)
 
 
@@ -145,13 +145,13 @@ class _AskingSeat(Seat):
 
     def status(self, name: str, world: World) -> Label:
         office: Any = world.nodes["a1"]
-        return Label("closed: asking", "wait") if name == "a1" and office.awaited else super().status(name, world)
+        return Label("closed for now", "wait") if name == "a1" and office.awaited else super().status(name, world)
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Question):
-            return Label("Any promise from me?")
+            return Label("What did I tell you?")
         if isinstance(message, _Reminder):
-            return Label(f"Yes, for #{message.ballot}" if message.ballot else "No promise here")
+            return Label("You said it’s free" if message.ballot else "Nothing yet")
         return super().message(message)
 
     def warning(self, world: World) -> str:
@@ -165,14 +165,16 @@ class _AskingSeat(Seat):
         if isinstance(step.subject, _Question):
             app: Any = step.before.nodes[step.name]
             if app.promises:
-                return f"{_PEOPLE[step.name]} has heard “Seat is free”, and reminds the box office of its promise."
-            return "Bob hasn’t received any promise, and truthfully says so."
+                return f"{_PEOPLE[step.name]} has heard “Seat is free”, and says so."
+            return "Bob hasn’t heard anything yet, and truthfully says so."
         if isinstance(step.subject, _Reminder):
             if step.is_ignored:
                 return f"It already has {_PEOPLE[str(step.source)]}’s answer."
             if office.awaited:
                 return f"It notes the answer, and stays closed until {_PEOPLE[min(office.awaited)]} answers too."
-            return f"Both apps have answered, so it reopens, and will ignore anything below #{office.promised}."
+            if office.promised > 1:
+                return "Both apps have answered, so it reopens, and keeps its promise to Bob."
+            return "Both apps have answered, so it reopens, sure that it has promised Bob nothing."
         if step.name == "a1" and office.awaited:
             return "It takes no bookings until both apps have answered."
         return super().explain(step)
@@ -181,16 +183,16 @@ class _AskingSeat(Seat):
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a promise in memory": (
         Change(
-            title="Save every request",
+            title="Save the question",
             symbol="page",
             rule=(
-                "The box office saves each request as it arrives. After a crash, it picks up where it left off by "
-                "answering the last request again."
+                "The box office saves the latest “Is the seat free?” on disk. After a crash, it answers that question "
+                "again."
             ),
-            hint="Does the last request always have the highest number?",
+            hint="Answering Bob again would renew the promise. Must his question be the latest?",
             why=(
-                "Ann’s request arrived after Bob’s, so the restart brought back the wrong promise. The network decides "
-                "which request is last, and it needn’t be the highest."
+                "Ann’s question arrived after Bob’s and replaced it on disk, so the restart didn’t bring back the "
+                "promise. The network decides which message is the latest."
             ),
             display=_ResumingSeat(),
             arguments={"nodes": synod(acceptors=1, acceptor=_ResumingOffice)},
@@ -198,18 +200,18 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Save the promise",
             symbol="disk",
-            rule="The box office saves each promise before sending it. Requests that get no promise aren’t saved.",
+            rule="The box office saves each answer, promise and all, before sending it. It never saves a question.",
             why=(
                 "Any promise an app has received is already on disk, so no crash can take it back. That’s the rule "
                 "in Paxos: save, then send."
             ),
             display=_SavingSeat(),
             arguments={"nodes": synod(acceptors=1)},
-            so_far="Ann has heard “Seat is free”, and her booking is in flight. So is Bob’s request.",
+            so_far="Ann has heard “Seat is free”, and her booking is in flight. So is Bob’s question.",
             rematch=(
                 Move("deliver p>a1 Prepare"),
                 Move("deliver a1>p Promise"),
-                Move("deliver q>a1 Prepare", "Bob outranks Ann, and this time the promise to him goes on disk."),
+                Move("deliver q>a1 Prepare", "The VIP pushes in, and this time the promise to him goes on disk."),
                 Move("deliver a1>q Promise", "Both have now heard “Seat is free”, just as before."),
                 Move("crash a1", "Last time, this crash erased the promise."),
                 Move("start a1", "The box office reads its promise back from the disk."),
@@ -222,12 +224,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Ask both apps",
             symbol="phone",
             rule=(
-                "After a crash, the box office asks both apps what it promised them, and stays closed until both have "
+                "After a crash, the box office asks both apps what it told them, and stays closed until both have "
                 "answered."
             ),
             hint="Bob always tells the truth. What does he know, and when does he learn it?",
             why=(
-                "Bob truthfully said “No promise here”, because his promise was still in flight. A message can outlive "
+                "Bob truthfully said “Nothing yet”, because his promise was still in flight. A message can outlive "
                 "its sender’s crash, and asking around won’t find it."
             ),
             so_far="The box office sent “Seat is free” to Ann, then Bob, and crashed. Now it is asking both apps.",

@@ -16,6 +16,13 @@ VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
 """Everyone who may vote. Cat and Dan join only in the second round."""
 _MOODS = ("shameless", "keeps a straight face", "honest by accident", "not even blushing")
 """Mal's status before any payout, after one, after two that agree, and after two that don't."""
+_OFFERS = {
+    ("a", "x"): "Tell Ann she wins",
+    ("a", "y"): "Tell Ann she loses",
+    ("b", "x"): "Tell Bob he loses",
+    ("b", "y"): "Tell Bob he wins",
+}
+"""Mal's buttons, by the server that gets the vote and the vote's value."""
 
 
 def _payees(world: World) -> list[str]:
@@ -29,9 +36,9 @@ def _known_votes(server: Voter) -> Votes:
     return server.votes or frozenset({(payee, server.decided), ("liar", server.decided)})
 
 
-def _repeats_bobs_vote(step: Happening) -> bool:
-    server: Any = step.before.nodes["a"]
-    return step.source == "b" and step.is_ignored and not server.decided
+def _pays_the_rival(step: Happening) -> bool:
+    server: Any = step.after.nodes[step.name]
+    return not step.is_ignored and server.decided not in ("", server.value)
 
 
 def _counts_mal_twice(step: Happening) -> bool:
@@ -39,8 +46,10 @@ def _counts_mal_twice(step: Happening) -> bool:
     return step.source == "liar" and not step.is_ignored and any(voter == "liar" for voter, _ in server.votes)
 
 
-def _pays_both_rivals(step: Happening) -> bool:
-    return all(server.decided not in ("", server.value) for server in step.after.of(Voter))
+def _keeps_both_waiting(step: Happening) -> bool:
+    """Return whether both servers have counted a vote from the liar, and neither has decided."""
+    servers = step.after.of(Voter)
+    return not step.is_ignored and all(not server.decided and "liar" in dict(server.votes) for server in servers)
 
 
 class Liar(Story):
@@ -48,29 +57,30 @@ class Liar(Story):
 
     title = "A majority with a liar"
     story = (
-        "You speak for Mal, who owes his only coin to both Ann and Bob. All three vote on who gets it, and Ann and Bob "
-        "vote for themselves. Each of their servers pays as soon as it has two matching votes. This heist is the "
-        "warm-up for a harder question."
+        "Mal owes his only coin to both Ann and Bob, so the three of them vote on who gets it. Ann and Bob vote for "
+        "themselves, but Mal has bribed the network, and will say whatever you suggest. Ann and Bob each have a "
+        "server, which pays the first person to get two of the three votes."
     )
-    key_sentence = -2
     goal = "Get Mal’s one coin paid to both Ann and Bob."
-    opening = "Press a button to choose what Mal says, then tap the envelope to deliver it."
+    opening = "Choose what Mal says, then tap his envelope to deliver it."
     experiments = (
         Experiment(
-            "Bob wants to win without Mal. Help him stuff the ballot box.",
-            "Nice try, but Bob’s vote counts once, however often you resend it.",
-            _repeats_bobs_vote,
-            is_blocked=True,
+            "Own goal",
+            "Make a server pay its owner’s rival.",
+            "An honest server obeys the majority, even when its owner loses.",
+            _pays_the_rival,
         ),
         Experiment(
+            "Flip-flop",
             "Get one server to count two different votes from Mal.",
-            "Back the loser first, and the polls stay open for your second vote.",
+            "Back the loser first, and the polls stay open for Mal’s second vote.",
             _counts_mal_twice,
         ),
         Experiment(
-            "Win in style: make each server pay its owner’s rival.",
-            "Ann’s server paid Bob, and Bob’s paid Ann. Each thinks that it lost fairly.",
-            _pays_both_rivals,
+            "Cliffhanger",
+            "Get Mal’s vote counted by both servers while neither of them pays.",
+            "Mal told them both that they lose. Each server knows only what it is told.",
+            _keeps_both_waiting,
         ),
     )
     hint = "Each server starts one vote short of a majority. What does it know about the other server’s votes?"
@@ -97,7 +107,7 @@ class Liar(Story):
         return f"Pays {OWNERS[node.decided]}" if node.decided else "Pays …"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a slot for each voter, with ticks on the votes that have made a majority."""
+        """Return a slot for each voter, with ticks on the votes that made a majority and the others in outline."""
         node = world.nodes[name]
         if not isinstance(node, Voter):
             return None
@@ -109,15 +119,17 @@ class Liar(Story):
             elif values:
                 tick = "✓" if node.decided else ""
                 slots.append(Entry(tick + OWNERS[values[0]], tag, [*OWNERS].index(values[0])))
-            elif not node.decided:
+            elif node.decided and (value := getattr(world.nodes[voter], "value", "")):
+                slots.append(Entry(OWNERS[value], tag, [*OWNERS].index(value), is_firm=False))
+            else:
                 slots.append(Entry("?", tag, 2, is_firm=False))
         return slots
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return f"To {VOTERS[target]}: “Pay {OWNERS[message.value]}”" if source == "liar" else ""
+        return _OFFERS[target, message.value] if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
-        return Label(f"Pay {OWNERS[message.value]}")
+        return Label(f"Vote for {OWNERS[message.value]}")
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]
@@ -126,9 +138,9 @@ class Liar(Story):
         if before.decided:
             return f"The polls have closed here: it has paid {OWNERS[before.decided]}, and gives no refunds."
         if step.is_ignored:
-            return "It has already counted this vote, and shouting doesn’t help."
+            return "Nice try, but it counts each vote once, however often you stuff the ballot box."
         if not after.decided:
-            return "That’s one vote each, so the next vote for either of them takes the coin."
+            return "Ann and Bob now have one vote each here, so the next vote takes the coin."
         if self.harm(step.after):
             return f"It also has a majority, so it pays {owner} a coin that has already been spent."
         if len(_payees(step.after)) > 1:

@@ -40,27 +40,29 @@ class Photo(Story):
     title = "Back from the dead"
     story = (
         "Ann is about to take a photo that she’ll regret. “Sync” sends what one device has to the other. Deleting the "
-        "photo leaves a note, called a tombstone, that keeps old copies out. To save space, the phone’s next “Sync” "
-        "drops the tombstone instead of sending it."
+        "photo leaves a note in its place, called a tombstone. A tombstone keeps a deleted photo out, but the phone’s "
+        "next “Sync” drops it to save space."
     )
     goal = "Bring the deleted photo back to Ann’s phone."
     normal = "As long as the phone has its tombstone, the laptop’s old copy can’t get back in."
     normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
     experiments = (
         Experiment(
-            "Take a photo, and get it onto the laptop.",
+            "Oversharing",
+            "Get the photo onto a second device.",
             "The laptop has its own copy now, and sends it whenever it syncs.",
             _reaches_laptop,
         ),
         Experiment(
+            "Rest in peace",
             "Make the phone refuse Ann’s own photo.",
             "The tombstone is newer than the photo, so the phone refuses the copy.",
             _bounces,
-            is_blocked=True,
         ),
         Experiment(
+            "Ghost delivery",
             "Get the laptop to save a photo that Ann has already deleted.",
-            "Deleting the photo does nothing to a copy that is in flight.",
+            "Ann can delete what is on her phone, but not what is already in flight.",
             lambda step: _reaches_laptop(step) and not _has_photo("a", step.before),
         ),
     )
@@ -105,8 +107,8 @@ class Photo(Story):
     def message(self, message: Any) -> Label:
         """Return the label of a sync."""
         if message.data.value:
-            return Label("Photo", "wait", "party.jpg")
-        return Label("Empty sync", detail="nothing to send")  # a tombstone is dropped before it can be sent
+            return Label("Photo", "wait")
+        return Label("Empty sync")  # a tombstone is dropped before it can be sent
 
     def explain(self, step: Happening) -> str:
         """Return what a step means for the photo."""
@@ -151,7 +153,7 @@ class Photo(Story):
         if phone.data.value:
             return ("A copy has left the phone.", "wait") if is_copied else ("Only the phone has the photo.", "good")
         if not is_copied:
-            return "No copy left the phone, so it’s gone. Try “Undo”.", "good"
+            return "The photo never left the phone. Try “Undo”.", "good"
         if not _has_photo("b", world):  # the player may have lost the only copy
             return "The laptop has no copy. Deliver or resend “Photo”.", "wait"
         if phone.data.time:
@@ -167,7 +169,9 @@ def _explain_saving(step: Happening) -> str:
     phone: Any = step.before.nodes["a"]
     if step.name == "a":
         return "With no tombstone to stop it, the phone saves the deleted photo as if it were new."
-    return "It saves its own copy." if phone.data.value else "It never heard about the deletion, so it saves the photo."
+    if phone.data.value:
+        return "It saves its own copy. Aren’t backups wonderful?"
+    return "It never heard about the deletion, so it saves the photo."
 
 
 DISPLAYS: dict[str, Display] = {"back from the dead": Photo()}

@@ -13,18 +13,24 @@ from distlib.runtimes.trace import Kind
 
 _OWNERS = {"x": "Ann", "y": "Bob"}
 ASKERS = {1: "Ann", 2: "Bob"}
-"""The person who uses each ballot number."""
+"""The person who uses each ballot number. The story has no numbers: the higher ballot makes Bob a VIP."""
+PROMISES = ("no promise", "has answered Ann", "promise to Bob: ignore Ann")
+"""What it means to have promised each ballot. A promise to Ann shuts nobody out, so the story doesn't call it one."""
 _VALUES = {1: "x", 2: "y"}
 
 
 def _keeps_ann_out(step: Happening) -> bool:
     """Return whether Ann's booking is rejected because the box office still remembers its promise to Bob."""
     office: Any = step.before.nodes["a1"]
-    return bool(step.subject == paxos.Accept(1, "x") and office.promised > 1 and not office.accepted[0])
+    return bool(step.subject == paxos.Accept(1, "x") and office.promised > 1 and office.accepted[1] != "x")
 
 
 def _backs_off(step: Happening) -> bool:
     return isinstance(step.subject, paxos.Promise) and bool(step.subject.accepted[0]) and not step.is_ignored
+
+
+def _recalls_promise(step: Happening) -> bool:
+    return step.kind is Kind.START and step.name == "a1" and getattr(step.before.saved["a1"], "promised", 0) > 1
 
 
 class Seat(Story):
@@ -32,29 +38,30 @@ class Seat(Story):
 
     title = "A promise in memory"
     story = (
-        "Ann and Bob both want the last seat, and his request (#2) outranks hers (#1). Each app asks if the seat is "
-        "free, and then books it. The box office accepts any booking, unless it has promised the seat to a "
-        "higher-ranked request. Bookings go on disk, but promises stay in memory."
+        "Ann and Bob both want the last seat at a concert. Their apps first ask if it is free, and then send a "
+        "booking, which the box office takes on trust. Bob is a VIP, so when the box office answers him, it promises "
+        "to ignore Ann. The box office saves bookings on disk, but keeps its promise to Bob only in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
     normal = "When nothing fails, the promise to Bob keeps Ann’s booking out, and Bob gets the seat."
     experiments = (
         Experiment(
-            "Deliver Ann’s request, then Bob’s. Now try to book the seat for Ann.",
-            "The promise keeps Ann out, so Bob can trust “Seat is free”.",
+            "Velvet rope",
+            "Get Ann’s booking turned away.",
+            "Ann heard “Seat is free”, but the promise to Bob still keeps her out.",
             _keeps_ann_out,
-            is_blocked=True,
         ),
         Experiment(
-            "Book the seat for Ann. Only then deliver Bob’s request and its answer.",
-            "Bob hears that the seat is taken, so he backs off.",
+            "Sorry, sir",
+            "Make Bob hear that the seat is taken.",
+            "A VIP can jump the queue, but he can’t take a seat that he knows is booked.",
             _backs_off,
-            is_blocked=True,
         ),
         Experiment(
-            "Get the seat booked, then crash the box office and restart it.",
-            "The saved booking restores its promise. What if there is no booking yet?",
-            lambda step: step.kind is Kind.START and step.name == "a1" and step.before.saved["a1"],
+            "Never forget",
+            "Make the promise to Bob survive a crash.",
+            "The promise hitched a ride to the disk with Bob’s booking. How lucky!",
+            _recalls_promise,
         ),
     )
     hint = "Suppose that both apps have heard “Seat is free”. What keeps Ann’s booking out, and how long will it last?"
@@ -72,11 +79,11 @@ class Seat(Story):
         node: Any = world.nodes[name]
         if name == "a1":
             return Label(f"booked for {_OWNERS[node.accepted[1]]}" if node.accepted[0] else "seat is free")
-        if node.chosen:
-            return Label(f"{_OWNERS[node.chosen]}’s seat", "good")
         if node.value != _VALUES[node.ballot]:
-            return Label("backed off")
-        return Label("booking", "wait") if node.promises else Label("asking")
+            return Label("has backed off")
+        if node.chosen:
+            return Label("seat confirmed", "good")
+        return Label("trying to book", "wait") if node.promises else Label("wants the seat")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
@@ -84,32 +91,28 @@ class Seat(Story):
             return ""
         if node.chosen:
             return "Has a ticket" if node.chosen == _VALUES[node.ballot] else "No ticket"
-        return f"Request #{node.ballot}"
+        return "VIP" if name == "q" else "Ordinary fan"
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        if name != "a1":
-            return None
-        return [("", f"promise to {ASKERS[node.promised]} (#{node.promised})" if node.promised else "no promise")]
+        return [("", PROMISES[node.promised])] if name == "a1" else None
 
     def disk(self, name: str, saved: Any) -> str:
         if name != "a1" or not saved:
             return ""
         number, value = saved.accepted
-        origin = f" (#{number})" if value == _VALUES[number] else f", confirmed by #{number}"
-        return f"{_OWNERS[value]}’s seat{origin}"
+        return f"{_OWNERS[value]}’s booking" if value == _VALUES[number] else "Ann’s booking, Bob agrees"
 
     def message(self, message: Any) -> Label:
-        number = f"#{message.ballot}"
         match message:
             case paxos.Promise(accepted=(_, owner)):
-                return Label("Seat is taken" if owner else "Seat is free", detail=f"promise for {number}")
+                return Label("Seat is taken" if owner else "Seat is free")
             case paxos.Accept() if message.value != _VALUES[message.ballot]:
-                return Label(f"{_OWNERS[message.value]} keeps it", detail=number)
+                return Label("Let Ann keep it")
             case paxos.Accept():
-                return Label(f"Book for {_OWNERS[message.value]}", "wait", number)
+                return Label(f"Book for {_OWNERS[message.value]}", "wait")
             case paxos.Accepted():
-                return Label("Confirmed", "good", number)
-        return Label(f"Request {number}", detail="is the seat free?")
+                return Label("Confirmed", "good")
+        return Label("Is the seat free?")
 
     def explain(self, step: Happening) -> str:
         if step.kind in (Kind.CRASH, Kind.START):
@@ -117,24 +120,27 @@ class Seat(Story):
         if step.name == "a1":
             return _explain_office(step)
         app: Any = step.after.nodes[step.name]
-        asker, owner = ASKERS[app.ballot], _OWNERS[app.value]
         if step.is_ignored:
             return "The app has already acted on an answer, so it ignores this one."
-        if isinstance(step.subject, paxos.Accepted):
-            return f"The app announces that the seat is {owner}’s, and there are no refunds."
-        if step.subject.accepted[0]:
-            return f"The seat is already {owner}’s, so {asker} backs off and simply confirms her booking."
-        return f"{asker} trusts the promise that lower numbers are shut out, and books the seat."
+        if app.value != _VALUES[app.ballot]:
+            if app.chosen:
+                return "It’s official: the seat is Ann’s, and the VIP is staying at home."
+            return "Ann got there first, so Bob backs off like a gentleman."
+        if app.chosen:
+            return f"The app prints {ASKERS[app.ballot]}’s ticket, and there are no refunds."
+        if step.name == "p":
+            return "Ann can’t believe her luck, and sends her booking."
+        return "Bob sends his booking. He isn’t worried about Ann, because he has a promise."
 
     def stake(self, world: World) -> Stake:
-        owners = {app.chosen for app in world.of(paxos.Proposer) if app.chosen}
-        figures = [("Seats", "1"), ("Tickets issued", str(len(owners)))]
+        owners = _booked(world)
+        figures = [("Seats", "1"), ("Bookings", str(len(owners)))]
         tickets = [Token("ticket")] * len(owners) or [Token("ticket", is_missing=True)]
         if self.harm(world):
             return Stake("Ann and Bob will have to share.", "bad", figures, tickets)
         if warning := self.warning(world):
             return Stake(warning, "wait", figures, tickets)
-        note = f"The seat is {_OWNERS[min(owners)]}’s alone." if owners else "Nobody has a ticket yet."
+        note = f"The seat is {_OWNERS[min(owners)]}’s alone." if owners else "The last seat is still for sale."
         return Stake(note, "good", figures, tickets)
 
     def harm(self, world: World) -> str:
@@ -150,64 +156,72 @@ def _sent(world: World) -> list[Any]:
     return [message for _, _, message in world.in_flight]
 
 
-def _forgotten(world: World) -> int:
-    """Return the highest promised ballot if the box office has forgotten it, and otherwise 0."""
-    highest = max((message.ballot for message in _sent(world) if isinstance(message, paxos.Promise)), default=0)
-    return highest if highest > getattr(world.nodes["a1"] or world.saved["a1"], "promised", 0) else 0
+def _booked(world: World) -> set[str]:
+    """Return the values of the bookings that the box office has confirmed or has on its disk."""
+    sent = _sent(world)
+    saved: Any = world.saved["a1"]
+    owners = {each.value for each in sent if isinstance(each, paxos.Accept) and paxos.Accepted(each.ballot) in sent}
+    return owners | {saved.accepted[1]} if saved and saved.accepted[0] else owners
+
+
+def _is_forgotten(world: World) -> bool:
+    """Return whether the box office has sent Bob a promise that it no longer knows about."""
+    is_promised = any(isinstance(message, paxos.Promise) and message.ballot > 1 for message in _sent(world))
+    return is_promised and getattr(world.nodes["a1"] or world.saved["a1"], "promised", 0) <= 1
 
 
 def _warning(world: World) -> str:
-    sent = _sent(world)
+    sent, owners = _sent(world), _booked(world)
     told_free = [number for number in ASKERS if paxos.Promise(number, (0, "")) in sent]
-    booked = [number for number in ASKERS if paxos.Accepted(number) in sent]
-    if booked == [1, 2] and paxos.Accept(2, "y") in sent:
+    if len(owners) > 1:
         return "The seat has been booked twice."
-    if booked == [1] and 2 in told_free and paxos.Accept(2, "x") not in sent:
+    if owners == {"x"} and 2 in told_free and paxos.Accept(2, "x") not in sent:
         return "Ann has the seat, but Bob was told that it’s free."
-    if forgotten := _forgotten(world):
-        return f"The promise to {ASKERS[forgotten]} is forgotten."
-    return "Only the promise to Bob keeps Ann out." if told_free == [1, 2] and not booked else ""
+    if _is_forgotten(world):
+        return "The box office has forgotten its promise to Bob."
+    return "Only the promise to Bob keeps Ann out." if told_free == [1, 2] and not owners else ""
 
 
 def _explain_office(step: Happening) -> str:
     office: Any = step.before.nodes["a1"]
-    number = step.subject.ballot
-    if step.is_ignored and number == office.promised:
-        return f"It has already answered #{number}."
-    if step.is_ignored and office.accepted[0] == office.promised:
-        return f"The booking on its disk came from request #{office.promised}, so #{number} gets no answer."
+    if step.subject.ballot < office.promised:
+        return "It has promised Bob that it will ignore Ann, and it keeps its word."
     if step.is_ignored:
-        return f"It remembers its promise to {ASKERS[office.promised]}, so #{number} gets no answer."
-    if isinstance(step.subject, paxos.Prepare) and office.accepted[0]:
-        return f"Ann booked first, so it tells {ASKERS[number]} that the seat is taken."
-    if isinstance(step.subject, paxos.Prepare):
-        return f"The seat is free. It promises {ASKERS[number]} to ignore anything below #{number}, but saves nothing."
-    return _explain_booking(step)
+        return f"It has already answered {ASKERS[office.promised]}."
+    if isinstance(step.subject, paxos.Accept):
+        return _explain_booking(step)
+    if office.accepted[0]:
+        return "Ann has already booked, so it tells Bob that the seat is taken."
+    if step.source == "p":
+        return "It tells Ann that the seat is free, but a VIP could still push in."
+    return "It tells Bob that the seat is free, and promises to ignore Ann. Nothing goes on disk."
 
 
 def _explain_booking(step: Happening) -> str:
     office: Any = step.before.nodes["a1"]
-    number, value = step.subject.ballot, step.subject.value
+    value = step.subject.value
     if office.accepted[1] == value:
         return f"The seat is already {_OWNERS[value]}’s, and it stays that way."
-    if number < _forgotten(step.before):
-        return "Its promise to Bob should have stopped this booking, but it has forgotten. Ann gets the seat."
+    if step.source == "p" and _is_forgotten(step.before):
+        return "Promise? What promise? It cheerfully books the seat for Ann."
     if office.accepted[0]:
-        return "It doesn’t check again, because its promise should have kept Ann out. Bob’s booking replaces hers."
-    return f"No promise stands in the way, so it saves {_OWNERS[value]}’s booking on disk, along with its number."
+        return "It takes Bob’s booking on trust, and writes it over Ann’s. Nobody tells Ann."
+    return f"It saves {_OWNERS[value]}’s booking on disk, and sends a confirmation."
 
 
 def _explain_crash(step: Happening) -> str:
     saved: Any = step.after.saved["a1"]
-    forgotten = _forgotten(step.after)
-    if step.kind is Kind.START and saved:
-        rebuilt = f"The booking on disk came from request #{saved.promised}, so it rebuilds that promise"
-        return f"{rebuilt}, but not the later one to Bob." if forgotten else f"{rebuilt}."
-    if not forgotten:
-        return "The booking is safe on disk." if saved else "It hadn’t made any promises."
+    if _is_forgotten(step.after):
+        if step.kind is Kind.CRASH:
+            return "Its promise to Bob was only in memory, and now it’s gone."
+        return "It reopens with a clear conscience, because its disk says nothing about Bob."
+    if not saved:
+        return "It hadn’t promised Bob anything, so nothing important is lost."
     if step.kind is Kind.CRASH:
-        return f"Its promise to {ASKERS[forgotten]} was only in memory, and is gone."
-    return f"With no booking on its disk to remind it, it has forgotten its promise to {ASKERS[forgotten]}."
+        return "The booking is safe on disk."
+    if saved.promised > 1:
+        return "The booking on its disk shows that it has answered Bob, so it goes on ignoring Ann."
+    return "It finds Ann’s booking on its disk, so the seat is still hers."
 
 
 DISPLAYS: dict[str, Display] = {"a promise in memory": Seat()}

@@ -25,29 +25,30 @@ class Tickets(Story):
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob each add a ticket sale to a tally: take the lock, read the tally, add 1, and write it back. The "
-        "lock is a lease, so it can expire. Each new lease has a higher number, its fencing token. Once the tally "
-        "accepts a write, it refuses writes with lower tokens."
+        "Ann and Bob each add a ticket sale to a tally: lock, read, write. The lock is a lease that can expire, and "
+        "each new lease has a higher number, its fencing token. Once the tally accepts a write, it refuses writes "
+        "with lower tokens."
     )
     goal = "Make the tally lose a sale that it has accepted."
     normal = "When nothing fails, Ann and Bob take turns, and the tally reaches 2."
     experiments = (
         Experiment(
-            "Give Ann or Bob the lock, then deliver the other’s “Lock, please”.",
-            "One at a time: the other must press “Retry” once the lock is free.",
+            "Occupied!",
+            "Get a request for the lock turned away.",
+            "The lock serves one person at a time, and the other has to retry.",
             lambda step: isinstance(step.subject, office.Acquire) and step.is_ignored,
-            is_blocked=True,
         ),
         Experiment(
-            "Get Ann and Bob to hold tokens at the same time.",
-            "Both think they have the lock, because a lease expires without warning.",
+            "Mine! No, mine!",
+            "Make Ann and Bob both believe that they have the lock.",
+            "A lease expires without warning, so its holder is the last to know.",
             lambda step: _both_have_tokens(step.after) and not _both_have_tokens(step.before),
         ),
         Experiment(
+            "Yesterday’s key",
             "Get the tally to refuse a write.",
             "That’s fencing: after a write with a higher token, the old one is useless.",
             _is_refused,
-            is_blocked=True,
         ),
     )
     hint = "Ann and Bob must both read the same number. When does the tally start to refuse the older token?"
@@ -86,9 +87,11 @@ class Tickets(Story):
         node: Any = world.nodes[name]
         if name in _OTHER:
             value = self.value_read(name, world)
-            return "" if value is None else f"Saw {value} sold"
+            if value is not None:
+                return f"Saw {value} sold"
+            return "Sale added" if node.done else "1 sale to add"
         if name == "lock":
-            return f"Token {node.token}" if node.holder else ""
+            return f"Token {node.token}" if node.holder else f"Next: token {node.token + 1}"
         return f"{node.count} sold"
 
     def disk(self, name: str, saved: Any) -> str:
@@ -101,13 +104,13 @@ class Tickets(Story):
         # The tokens that decide the outcome are in the main text, which is all that the diagram shows.
         match message:
             case office.Granted():
-                return Label(f"Lock granted ({token})")
+                return Label(f"Granted ({token})")
             case office.Read():
-                return Label(f"Read tally ({token})")
+                return Label(f"Read ({token})")
             case office.Write():
-                return Label(f"Set tally to {message.count} ({token})", "wait")
+                return Label(f"Write {message.count} ({token})", "wait")
             case office.Count():
-                return Label(f"Tally is {message.count}", detail=f"for {token}")
+                return Label(f"Tally is {message.count}", detail=token)
             case office.Refused():
                 return Label("Refused", "bad", token)
         return Label("Written" if isinstance(message, office.Written) else "Unlock", detail=token)
@@ -206,13 +209,13 @@ def _explain_desk(step: Happening) -> str:
     clerk = step.name.title()
     match step.subject:
         case office.Granted():
-            return f"{clerk} now trusts token {step.subject.token}, and asks what the tally shows."
+            return f"Armed with token {step.subject.token}, {clerk} asks what the tally shows."
         case office.Count(count=value):
             return f"{clerk} works out that {value} + 1 = {value + 1}, and will write that whenever you say."
         case office.Written():
             return f"{clerk} is done, and releases the lock."
         case office.Refused():
-            return f"{clerk}’s token was too old, so {clerk} asks for the lock again."
+            return f"The token was too old, so {clerk} starts again and asks for a new lease."
         case "again":
             return f"{clerk} is tired of waiting, and sends the same request again."
     if _has_expired(step.name, step.before):
@@ -230,7 +233,7 @@ def _explain_tally(step: Happening) -> str:
     if request.token == tally.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= tally.count:
-        return f"The token is valid, but {clerk} read the tally before the last write, so that sale is overwritten."
+        return f"The token is valid, but {clerk} read the tally before the last write, and so erases that sale."
     if _has_expired(str(step.source), step.before):
         return f"{clerk}’s lease has expired, but the write gets in, because no higher token has written yet."
     return f"The token is good, so {clerk}’s sale is counted."
