@@ -43,24 +43,25 @@ class CarefulBanks(Banks):
     goal = "Make $40 vanish again, or decide that nobody can."
     experiments = (
         Experiment(
-            "Deliver “Commit” to the same bank twice. “Resend” may help.",
+            "Double dip",
+            "Get the same “Commit” to a bank twice.",
             "The bank finds the payment in its records, and ignores the duplicate.",
             lambda step: (
                 step.kind is Kind.DELIVER
                 and isinstance(step.subject, tpc.Decision)
                 and state_of(step.name, step.before) == tpc.COMMITTED
             ),
-            is_blocked=True,
         ),
         Experiment(
-            "Crash a bank after it has voted yes, and restart it.",
+            "Rude awakening",
+            "Make a bank wake up from a crash with a promise to keep.",
             "The bank finds its promise on its disk and asks what was decided.",
             lambda step: step.kind is Kind.START and state_of(step.name, step.after) == tpc.IN_DOUBT,
-            is_blocked=True,
         ),
         Experiment(
-            "Let both banks vote, then crash the coordinator before it saves.",
-            "No money vanishes, but both banks are stuck until it restarts.",
+            "Two hostages",
+            "Leave both banks in doubt, with no decision on disk and nobody to ask.",
+            "Both banks have promised, so they are stuck until the coordinator restarts.",
             lambda step: (
                 step.after.nodes["coordinator"] is None
                 and [state_of(name, step.after) for name in ("coordinator", *OWNERS)]

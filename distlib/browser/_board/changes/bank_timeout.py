@@ -57,7 +57,7 @@ class _LongTimeout(Payment):
 
 
 class _Withdrawal(Request):
-    request, reply = Label("Withdraw", detail="forget my yes"), Label("Withdrawn", detail="you may cancel")
+    request, reply = Label("Withdraw my yes"), Label("You may cancel")
     bank_timer = "Time out: withdraw"
     verdict = "{idle} withdrew its yes, but a duplicate was counted."
 

@@ -2,58 +2,46 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass, replace
-from typing import Any, Self
+from dataclasses import replace
+from typing import Self
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.changes.payments import (
-    is_yes,
-    ticks,
-)
+from distlib.browser._board.changes.payments import voting
 from distlib.browser._board.display import Happening, Stake
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, is_settled, state_of, tpc
 from distlib.browser._board.displays.payments import DeafPayment, Payment, contradiction
 from distlib.node import Save, SetTimer, Step, World
 from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
+from distlib.runtimes.trace import Kind
+
+_RUMOUR = ("p1", "p2", tpc.Decision(TRANSFER, tpc.ABORTED))
 
 
-@dataclass(frozen=True)
-class _RelentingCoordinator(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator that commits once every bank has voted yes, even if it has already aborted."""
-
-    in_favour: frozenset[str] = frozenset()  # in memory; supports only one transfer
-
-    def on_vote(self, bank: str, transfer: str, answer: str) -> Any:
-        if answer == "no" or self.log.get(transfer) == tpc.COMMITTED:
-            return super().on_vote(bank, transfer, answer)
-        node = replace(self, in_favour=self.in_favour | {bank})
-        if node.in_favour == {*self.banks}:
-            return node.decide(transfer, tpc.COMMITTED)
-        return tpc.Coordinator.on_vote(node, bank, transfer, answer)
+class _OffhandBank(mistakes.CarelessBank, mistakes.DeafBank):  # type: ignore[misc]
+    """A deaf bank that tells a peer that an unknown transfer has been aborted, but doesn't log the abort."""
 
 
-class _Relenting(DeafPayment):
-    verdict = "The coordinator told {idle} “Abort”, changed its mind, and told {moved} “Commit”."
-
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        if name == "coordinator" and node.log.get(TRANSFER) == tpc.ABORTED:
-            return [("", ticks(node.in_favour))]
-        return super().memory(name, node, changing)
+class _Offhand(Payment):
+    verdict = "{moved} told {idle} “Abort”, and then voted yes."
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        if is_yes(step) and before == tpc.ABORTED and not step.is_ignored:
-            if after == tpc.COMMITTED:
-                return "Both banks have now voted yes, so it commits after all. But it can’t unsend “Abort”!"
-            return "It has aborted, but it counts the late yes anyway. One more would change its mind."
-        return super().twist(step, before, after)
+        if step.name != "p1" or before or step.kind is not Kind.DELIVER:
+            return ""
+        match step.subject:
+            case tpc.Ask():
+                return "It has never heard of this payment, so it answers “Abort” and thinks no more about it."
+            case tpc.Prepare() if _RUMOUR in step.before.in_flight:
+                return "It has just told Bob’s bank that the payment is off, and now it cheerfully votes yes!"
+            case tpc.Decision():
+                return "It hasn’t been asked to vote yet, so the decision goes straight in the bin."
+        return ""
 
     def warning(self, world: World) -> str:
-        if state_of("coordinator", world) == tpc.ABORTED:
-            for bank in sorted(getattr(world.nodes["coordinator"], "in_favour", ())):
-                if state_of(bank, world) == tpc.ABORTED:
-                    return f"{OWNERS[bank]}’s bank has cancelled, but its yes still counts!"
+        if _RUMOUR in world.in_flight and not state_of("coordinator", world):
+            if state_of("p1", world):
+                return "Alice’s bank has said both “Abort” and “Yes”!"
+            return "Alice’s bank has said “Abort”, but it could still vote yes."
         return contradiction(world) or super().warning(world)
 
 
@@ -68,8 +56,13 @@ class _PatientBank(mistakes.DeafBank):  # type: ignore[misc]
         return ()
 
 
-class _Patient(DeafPayment):
-    goal = "Leave a bank waiting forever, without losing a message."
+class _Patient(Payment):
+    goal = "Leave a bank waiting forever."
+
+    def twist(self, step: Happening, before: str, after: str) -> str:
+        if (before, after) == ("", tpc.IN_DOUBT) and step.name in _deaf_to_decision(step.before):
+            return "It votes yes, and settles down to wait for a decision that has already come and gone."
+        return DeafPayment().twist(step, before, after) if step.name in OWNERS else ""
 
     def harm(self, world: World) -> str:
         waiting = (bank for bank in _deaf_to_decision(world) if state_of(bank, world) == tpc.IN_DOUBT)
@@ -81,11 +74,10 @@ class _Patient(DeafPayment):
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        return (
-            stake._replace(note="The bank is waiting for an “Abort” that it has already thrown away.")
-            if self.harm(world)
-            else stake
-        )
+        if not self.harm(world):
+            return stake
+        note = "The bank is waiting for an “Abort” that it has already thrown away."
+        return stake._replace(note=note, figures=[*stake.figures[:2], ("Wait", "forever")])
 
 
 def _deaf_to_decision(world: World) -> list[str]:
@@ -110,7 +102,7 @@ _DEAF_BANK = (
     Change(
         title="Stop asking for news",
         symbol="timer",
-        rule="A bank that has voted yes no longer asks what was decided. It just waits to be told.",
+        rule="A bank that has voted yes never asks for the decision. Your new goal is to keep it waiting forever.",
         hint="These banks still ignore a decision that comes before “Prepare”. Who will tell them again?",
         why=(
             "The bank ignored an early “Abort”, then voted yes and waited for a decision that had already come and "
@@ -125,20 +117,17 @@ _DEAF_BANK = (
         },
     ),
     Change(
-        title="Accept late votes",
-        symbol="undo",
-        rule="A timeout is no longer final: if both yes votes turn up later, the coordinator commits after all.",
-        hint="The coordinator can change its mind, but can a bank that has cancelled?",
+        title="Answer off the record",
+        symbol="send",
+        rule="A bank that is asked for news before it has voted still answers “Abort”, but no longer writes that down.",
+        so_far="The coordinator has a yes from Bob’s bank. The “Prepare” for Alice’s bank is still in flight.",
+        hint="Suppose Alice’s bank tells Bob’s bank “Abort”. What stops it from voting yes afterwards?",
         why=(
-            "The coordinator changed its mind, but a bank acted on its first answer and cancelled for good. Once a "
-            "decision has been sent, it has to be final."
+            "Bob’s bank cancelled on the word of Alice’s bank, which kept no record and then voted yes. A bank may "
+            "ignore an “Abort” that it hears, but never one that it has sent."
         ),
-        display=_Relenting(),
-        arguments={
-            "nodes": chapter.banks(2, coordinator=_RelentingCoordinator, bank=mistakes.DeafBank),
-            "crashes": 0,
-            "timers": dict.fromkeys(OWNERS, 0),
-        },
+        display=_Offhand(),
+        arguments={**voting(tpc.Coordinator, _OffhandBank, counted=["p2"]), "crashes": 0, "timers": {"p1": 0}},
     ),
     Change(
         title="Forget cancelled payments",
@@ -146,8 +135,8 @@ _DEAF_BANK = (
         rule="A bank that is told to abort erases the payment from its disk, as if it had never voted.",
         so_far="Both banks have voted yes. The coordinator has Bob’s vote, and Alice’s is still in flight.",
         why=(
-            "A forgetful bank may vote yes again, but the coordinator remembers the abort, so no money moves. A "
-            "bank that cancels on its own must still keep a record, since nobody else has one."
+            "Alice’s bank forgot and voted yes again, but the coordinator remembered the abort, so no money moved. "
+            "The bank’s own record would only have spared it a pointless promise."
         ),
         display=Payment(),
         arguments={"nodes": chapter.banks(2, bank=_ForgetfulBank)},

@@ -14,6 +14,8 @@ from distlib.node import Send
 from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
 
+_ASK_PEER = "Ask the other bank"
+
 
 class _ReportingCoordinator(RequestedCoordinator):
     """A coordinator that reports that it hasn't decided yet, and carries on counting."""
@@ -62,6 +64,7 @@ def _peer_question(step: Happening) -> str:
 
 class _StatusCheck(Request):
     request, reply = Label("Decided?"), Label("Not yet")
+    bank_timer = _ASK_PEER
     verdict = "{idle} trusted a stale “Not yet”, but {moved} heard “Commit”."
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -77,6 +80,7 @@ class _StatusCheck(Request):
 
 
 class _Optimism(Payment):
+    bank_timer = _ASK_PEER
     verdict = "{moved} guessed “Commit”, but {idle} heard “Abort”."
 
     def twist(self, step: Happening, before: str, after: str) -> str:

@@ -80,10 +80,6 @@ class _EagerWithAmount(WithAmount):
         return "One yes is still enough, so it commits without hearing from the other bank."
 
     def warning(self, world: World) -> str:
-        if not state_of("coordinator", world):
-            for bank in OWNERS:
-                if state_of(bank, world) == tpc.ABORTED:
-                    return f"{self.name(bank)} has cancelled, and the coordinator has no idea!"
         return _unpromised(world) or super().warning(world)
 
 

@@ -15,18 +15,14 @@ from distlib.browser._board.changes.payments import (
     voting,
 )
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import NO_AMOUNT, OWNERS, TRANSFER, is_settled, state_of, tpc
-from distlib.browser._board.displays.payments import Payment
+from distlib.browser._board.displays.banks import NO_AMOUNT, OWNERS, is_settled, state_of, tpc
+from distlib.browser._board.displays.payments import Payment, has_sent_yes
 from distlib.node import Message, Send, World
 from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
 
 _BOB_HAS_VOTED = "The coordinator has a yes from Bob’s bank. The “Prepare” for Alice’s bank is still in flight."
-
-
-def _has_sent_yes(bank: str, world: World) -> bool:
-    return (bank, "coordinator", tpc.Vote(TRANSFER, "yes")) in world.in_flight
 
 
 @dataclass(frozen=True)
@@ -98,7 +94,7 @@ class _Forgetful(_Promising):
 
     def warning(self, world: World) -> str:
         for bank, owner in OWNERS.items():
-            if _has_sent_yes(bank, world) and state_of("coordinator", world) != tpc.ABORTED:
+            if has_sent_yes(bank, world) and state_of("coordinator", world) != tpc.ABORTED:
                 if not state_of(bank, world):
                     return f"{owner}’s bank said yes, and has forgotten it!"
                 if state_of(bank, world) == tpc.ABORTED:
@@ -142,7 +138,7 @@ class _Reminder(_Forgetful, WithAmount):
             return "It has already settled this payment, and never changes its mind."
         if isinstance(step.subject, CommitWithAmount) and not before and after:
             return "It has forgotten the payment, but “Commit” names the amount, so it moves the $40 anyway."
-        if isinstance(step.subject, tpc.Ask) and not before and after and _has_sent_yes(step.name, step.before):
+        if isinstance(step.subject, tpc.Ask) and not before and after and has_sent_yes(step.name, step.before):
             return "With no record of its yes, it thinks that it is free to cancel, and does!"
         return super().twist(step, before, after)
 

@@ -17,7 +17,7 @@ tpc: Any = import_module("distlib.transactions.two_phase_commit.protocol")
 OWNERS = {"p1": "Alice", "p2": "Bob"}
 OPENING, COIN = 100, 10
 TRANSFER = "t1"
-NO_AMOUNT = "no amount given"
+NO_AMOUNT = "no amount"
 
 
 class Banks(Display):
@@ -52,13 +52,21 @@ class Banks(Display):
     def status(self, name: str, world: World) -> Label:
         """Return how far a node has got with the transfer."""
         if name == "customer":
-            return Label(f"owes ${self.dollars_per_unit}" if self.balance("p1", world) == OPENING else "has paid")
+            return Label(self._app_status(world))
         if getattr(world.nodes[name], "missing", None):
             return Label("deciding", "wait")  # still true while the decision is in memory, but not yet saved
         if name in OWNERS and _has_moved_nothing(name, world):
             return Label("committed $0", "bad")
         own = super().status(name, world)
         return own if own.text else Label("no record" if name in OWNERS else "no decision")
+
+    def _app_status(self, world: World) -> str:
+        state = state_of("p1", world)
+        if state == tpc.COMMITTED:
+            return f"paid ${OPENING - self.balance('p1', world)}"
+        if state == tpc.IN_DOUBT:
+            return f"${self.dollars_per_unit} on hold"
+        return "payment failed" if tpc.ABORTED in (state, state_of("coordinator", world)) else "paying Bob…"
 
     def figure(self, name: str, world: World) -> str:
         """Return a bank's balance."""
@@ -132,6 +140,11 @@ class Banks(Display):
 
     def _explain_bank(self, step: Happening, before: str, after: str) -> str:
         if after == tpc.IN_DOUBT:
+            asks_peers = getattr(step.after.nodes[step.name], "others", ())
+            if asks_peers and step.kind is Kind.START:
+                return "It finds its promise there, and asks both the coordinator and the other bank for news."
+            if asks_peers and step.kind is Kind.TIMER:
+                return "It asks the coordinator for the decision, and also the other bank, which may have heard."
             if step.kind is Kind.START:
                 return "It finds its promise there and asks what was decided."
             if step.kind is Kind.TIMER:
@@ -141,6 +154,8 @@ class Banks(Display):
             if isinstance(step.subject, tpc.Prepare):
                 return "It votes yes, which is a promise. Until it hears the decision, it is in doubt."
             return ""
+        if before == tpc.ABORTED and step.kind is Kind.DELIVER and isinstance(step.subject, tpc.Prepare):
+            return "It has already cancelled, so it votes no."
         if before == after:
             is_asked = step.kind is Kind.DELIVER and after
             return "It has already settled this payment, and answers accordingly." if is_asked else ""
@@ -176,8 +191,10 @@ class Banks(Display):
             return "The coordinator has forgotten what it announced!"
         for bank, other in permutations(OWNERS):
             name, state, other_state = self.name(bank), state_of(bank, world), state_of(other, world)
-            if is_settled(bank, world) and not decision:
-                return f"{name} has settled, and the coordinator has no idea!"
+            if state == tpc.ABORTED and not decision:
+                return f"{name} has cancelled, and the coordinator has no idea!"
+            if state == tpc.COMMITTED and not decision:
+                return f"{name} has committed, and the coordinator has no idea!"
             if is_settled(bank, world) and state != decision:
                 return f"{name} and the coordinator disagree!"
             if state == tpc.COMMITTED and not is_settled(other, world):

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Hashable, Sequence
+from collections.abc import Hashable, Sequence
+from itertools import permutations
 from typing import Any
 
-from distlib.browser._board.display import Display, Experiment, Happening
+from distlib.browser._board.display import Display, Experiment, Happening, Label
 from distlib.browser._board.displays.banks import (
     NO_AMOUNT,
     OWNERS,
@@ -27,9 +28,18 @@ _SETTING_WITH_AMOUNT = (
 )
 
 
-def _is_restart(step: Happening, names: Container[str], state: str) -> bool:
-    """Return whether one of the named nodes has restarted, and found the transfer in the given state."""
-    return step.kind is Kind.START and step.name in names and state_of(step.name, step.after) == state
+def has_sent_yes(bank: str, world: World) -> bool:
+    """Return whether a bank has ever sent a yes, in a game in which any message can be resent."""
+    return (bank, "coordinator", tpc.Vote(TRANSFER, "yes")) in world.in_flight
+
+
+def _is_unanimous(world: World) -> bool:
+    return all(has_sent_yes(bank, world) for bank in OWNERS)
+
+
+def _change(step: Happening) -> tuple[str, str]:
+    """Return the state of the transfer at a step's node, before and after the step."""
+    return state_of(step.name, step.before), state_of(step.name, step.after)
 
 
 def _bank_states(world: World) -> set[str]:
@@ -44,38 +54,16 @@ def _has_forgotten_an_abort(world: World) -> bool:
 
 def _forgotten_vote(world: World) -> str:
     """Name a bank that has sent a yes of which it has no record."""
-    for source, _, message in world.in_flight:
-        if isinstance(message, tpc.Vote) and message.answer == "yes" and not state_of(source, world):
-            return f"{OWNERS[source]}’s bank said yes, and has forgotten it!"
+    for bank, owner in OWNERS.items():
+        if has_sent_yes(bank, world) and not state_of(bank, world):
+            return f"{owner}’s bank said yes, and has forgotten it!"
     return ""
 
 
-_TIME_OUT = Experiment(
-    "Make the coordinator time out, and let a bank hear about it.",
-    "After a timeout, the payment is cancelled and no money moves.",
-    lambda step: (
-        isinstance(step.subject, tpc.Decision)
-        and state_of("coordinator", step.after) == state_of(step.name, step.after) == tpc.ABORTED
-    ),
-    is_blocked=True,
-)
-_CRASH_AFTER_PROMISE = Experiment(
-    "Crash a bank that has saved its promise, and restart it.",
-    "A promise that is on disk survives a crash.",
-    lambda step: _is_restart(step, OWNERS, tpc.IN_DOUBT),
-    is_blocked=True,
-)
-_CRASH_AFTER_COMMIT = Experiment(
-    "Let the coordinator commit, then crash it and restart it.",
-    "The commit is on disk, so the coordinator sticks to it.",
-    lambda step: _is_restart(step, ["coordinator"], tpc.COMMITTED),
-    is_blocked=True,
-)
-_BREAK_A_PROMISE = Experiment(
-    "Get a bank to break its promise before the coordinator decides.",
-    "The bank has cancelled, but the coordinator doesn’t know that.",
-    lambda step: step.name in OWNERS and _broken_promise(step.after),
-)
+def _is_frozen(world: World) -> bool:
+    """Return whether both banks are in doubt about an abort that only a crashed coordinator has on record."""
+    is_silent = world.nodes["coordinator"] is None and state_of("coordinator", world) == tpc.ABORTED
+    return is_silent and _bank_states(world) == {tpc.IN_DOUBT}
 
 
 class Payment(Banks):
@@ -85,7 +73,7 @@ class Payment(Banks):
     goal = "Make money vanish, or appear out of thin air."
     normal = HastyBanks.normal
     triumph = "Every dollar is safe"
-    bank_timer = "Time out: ask"
+    bank_timer = "Time out: ask others"
     shows_bank_memory = False
     """Whether the puzzle turns on a difference between a bank's memory and its disk."""
 
@@ -101,8 +89,8 @@ class Payment(Banks):
         if step.name == "customer" and step.kind is Kind.START:
             return "It sends its request again."
         if step.name == "customer":
-            return ""
-        if twist := self.twist(step, state_of(step.name, step.before), state_of(step.name, step.after)):
+            return "Its request has already left, so that won’t stop anything." if step.kind is Kind.CRASH else ""
+        if twist := self.twist(step, *_change(step)):
             return twist
         if isinstance(step.subject, tpc.Begin) and not step.is_ignored and step.kind is Kind.DELIVER:
             return "It sends each bank the amount, and asks for its vote."
@@ -144,22 +132,28 @@ class _OneYes(Payment):
     verdict = "{moved} said yes, but {idle} had promised nothing."
     experiments = (
         Experiment(
-            "Let both banks vote, and then deliver one yes.",
-            "The coordinator commits early but gets lucky: both banks had promised.",
+            "Beginner’s luck",
+            "Get the coordinator to commit on a single yes, and get away with it.",
+            "It didn’t wait for the second yes, but both banks happened to have promised.",
             lambda step: (
                 isinstance(step.subject, tpc.Vote)
                 and state_of("coordinator", step.after) == tpc.COMMITTED
                 and _bank_states(step.after) == {tpc.IN_DOUBT}
             ),
-            is_blocked=True,
         ),
-        _TIME_OUT,
         Experiment(
-            "Pull the plug on a bank before it has heard about the payment.",
+            "Out of office",
+            "Put a bank out of action before it has heard about the payment.",
             "The crashed bank has promised nothing. Will the coordinator notice?",
             lambda step: (
                 step.name in OWNERS and not step.after.nodes[step.name] and not state_of(step.name, step.after)
             ),
+        ),
+        Experiment(
+            "Killjoy",
+            "Get a “No” to the coordinator while it is still waiting for votes.",
+            "Even an optimist takes no for an answer, provided that the no arrives first.",
+            lambda step: step.subject == tpc.Vote(TRANSFER, "no") and _change(step) == ("", tpc.ABORTED),
         ),
     )
     hint = "What if one bank is told to commit without ever getting “Prepare”?"
@@ -190,12 +184,27 @@ class _VoteThenSave(Payment):
     verdict = "{idle} forgot its yes and cancelled, but {moved} committed."
     shows_bank_memory = True
     experiments = (
-        _CRASH_AFTER_PROMISE,
-        _CRASH_AFTER_COMMIT,
         Experiment(
+            "Absentee ballot",
+            "Get a yes counted while the bank that sent it is down.",
+            "A yes counts even if its sender has crashed. Will the bank remember it?",
+            lambda step: (
+                step.subject == tpc.Vote(TRANSFER, "yes")
+                and not step.is_ignored
+                and step.before.nodes[str(step.source)] is None
+            ),
+        ),
+        Experiment(
+            "Did I say that?",
             "Get a bank to forget that it has voted yes.",
             "The bank has forgotten its promise, but its yes still counts.",
             lambda step: step.name in OWNERS and _forgotten_vote(step.after),
+        ),
+        Experiment(
+            "Jog its memory",
+            "Make a bank forget its promise, and then get it to promise again.",
+            "A duplicate “Prepare” restored the promise. That’s luck, not a recovery plan.",
+            lambda step: _change(step) == ("", tpc.IN_DOUBT) and has_sent_yes(step.name, step.before),
         ),
     )
     hint = "A crash erases memory, but not the disk. Is there a moment when a yes is sent but not yet saved?"
@@ -220,27 +229,33 @@ class DeafPayment(Payment):
     """The story of the banks that ignore a decision that arrives before `Prepare`."""
 
     title = "A deaf bank"
-    story = _SETTING + "These banks ignore any decision that arrives before they have been asked to vote."
+    story = _SETTING + (
+        "If one bank cancels while the other goes ahead, the money won’t add up. "
+        "A bank that gets “Abort” before it is asked to vote ignores it, and later votes yes anyway."
+    )
     experiments = (
         Experiment(
-            "Get “Abort” to a bank before its “Prepare”.",
-            "The bank ignores the abort, and has no idea that the payment is off.",
-            lambda step: isinstance(step.subject, tpc.Decision) and not state_of(step.name, step.after),
-        ),
-        Experiment(
-            "Get a yes to a coordinator that has aborted. Will it change its mind?",
-            "The coordinator has already decided, so a late yes changes nothing.",
-            lambda step: isinstance(step.subject, tpc.Vote) and state_of("coordinator", step.before) == tpc.ABORTED,
-            is_blocked=True,
-        ),
-        Experiment(
-            "Leave a bank in doubt about a cancelled payment, and then rescue it.",
-            "A bank that has voted yes does listen, so it cancels its half too.",
+            "La la la",
+            "Get a bank to ignore an “Abort”.",
+            "The payment is off, but this bank would still happily vote for it.",
             lambda step: (
-                step.name in OWNERS
-                and (state_of(step.name, step.before), state_of(step.name, step.after)) == (tpc.IN_DOUBT, tpc.ABORTED)
+                step.kind is Kind.DELIVER
+                and isinstance(step.subject, tpc.Decision)
+                and step.is_ignored
+                and not state_of(step.name, step.after)
             ),
-            is_blocked=True,
+        ),
+        Experiment(
+            "Zombie payment",
+            "Get a bank to vote yes after the other bank has cancelled.",
+            "One bank has buried the payment, and the other has just promised to go ahead.",
+            lambda step: _change(step) == ("", tpc.IN_DOUBT) and tpc.ABORTED in _bank_states(step.after),
+        ),
+        Experiment(
+            "Frozen assets",
+            "Keep Alice’s $40 on hold for an aborted payment, with nobody left to ask.",
+            "Alice can’t spend her $40, and the only machine that knows better is down.",
+            lambda step: _is_frozen(step.after),
         ),
     )
     hint = "A yes moves no money: only “Commit” does. What would make the coordinator send that after an “Abort”?"
@@ -249,13 +264,50 @@ class DeafPayment(Payment):
         "and never changes it, so the bank hears the same answer when it asks."
     )
 
+    def status(self, name: str, world: World) -> Label:
+        is_deaf = name in OWNERS and not state_of(name, world)
+        return Label("not listening") if is_deaf else super().status(name, world)
+
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Decision) and step.is_ignored and not before:
             return "It hasn’t been asked to vote yet, so the decision goes straight in the bin."
-        if step.name in OWNERS and not before and state_of("coordinator", step.before) == tpc.ABORTED:
-            return (
-                "It solemnly votes yes to a payment that has already been cancelled." if after == tpc.IN_DOUBT else ""
-            )
+        if state_of("coordinator", step.before) != tpc.ABORTED:
+            return ""
+        if step.name in OWNERS:
+            is_vote = (before, after) == ("", tpc.IN_DOUBT)
+            return "It solemnly votes yes to a payment that has already been aborted." if is_vote else ""
+        match step.kind, step.subject:
+            case Kind.DELIVER, tpc.Vote(answer="yes") if _is_unanimous(step.before):
+                return "So close! Both banks have voted yes, but “abort” is on its disk, and that is set in stone."
+            case Kind.DELIVER, tpc.Vote(answer="yes"):
+                return "The yes is too late, because it stopped counting votes when it aborted."
+            case Kind.DELIVER, tpc.Ask():
+                return "It reads “abort” from its disk and repeats it. A bank that has voted yes does listen."
+            case Kind.DELIVER, tpc.Begin():
+                return "A fresh vote would suit you nicely, but it finds “abort” on its disk and won’t call one."
+            case Kind.CRASH, _:
+                return "Will it still remember the abort when it restarts?"
+            case Kind.START, _:
+                return "Nice try, but it saved “abort” before it told either bank."
+        return ""
+
+    def warning(self, world: World) -> str:
+        if state_of("coordinator", world) != tpc.ABORTED:
+            return super().warning(world)
+        if _is_frozen(world):
+            return "Alice’s $40 is on hold, and neither bank knows that the payment is off."
+        for bank, other in permutations(OWNERS):
+            match state_of(bank, world), state_of(other, world):
+                case "", "":
+                    return "The payment is off, but neither bank is listening."
+                case tpc.IN_DOUBT, "":
+                    return "That’s one yes for an aborted payment. Can you get two?"
+                case tpc.IN_DOUBT, tpc.IN_DOUBT:
+                    return "That’s two yes votes for an aborted payment!"
+                case tpc.ABORTED, "":
+                    return f"One bank has cancelled, but {OWNERS[other]}’s bank could still vote yes."
+                case tpc.ABORTED, tpc.IN_DOUBT:
+                    return f"One bank has cancelled. Now you just need a “Commit” for {OWNERS[other]}’s bank!"
         return ""
 
 
@@ -265,9 +317,32 @@ class _ImpatientBank(Payment):
     verdict = "{idle} cancelled, but its yes made {moved} commit."
     bank_timer = "Time out: cancel"
     experiments = (
-        _TIME_OUT,
-        _CRASH_AFTER_PROMISE,
-        _BREAK_A_PROMISE,
+        Experiment(
+            "Cold feet",
+            "Get a bank to break its promise before the coordinator decides.",
+            "The bank has cancelled, but the coordinator doesn’t know that.",
+            lambda step: step.name in OWNERS and _broken_promise(step.after),
+        ),
+        Experiment(
+            "Great minds",
+            "Get a bank and the coordinator to give up independently.",
+            "Both of them timed out, so they agree by pure coincidence.",
+            lambda step: (
+                step.kind is Kind.TIMER
+                and _change(step)[1] == state_of("coordinator", step.after) == tpc.ABORTED
+                and tpc.ABORTED in _bank_states(step.after)
+            ),
+        ),
+        Experiment(
+            "Two-faced",
+            "Get one bank to vote both yes and no before the coordinator decides.",
+            "The bank has voted both ways, so the outcome is up to the network.",
+            lambda step: (
+                (step.name, "coordinator", tpc.Vote(TRANSFER, "no")) in step.after.in_flight
+                and has_sent_yes(step.name, step.after)
+                and not state_of("coordinator", step.after)
+            ),
+        ),
     )
     hint = "A yes can still be in flight after its sender has timed out. What will the coordinator do with it?"
     why = (
@@ -290,19 +365,29 @@ class _AgreeingBanks(Payment):
     verdict = "{idle} guessed “Abort”, but {moved} heard “Commit”."
     experiments = (
         Experiment(
-            "Let only one bank vote, and have it ask the other bank for news.",
+            "News to me",
+            "Get a bank to hear about the payment from the other bank first.",
             "A bank that hasn’t voted may safely cancel, because nobody can commit without it.",
             lambda step: (
-                step.name in OWNERS and isinstance(step.subject, tpc.Ask) and not state_of(step.name, step.before)
+                step.name in OWNERS and isinstance(step.subject, tpc.Ask) and _change(step) == ("", tpc.ABORTED)
             ),
-            is_blocked=True,
         ),
         Experiment(
-            "Get both banks waiting for the decision at the same time.",
-            "Both banks have promised, and neither knows the outcome.",
-            lambda step: _bank_states(step.after) == {tpc.IN_DOUBT},
+            "Peer pressure",
+            "Get one waiting bank to talk the other into cancelling.",
+            "It broke its promise on the word of a bank that knew no more than it did.",
+            lambda step: isinstance(step.subject, tpc.Ask) and _change(step) == (tpc.IN_DOUBT, tpc.ABORTED),
         ),
-        _BREAK_A_PROMISE,
+        Experiment(
+            "Mutiny",
+            "Get both banks to vote yes and then cancel, before the coordinator decides.",
+            "The banks have called it off between themselves. Nobody has told the coordinator.",
+            lambda step: (
+                _is_unanimous(step.after)
+                and _bank_states(step.after) == {tpc.ABORTED}
+                and not state_of("coordinator", step.after)
+            ),
+        ),
     )
     hint = "Suppose neither bank has heard a decision. Does that mean that the coordinator hasn’t made one?"
     why = (
@@ -325,16 +410,25 @@ class _ShortLog(Payment):
     verdict = "The coordinator told {idle} “Abort”, forgot, and told {moved} “Commit”."
     goal = HastyBanks.goal
     experiments = (
-        _CRASH_AFTER_COMMIT,
         Experiment(
-            "Get the coordinator to forget an abort that it has announced.",
-            "The coordinator has no record that this payment ever existed.",
-            lambda step: _is_restart(step, ["coordinator"], "") and _has_forgotten_an_abort(step.after),
+            "Mental note",
+            "Get the coordinator to make a decision without writing it down.",
+            "The abort is only in memory, which saves the coordinator a write to disk.",
+            lambda step: step.name == "coordinator" and _change(step) == ("", tpc.ABORTED),
         ),
         Experiment(
-            "Get the coordinator to call a second vote. “Resend” may help.",
+            "Clean slate",
+            "Get the coordinator to forget an abort that it has announced.",
+            "The coordinator has no record that this payment ever existed.",
+            lambda step: step.kind is Kind.START and step.name == "coordinator" and _has_forgotten_an_abort(step.after),
+        ),
+        Experiment(
+            "Groundhog Day",
+            "Get the coordinator to call a second vote on the same payment.",
             "It is counting votes for a payment that it has already aborted.",
-            lambda step: isinstance(step.subject, tpc.Begin) and _has_forgotten_an_abort(step.before),
+            lambda step: (
+                isinstance(step.subject, tpc.Begin) and not step.is_ignored and _has_forgotten_an_abort(step.before)
+            ),
         ),
     )
     hint = "A commit needs two yes votes, yet one bank must abort. Could it vote yes first and hear “Abort” later?"
