@@ -17,7 +17,7 @@ from distlib.browser._board.changes.scores import (
 )
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.scores import FANS, Leased, site
-from distlib.node import CancelTimer, Send, World
+from distlib.node import CancelTimer, Message, Send, World
 
 
 @dataclass(frozen=True)
@@ -32,23 +32,64 @@ class _TrustingLease(Lease):
         return super().on_get(reader, page)
 
 
-class _CallingLease(Lease):
-    """A cache that sends the page to every waiting reader as soon as the page is filled."""
+@dataclass(frozen=True)
+class _Ban(Message):
+    """The cache's request that the database refuse a reader's queries."""
 
-    def on_fill(self, reader: str, page: str) -> Any:
-        node, effects = super().on_fill(reader, page)
-        return node, (*effects, *(Send(other, site.Hit()) for other in sorted(self.refused)))
+    reader: str
 
 
-class _QuietReader(site.Reader):  # type: ignore[misc]
-    """A reader that doesn't retry when it is told to wait."""
+@dataclass(frozen=True)
+class _Refusal(Message):
+    """The reply to a reader that has been banned."""
+
+
+@dataclass(frozen=True)
+class _StrictLease(Lease):
+    """A cache that bans a reader from fetching the page once its lease has expired."""
+
+    banned: frozenset[str] = frozenset()
+
+    def on_get(self, reader: str, page: str) -> Any:
+        if reader in self.banned:
+            return self, (Send(reader, _Refusal()),)
+        node, effects = super().on_get(reader, page)
+        return replace(node, refused=frozenset()), effects  # unused here, and it would multiply the states
+
+    def on_timer(self, page: str) -> Any:
+        node, _ = super().on_timer(page)
+        return replace(node, banned=self.banned | {self.holder}), (Send("database", _Ban(self.holder)),)
+
+
+@dataclass(frozen=True)
+class _StrictDatabase(site.Database):  # type: ignore[misc]
+    """A database that answers immediately, unless the reader is banned."""
+
+    banned: frozenset[str] = frozenset()
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if isinstance(message, _Ban):
+            return replace(self, banned=self.banned | {message.reader}), ()
+        if source in self.banned:
+            return self, (Send(source, _Refusal()),)
+        return self, (Send(source, site.Row(message.page)),)
+
+
+class _HopefulReader(runs.PatientReader):  # type: ignore[misc]
+    """A reader that never gives up, and asks the cache again as soon as it is refused or told to wait."""
+
+    def on_wait(self, cache: str) -> Any:
+        return self.on_timer("again")
+
+    def on_message(self, source: str, message: Any) -> Any:
+        return super().on_message(source, site.Wait() if isinstance(message, _Refusal) else message)
+
+
+class _CasualReader(site.Reader):  # type: ignore[misc]
+    """A reader that asks only once, and leaves without cancelling its query."""
 
     def on_wait(self, cache: str) -> Any:
         return self, ()
-
-
-class _CasualReader(_QuietReader):
-    """A reader that asks only once, and leaves without cancelling its query."""
 
     def leave(self) -> Any:
         return replace(self, state="gone"), ()
@@ -89,7 +130,14 @@ def _with_duplicates(cache: Any) -> dict[str, Any]:
     return {"nodes": nodes, "start": {fan: nodes[fan].on_timer("come") for fan in FANS}}
 
 
+def _with_bans() -> dict[str, Any]:
+    """Return a game in which the cache and the database ban a fan whose lease has expired."""
+    game = both_asking(_StrictLease(), _HopefulReader, _HopefulReader)
+    return {**game, "nodes": {**game["nodes"], "database": _StrictDatabase()}}
+
+
 class _Expiring(ChangedScores):
+    goal = Leased.goal
     lock_button = Leased.lock_button
     when_time_passes = Leased.when_time_passes
 
@@ -101,8 +149,16 @@ class _Unfilled(_Expiring):
         return ""
 
 
-class _Trusting(_Expiring):
-    goal = "Keep Bob waiting forever, however often he asks."
+class _Instant(_Expiring):
+    """Shows a game whose database answers immediately."""
+
+    def explain(self, step: Happening) -> str:
+        if isinstance(step.subject, site.Fetch):
+            return f"It sends the score to {FANS[step.source or '']}, not to the cache."
+        return super().explain(step)
+
+
+class _Trusting(_Instant):
     when_stuck = "Ann has left with a lease that no longer expires, so Bob will wait forever."
 
     def status(self, name: str, world: World) -> Label:
@@ -121,8 +177,8 @@ class _Trusting(_Expiring):
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
-        if isinstance(step.subject, site.Fetch):
-            return f"It sends the score to {FANS[step.source or '']}, not to the cache."
+        if step.subject == "patience":
+            return "Ann goes off to make tea, and tells nobody."
         if isinstance(step.subject, site.Wait) and step.name == "r1" and node.state == "waiting":
             return "Ann stares at the spinner."
         if isinstance(step.subject, site.Get) and step.source == node.holder:
@@ -134,38 +190,68 @@ class _Trusting(_Expiring):
     def is_blocking(self, cache: Any) -> bool:
         return super().is_blocking(cache) and cache.is_permanent
 
+    def harm(self, world: World) -> str:
+        return "An endless tea break" if super().harm(world) else ""
 
-class _Calling(_Expiring):
-    when_stuck = "The lock is free, but Bob will never ask for it."
+
+class _Banning(_Instant):
+    when_stuck = "The lock is free, but no fan is allowed to have it."
+
+    def status(self, name: str, world: World) -> Label:
+        nodes: Any = world.nodes
+        if name in nodes["cache"].banned and nodes[name].state == "waiting":
+            return Label("banned", "wait")
+        if name == "database" and (banned := [FANS[fan] for fan in nodes[name].banned]):
+            return Label("has banned both" if banned[1:] else f"has banned {banned[0]}")
+        return super().status(name, world)
+
+    def message(self, message: Any) -> Label:
+        if isinstance(message, _Ban):
+            return Label(f"Ban {FANS[message.reader]}", "bad")
+        return Label("You’re banned", "bad") if isinstance(message, _Refusal) else super().message(message)
 
     def outlook(self, world: World) -> str:
-        cache: Any = world.nodes["cache"]
-        ann: Any = world.nodes["r1"]
-        if "r2" in cache.refused and ann.state == "gone" and not self.has_hope(world):
-            return "Ann has left. Can the time limit save Bob?"
-        if "r2" in cache.refused:
-            return "Bob won’t ask again, but Ann could still fill the cache."
+        nodes: Any = world.nodes
+        if nodes["cache"].pages:
+            return super().outlook(world)
+        if ("database", "r2", site.Row("page 1")) in world.in_flight:
+            return "The database has sent Bob the score."
+        if "r2" in nodes["cache"].banned and "r2" not in nodes["database"].banned:
+            return "Bob is banned, but the database hasn’t heard yet."
+        if nodes["database"].banned == FANS.keys():
+            return "Both fans are banned. Did a query get through in time?"
+        if "r2" in nodes["cache"].banned:
+            return "Bob can’t fetch the score. Can Ann fill the cache?"
+        if "r1" in nodes["cache"].banned and not nodes["cache"].leases:
+            return "Ann is banned, which leaves the lock to Bob."
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
         match step.subject:
-            case site.Get() if node.leases:
-                return f"It tells {FANS[step.source or '']} to wait, and promises to send the score when it arrives."
-            case site.Wait() if node.state == "waiting":
-                return f"{FANS[step.name]} trusts the cache’s promise, and won’t ask again."
-            case site.Fill() if node.refused:
-                return "It stores the score, and keeps its promise to the waiting fan."
-            case "page 1" if "r2" in node.refused:
-                return "Time’s up, and the lock is free. Bob only has to ask, but he was told to wait."
+            case "page 1":
+                return f"Time’s up. The cache blames {FANS[node.holder]} for the slow network, and issues a ban."
+            case site.Wait():
+                return f"{FANS[step.name]} stares at the spinner, and asks again."
+            case _Ban():
+                return f"From now on, it will refuse {FANS[step.subject.reader]}’s queries."
+            case site.Get() | site.Fetch() if step.source in node.banned:
+                return f"{FANS[step.source or '']} is on the list of banned fans, and there is no appeal."
+            case _Refusal():
+                return f"{FANS[step.name]} only wanted the football score, and is now a known troublemaker."
         return super().explain(step)
 
-    def is_blocking(self, cache: Any) -> bool:
-        return not cache.leases  # Bob is stuck either way, but a free lock shows why
-
     def harm(self, world: World) -> str:
-        has_heard = ("cache", "r2", site.Wait()) not in world.in_flight
-        return super().harm(world) if has_heard else ""
+        nodes: Any = world.nodes
+        is_sent = any(isinstance(message, site.Row | site.Fill) for *_, message in world.in_flight)
+        has_bob_tried = {("cache", "r2", site.Miss()), ("r2", "database", site.Fetch("page 1"))}.isdisjoint(
+            world.in_flight
+        )
+        is_stuck = nodes["database"].banned == FANS.keys() and not is_sent and not nodes["cache"].pages
+        return "Everybody is banned" if is_stuck and has_bob_tried else ""
+
+    def brings_bad_news(self, target: str, message: Any) -> bool:
+        return target == "r2" and isinstance(message, _Refusal)
 
 
 _SABOTAGE = (
@@ -213,17 +299,17 @@ _SABOTAGE = (
         arguments=_with_duplicates(_TrustingLease()),
     ),
     Change(
-        title="Stop retrying",
-        symbol="phone",
-        rule="A fan who is told to wait never asks again, because the cache promises to pass the score on.",
-        so_far=BOTH_HAVE_ASKED,
-        hint="When the lease expires, the lock goes to the next fan who asks. What if no fan does?",
+        title="Allow one lease each",
+        symbol="shield",
+        rule="A fan whose lease expires is banned from fetching the score. The cache tells the database about the ban.",
+        so_far="Ann and Bob have both asked the empty cache for the score. This time, neither of them will give up.",
+        hint="Any fan who isn’t banned can fill the cache for both. What if every query is just a little too slow?",
         why=(
-            "Bob was waiting for Ann’s score, which never came. Her lease expired, but that only freed the lock for "
-            "the next fan who asks. A lease is no use without a retry."
+            "Neither fan did anything wrong: you merely delayed their messages. A timeout can’t tell a slow "
+            "client from a dead one, so it must leave the client a way to try again."
         ),
-        display=_Calling(),
-        arguments=both_asking(_CallingLease(), _QuietReader, _QuietReader),
+        display=_Banning(),
+        arguments=_with_bans(),
     ),
 )
 

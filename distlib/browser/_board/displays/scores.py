@@ -14,10 +14,7 @@ from distlib.node import World
 site: Any = import_module("distlib.caching.fault_tolerance.protocol")
 _chapter: Any = import_module("distlib.caching.fault_tolerance")
 
-_SETTING = (
-    "Ann and Bob want the football score, but the cache is empty. The first fan to ask gets a lock and goes to the "
-    "database, while the other waits. "
-)
+_SETTING = "Ann and Bob want the football score, but the cache is empty. "
 _STATES = {
     "away": Label("not here yet"),
     "waiting": Label("loading", "wait"),
@@ -54,15 +51,47 @@ def _has_sent(world: World, kind: type) -> bool:
     return any(isinstance(message, kind) for _, _, message in world.in_flight)
 
 
+def _has_queried(name: str, world: World) -> bool:
+    """Return whether a fan has read “Lock granted”, and so has sent a query."""
+    return any(source == name and isinstance(message, site.Fetch) for source, _, message in world.in_flight)
+
+
+def _is_grant_unread(world: World) -> bool:
+    """Return whether the lock belongs to a waiting fan who hasn't yet been told."""
+    name = _node("cache", world).holder
+    if not name or _node(name, world).state != "waiting":
+        return False
+    return ("cache", name, site.Miss()) in world.in_flight and not _has_queried(name, world)
+
+
+def _is_fetching(name: str, world: World) -> bool:
+    """Return whether a fan has sent a query, and is still waiting for the score."""
+    return _node(name, world).state == "waiting" and _has_queried(name, world)
+
+
+def _is_stampede(world: World) -> bool:
+    return len(_node("database", world).running) > 1
+
+
+def _starts_query(step: Happening) -> bool:
+    return len(_node("database", step.after).running) > len(_node("database", step.before).running)
+
+
+def _robs_a_fan(step: Happening) -> bool:
+    """Return whether a step ends the lease of a fan who is still waiting for the score."""
+    name = _node("cache", step.before).holder
+    return step.subject == "page 1" and bool(name) and _node(name, step.before).state == "waiting"
+
+
+def _is_haunting(step: Happening) -> bool:
+    """Return whether a step gives Ann another lease after she has left."""
+    return _has_ann_walked_off(step.after) and _has_expired("Ann", step.before)
+
+
 def _is_refusal(step: Happening) -> bool:
     """Return whether the cache has said “Wait” to a fan who has never had the lock."""
     is_refused = isinstance(step.subject, site.Get) and bool(_holder(step.before))
     return is_refused and FANS[step.source or ""] not in _told(step.before, site.Miss)
-
-
-def _grants(step: Happening, fan: str) -> bool:
-    """Return whether a step gives the lock to this fan."""
-    return not _holder(step.before) and _holder(step.after) == fan
 
 
 @dataclass(frozen=True)
@@ -92,7 +121,7 @@ class _TrackedLock(_TrackedLease, _chapter.LockingCache):  # type: ignore[misc]
 class Scores(Story):
     """Two fans, the cache whose lock they compete for, and the database."""
 
-    goal = "Lock Bob out for good, so that asking again can never help him."
+    goal = "Lock Bob out, so that no move can rescue him."
     normal = "When nothing fails, Ann fetches the score and fills the cache, where Bob finds it."
     top = ("r1", "r2")
     names: ClassVar = {**FANS, "cache": "Cache", "database": "Database"}
@@ -132,32 +161,38 @@ class Scores(Story):
         """Return what a fan, the cache or the database is doing."""
         node: Any = world.nodes[name]
         if name == "cache" and node.leases:
-            return Label(f"locked for {self.holder(world)}", "wait")
+            # The board hangs its padlock on the fan that this status names.
+            return Label("locked" if _is_grant_unread(world) else f"locked for {self.holder(world)}", "wait")
         if name == "cache":
             return Label("filled" if node.pages else "empty, unlocked")
+        if name == "database" and _is_stampede(world):
+            return Label("stampede!", "bad")
+        if name == "database" and node.running:
+            return Label(f"serving {FANS[node.running[0].reader]}", "wait")
         if name == "database":
-            fans = [FANS[query.reader] for query in node.running]
-            return Label(f"serving {'both' if fans[1:] else fans[0]}", "wait") if fans else Label("idle")
+            return Label("knows the score")
         return _STATES[node.state]
 
     def figure(self, name: str, world: World) -> str:
-        """Return the score, as far as this node knows it. Every card always has a figure, which steadies its height."""
+        """Return the score as a node knows it, or the database's load. A figure steadies the height of its card."""
         node: Any = world.nodes[name]
         if name in FANS:
             return {"served": "2–1", "gone": "Tea break"}.get(node.state, "?–?")
-        return "2–1" if name == "database" or node.pages else "?–?"
+        if name == "database":
+            return ("Zzz", "Busy", "Help!")[len(node.running)]
+        return "2–1" if node.pages else "?–?"
 
     def message(self, message: Any) -> Label:
         """Return the label of a message's envelope."""
         labels = {
             site.Get: Label("Score request"),
             site.Hit: Label("The score", "good", "2–1"),
-            site.Miss: Label("Lock granted", detail="fetch the score"),
+            site.Miss: Label("Lock granted"),
             site.Wait: Label("Wait", "bad", "it’s locked"),
-            site.Fetch: Label("Query", detail="for the score"),
-            site.Cancel: Label("Goodbye", detail="cancel any query"),
+            site.Fetch: Label("Query"),
+            site.Cancel: Label("Goodbye", detail="cancel query"),
             site.Row: Label("Query result", "good", "2–1"),
-            site.Fill: Label("Fresh score", "good", "store it, and unlock"),
+            site.Fill: Label("Fresh score", "good", "store it"),
         }
         return labels[type(message)]
 
@@ -170,12 +205,14 @@ class Scores(Story):
                 return f"It has the score, so {fan} needn’t bother the database."
             case site.Get() if step.source == node.holder:
                 return f"It says “Wait” to every request while it is locked, even though the lock is {fan}’s."
+            case site.Get() if _has_ann_walked_off(step.before):
+                return "It tells Bob to wait for Ann, who is busy choosing a biscuit."
             case site.Get() if node.leases:
                 return f"It is sure that the score will be along any minute, so it tells {fan} to wait."
             case site.Get() if _has_ann_walked_off(step.after):
                 return "It can’t tell that Ann has left, so it gives her the lock."
             case site.Get():
-                return f"It has no score, so it gives {fan} the lock. Everything now depends on {fan}."
+                return f"It has no score, so it reserves the lock for {fan} and sends word."
             case site.Miss() | site.Wait() | site.Hit() if node.state != "waiting":
                 return f"{fan} is no longer waiting, so the message goes unread."
             case site.Miss():
@@ -184,6 +221,10 @@ class Scores(Story):
                 return f"{fan} stares at the spinner, and will have to ask again."
             case site.Hit():
                 return f"2–1! {fan} has the score at last."
+            case site.Fetch() if step.is_ignored:
+                return f"It is already working on {fan}’s query."
+            case site.Fetch() if _is_stampede(step.after):
+                return "Two queries for one score! The database never asks to see the lock."
             case site.Fetch():
                 return f"It starts on {fan}’s query, and will answer when the query finishes."
             case site.Cancel() if any(query.reader == step.source for query in node.running):
@@ -194,6 +235,10 @@ class Scores(Story):
                 return "Ann left her browser open, and it passes the score on to the cache."
             case site.Row():
                 return f"{fan}’s browser passes the score on to the cache."
+            case site.Fill() if node.pages:
+                return "It already has the score."
+            case site.Fill() if step.source != node.holder:
+                return f"It takes the score from {fan}, lock or no lock. Any fan who asks will now get an answer."
             case site.Fill():
                 return "It stores the score and unlocks, so any fan who asks will get an answer."
             case "come" | "again":
@@ -213,14 +258,17 @@ class Scores(Story):
     def stake(self, world: World) -> Stake:
         """Return who has the lock and what Bob sees."""
         bob: Any = world.nodes["r2"]
+        owner = f"{self.holder(world)}’s" if self.holder(world) else "free"
         figures = [
-            ("The lock is", f"{self.holder(world)}’s" if self.holder(world) else "free"),
+            ("The lock is", "reserved" if _is_grant_unread(world) else owner),
             ("Bob sees", {"served": "2–1", "waiting": "a spinner"}.get(bob.state, "nothing")),
         ]
         if self.harm(world):
             return Stake(self.when_stuck, "bad", figures)
         if bob.state == "served":
             return Stake("Bob has seen the score.", "good", figures)
+        if _is_grant_unread(world) and not _is_fetching("r1", world) and not _is_fetching("r2", world):
+            return Stake(f"“Lock granted” hasn’t reached {self.holder(world)} yet.", "wait", figures)
         return Stake(self.outlook(world), "wait", figures)
 
     def outlook(self, world: World) -> str:
@@ -245,24 +293,28 @@ class Locked(Scores):
     """The story of a lock that never expires."""
 
     title = "A page for two"
-    story = _SETTING + "Only storing the score unlocks the cache."
+    story = _SETTING + (
+        "The first fan to ask gets a lock and goes to the database, while the other waits. The cache stays locked "
+        "until the fan with the lock brings it the score."
+    )
     experiments = (
         Experiment(
-            "Let one fan get the lock, and then have the other ask the cache.",
+            "Join the queue",
+            "Get one fan turned away because the other has the lock.",
             "The cache says “Wait”, which spares the database a second query.",
             _is_refusal,
-            is_blocked=True,
         ),
         Experiment(
-            "Get the score from the database into the cache.",
-            "The cache unlocks, because the fan with the lock did the job.",
-            lambda step: isinstance(step.subject, site.Fill) and _node("cache", step.before).leases,
+            "But it’s mine!",
+            "Make the cache say “Wait” to the very fan who has the lock.",
+            "A locked cache doesn’t check who is asking. It only waits for the score.",
+            lambda step: isinstance(step.subject, site.Get) and step.source == _node("cache", step.before).holder,
         ),
         Experiment(
-            "Make Ann give up while Bob has the lock.",
-            "Bob doesn’t need Ann, because this time the lock is his.",
-            lambda step: step.subject == "patience" and _holder(step.after) == "Bob",
-            is_blocked=True,
+            "Wasted effort",
+            "Make the database start a query when the cache already has the score.",
+            "A duplicate query goes straight to the database, and no lock can stop it.",
+            lambda step: _starts_query(step) and _node("cache", step.before).pages,
         ),
     )
     hint = "The cache is counting on the fan with the lock. Which fan could let it down?"
@@ -301,48 +353,91 @@ class Leased(Scores):
     """The story of a lock that does expire."""
 
     title = "A page for two, for a while"
-    story = _SETTING + "This lock is a lease, which means that it has a time limit."
+    story = _SETTING + (
+        "The first fan to ask gets a lock, called a lease, and goes to the database while the other waits. When a "
+        "lease expires, any request can win the next, even a duplicate from a fan who has left."
+    )
     experiments = (
         Experiment(
-            "Get Ann the lock, and make her walk off with it.",
-            "Ann has the lock, and she isn’t coming back.",
-            lambda step: _has_ann_walked_off(step.after) and not _has_ann_walked_off(step.before),
+            "Pickpocket",
+            "Take the lock away from a fan who still needs it.",
+            "The cache tells nobody that a lease has expired, so your victim suspects nothing.",
+            _robs_a_fan,
         ),
         Experiment(
-            "Take the lock away from Ann, and get it to Bob.",
-            "Ann never gave the lock back, but her lease expired.",
-            lambda step: _grants(step, "Bob") and _has_expired("Ann", step.before),
-            is_blocked=True,
+            "Haunted cache",
+            "While Bob waits, win Ann a second lease, even though she has left.",
+            "Ann’s ghost beat Bob to the lock. That delays him, but does it trap him?",
+            lambda step: _is_haunting(step) and _node("r2", step.after).state == "waiting",
         ),
         Experiment(
-            "Ann has left. Can you get her a second lease anyway?",
-            "A duplicate won Ann a new lease. Will this one last?",
-            lambda step: _has_expired("Ann", step.before) and _has_ann_walked_off(step.after),
+            "Stampede!",
+            "There is only one lock. Make the database work for both fans anyway.",
+            "Both fans thought they had the lock. A lease can expire, but its query runs on.",
+            lambda step: _starts_query(step) and _is_stampede(step.after),
         ),
     )
-    hint = "Bob is stuck only if no button can ever help him again. Suppose Ann leaves: which buttons remain?"
+    hint = "Bob is trapped only if no button and no message could ever help him again. Which buttons are left?"
     why = (
-        "A lease is a lock with a time limit. If its holder disappears, the lease expires and the next fan to ask "
-        "gets a turn. You can delay Bob for as long as you like, but there is always a way forward."
+        "Every lease expires, even one that a duplicate has won, so Bob always gets another chance. You can beat him "
+        "to the lock again and again, which is called starvation, but never once and for all. A lease promises a way "
+        "out, not a fair turn."
     )
     triumph = "Saved by the lease"
     lock_button = "Expire lease"
     when_time_passes = "Time’s up. The cache takes its lock back, and will give it to the next fan who asks."
 
     def status(self, name: str, world: World) -> Label:
-        usual = super().status(name, world)
-        has_lost_it = name in FANS and _has_expired(FANS[name], world) and _node(name, world).state != "served"
-        return Label("lease expired", usual.tone) if has_lost_it else usual
+        if name in FANS and _is_fetching(name, world) and _has_expired(FANS[name], world):
+            return Label("thinks it’s hers" if name == "r1" else "thinks it’s his", "wait")
+        if name == "cache" and self._is_up_for_grabs(world):
+            return Label("lock up for grabs")
+        return super().status(name, world)
+
+    def _is_up_for_grabs(self, world: World) -> bool:
+        return not self.holder(world) and not _node("cache", world).pages and _has_sent(world, site.Miss)
+
+    def explain(self, step: Happening) -> str:
+        node: Any = step.before.nodes[step.name]
+        fan = FANS.get(step.name) or FANS.get(step.source or "", "")
+        match step.subject:
+            case site.Get() if _is_haunting(step):
+                return "Ann is long gone, but her old request wins a brand-new lease. The cache is haunted."
+            case site.Get() if step.source == node.holder:
+                return f"It says “Wait”, although the lock is {fan}’s. Asking twice doesn’t make a lease last longer."
+            case site.Miss() if node.state == "waiting" and _has_expired(fan, step.before):
+                return f"That lease has expired, but {fan} can’t tell, and sets off to ask the database."
+            case site.Wait() if _is_fetching(step.name, step.before):
+                return f"Too late: {fan} has already sent the database a query."
+            case site.Fetch() if _starts_query(step) and not node.running and _has_expired(fan, step.before):
+                return f"{fan}’s lease has expired, but the database never asks to see it, and gets to work."
+            case site.Row() if node.state == "waiting" and step.name == "r2" and _has_expired(fan, step.before):
+                return "2–1! You took Bob’s lock, but you couldn’t take back his query."
+            case "page 1" if _has_ann_walked_off(step.before):
+                return "Time’s up. Ann can walk off with the lock, but not with the clock, so the race starts again."
+            case "page 1" if _robs_a_fan(step):
+                return f"Time’s up. The cache takes its lock back, and doesn’t tell {self.holder(step.before)}."
+        return super().explain(step)
 
     def outlook(self, world: World) -> str:
-        if _has_ann_walked_off(world) and _has_expired("Bob", world):
-            return "Ann has snatched the lock from Bob! Is he doomed?"
+        if _node("cache", world).pages:
+            return super().outlook(world)
+        if _is_stampede(world):
+            return "Stampede! The database suffers, but does Bob?"
+        if all(_is_fetching(name, world) for name in FANS):
+            return "Both fans think that they have the lock!"
+        if _is_fetching("r2", world) and self.holder(world) != "Bob":
+            return "Bob has lost the lock, but has that stopped him?"
         if _has_ann_walked_off(world):
-            return "Ann has walked off with the lock! Is Bob doomed?"
+            is_refused = "Bob" in _told(world, site.Wait)
+            return "Bob is shut out. Can you make it last?" if is_refused else "Ann has walked off with the lock!"
+        if self._is_up_for_grabs(world):
+            has_left = _node("r1", world).state == "gone"
+            return "Can Ann’s old request beat Bob to the lock?" if has_left else "Who will grab the lock next?"
+        if _is_grant_unread(world):
+            return "The lock is reserved for Bob, but Ann thinks it’s hers."
         if self.holder(world) == "Bob":
-            return "Bob has the lock. Can you still stop him?"
-        if not self.holder(world) and _has_sent(world, site.Miss) and not _node("cache", world).pages:
-            return "The lease has expired. Who will grab the lock next?"
+            return "Bob has the lock. Can you take it from him?"
         return super().outlook(world)
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
