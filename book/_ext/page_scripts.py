@@ -9,8 +9,11 @@ output. With ``:class: puzzle`` the cell is shown as the board of the puzzle tha
 
 from __future__ import annotations
 
+import gc
 import json
 import re
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, ClassVar
 
@@ -35,8 +38,6 @@ SCRIPTS = (
 
 
 DRAWN_CLASS = "draws_a_run"
-MOST_SCENES = 5_000
-"""A puzzle with more states than this would slow the build down, so the reader's browser computes its scenes."""
 STATIC = "distlib/browser/static"
 
 
@@ -94,6 +95,17 @@ def in_its_language(shown: Json, app: Sphinx, page: str) -> Json:
     return result
 
 
+@contextmanager
+def _without_garbage_collection() -> Iterator[None]:
+    """Pause the cycle collector, which would scan a large board's scenes again and again while they pile up."""
+    gc.disable()
+    try:
+        yield
+    finally:
+        gc.enable()
+
+
+@_without_garbage_collection()
 def write_board(app: Sphinx, page: str, name: str) -> None:
     """Write a game's levels as scripts, which unlike JSON can be loaded by a page that is opened as a file.
 
@@ -101,7 +113,7 @@ def write_board(app: Sphinx, page: str, name: str) -> None:
     """
     folder = Path(app.outdir, "_static", "boards")
     folder.mkdir(parents=True, exist_ok=True)
-    for number, level in enumerate(games.levels(name, MOST_SCENES)):
+    for number, level in enumerate(games.levels(name)):
         stem = f"{file_name(name)}-{number}" if number else file_name(name)
         data = pack(in_its_language(level, app, page))
         (folder / f"{stem}.js").write_text(f'book.levels["{stem}"] = dsBoard.unpack({data});\n', encoding="utf-8")

@@ -8,11 +8,12 @@ from dataclasses import dataclass, replace
 import pytest
 
 from distlib import explore, simulate
-from distlib.browser._board import cover
+from distlib.browser._board import cover, games, precomputed
 from distlib.browser._board.board import Board
+from distlib.browser._board.display import Display
 from distlib.browser._board.displays.banks import Banks
 from distlib.browser._board.film import film
-from distlib.browser._board.scene import translated
+from distlib.browser._board.scene import pack, translated
 from distlib.browser.game import LETTERS
 from distlib.node import Choose, Node, ReadClock, Save, SetTimer
 from distlib.puzzles import PUZZLES, puzzle
@@ -162,3 +163,32 @@ def test_a_search_for_a_hint_reports_the_handlers_own_error():
     board = Board({"a": Countdown()}, always={"anything goes": lambda world: True})
     with pytest.raises(ZeroDivisionError):
         advice_after(board, "")
+
+
+def test_a_first_round_that_is_too_large_is_refused(monkeypatch):
+    monkeypatch.setattr(precomputed, "MOST_SCENES", 100)
+    with pytest.raises(ValueError, match="more than 100 states"):
+        next(games.levels("cover-hasty"))
+
+
+def test_precomputed_scenes_lose_the_same_goals_as_a_search_from_each_state():
+    board = games.board("a page for two")
+    states = precomputed._reachable(board, 2000, board._violated)
+    lost = {state: board._lost(state) for state in states}
+    assert precomputed._lost_goals(board, states) == lost
+    assert len(set(lost.values())) > 1
+
+
+def test_a_board_forgets_the_envelopes_and_effects_of_a_replaced_display():
+    board, plain = cover.hasty(), cover.hasty()
+    before = board.scene("")
+    for each in (board, plain):
+        each.display = each.painter.display = Display()
+    plain._begin()
+    after = board.scene("")
+    assert after["flying"] == plain.scene("")["flying"] != before["flying"]
+    assert after["moves"] == plain.scene("")["moves"]
+
+
+def test_packing_tells_equal_values_of_different_types_apart():
+    assert pack([1, True, 1.0, [""], 0]) == '["",1,true,1.0,[0],0,[1,2,3,4,5]]'

@@ -21,11 +21,14 @@ import re
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from functools import cache
 from inspect import getdoc
 from itertools import pairwise
 from typing import Any, TypeAlias, TypeVar
 
+from distlib.browser._board import precomputed
 from distlib.browser._board.display import Display, Happening
+from distlib.browser._board.precomputed import _steps_in as _steps_in
 from distlib.browser._board.recovery import Recovery
 from distlib.browser._board.scene import Json, Painter
 from distlib.browser.game import MOST_STATES_AT_ONCE, Ahead, Game, Step, WithoutFaults, _say_boot
@@ -57,6 +60,11 @@ class Board(Game):
         super()._begin()
         self._followed: str | None = None
         self._known_steps: dict[int, list[Step]] = {}
+        self._steps_by_node: dict[tuple[int, int], list[Step]] = {}
+        self._known_effects: dict[tuple[Display, str, int], list[Json]] = {}
+        self._world = cache(self.space.world)
+        self._delivery = cache(self._describe_delivery)
+        self._moves_of = cache(self._list_moves)
         self.painter = Painter(self.display, self.space.names)
         self._recovery = Recovery(self, self.display)
         self._learn()
@@ -94,8 +102,18 @@ class Board(Game):
 
     def _steps(self, state: int) -> Iterator[Step]:
         if state not in self._known_steps:
-            self._known_steps[state] = [*super()._steps(state)]
+            self._known_steps[state] = self._list_steps(state)
         return iter(self._known_steps[state])
+
+    def _list_steps(self, state: int) -> list[Step]:
+        """Return a state's steps, reusing those of earlier states that look the same to each node."""
+        space, known = self.space, self._steps_by_node
+        views = [(node, state & mask) for node, mask in enumerate(space._masks)]
+        if self.within is None and all(view in known for view in views):
+            return [step._replace(state=space.apply(state, step.move)) for view in views for step in known[view]]
+        steps = [*super()._steps(state)]
+        known |= {view: [step for step in steps if step.move.node == view[0]] for view in views}
+        return steps
 
     # What a page asks for ---------------------------------------------------------------------------------------------
 
@@ -148,7 +166,7 @@ class Board(Game):
         ways = {start: [start]}
         waiting = deque(ways)
         while waiting and len(ways) < MOST_STATES_AT_ONCE and len(way := ways[waiting.popleft()]) <= longest:
-            if self.display.is_conceded(self.space.world(way[-1])):
+            if self.display.is_conceded(self._world(way[-1])):
                 return way
             new = {step.state: [*way, step.state] for step in self._steps(way[-1]) if step.state not in ways}
             ways |= new
@@ -162,55 +180,19 @@ class Board(Game):
         which the steps appear in its moves. It also gains `distance`, the number of steps to a win, if there is one.
         If nobody can break the protocol, it gains `recovery` as in :meth:`advice`.
         """
-        return self._with_history(lambda: self._every_scene(most))
-
-    def _every_scene(self, most: int) -> list[Json] | None:
-        if not self._fits(most):
-            return None
-        self._go_to("")
-        positions: list[Position] = [(self._initial, (*self._broken,), (*self._out_of_reach,))]
-        numbers: dict[Position, int] = {}  # excludes the opening, the only scene in which a boot can be changed
-        judged: dict[Any, Position] = {}
-        compares_states = bool(self._here._steps_always)
-        scenes: list[Json] = []
-        for position in positions:
-            state, is_opening = position[0], not scenes
-            scene = self._scene(position, is_opening=is_opening)
-            steps = {step.letters: step for step in self._available(state, is_opening)} if scene["moves"] else {}
-            scene["next"] = []
-            for step in (steps[letters] for letters in _steps_in(scene)):
-                before = state if compares_states and not (is_opening and step in self._boots) else None
-                if (before, step.state) not in judged:
-                    judged[before, step.state] = self._position(before, step.state)
-                following = judged[before, step.state]
-                if following not in numbers:
-                    numbers[following] = len(positions)
-                    positions.append(following)
-                scene["next"].append(numbers[following])
-            scenes.append(scene)
-        _add_distances(scenes)
-        if scenes[0]["distance"] is None:
-            for scene, (state, _, _) in zip(scenes, positions, strict=True):
-                scene["recovery"] = self._recovering_step(state)
-        return scenes
-
-    def _fits(self, most: int) -> bool:
-        """Return whether at most `most` states are reachable without playing on after a claim is violated."""
-        seen = set(self.space.initial())
-        waiting = deque(seen)
-        while waiting and len(seen) <= most:
-            if Ahead(self, [state := waiting.popleft()]).broken_after(None):
-                continue
-            ordinary, faulty = self.space.successors(state)
-            new = {*ordinary, *faulty} - seen
-            seen |= new
-            waiting += [state for state in new if self.within is None or self.within(self.space.world(state))]
-        return len(seen) <= most
+        return self._with_history(lambda: precomputed.every_scene(self, most))
 
     def _position(self, before: int | None, state: int) -> Position:
-        broken = Ahead(self, [state]).broken_after(before)
-        lost = WithoutFaults(self, [state], MOST_STATES_AT_ONCE).out_of_reach() if self.goals and not broken else []
-        return state, (*broken,), (*lost,)
+        broken = self._violated(before, state)
+        return state, broken, () if broken else self._lost(state)
+
+    def _violated(self, before: int | None, state: int) -> tuple[str, ...]:
+        """Return the claims that a state, or the step from `before` to it, violates."""
+        return (*Ahead(self, [state]).broken_after(before),)
+
+    def _lost(self, state: int) -> tuple[str, ...]:
+        """Return the goals that are unreachable from a state."""
+        return (*WithoutFaults(self, [state], MOST_STATES_AT_ONCE).out_of_reach(),) if self.goals else ()
 
     # Scenes -----------------------------------------------------------------------------------------------------------
 
@@ -221,7 +203,7 @@ class Board(Game):
         """Return the part of a scene that a replay needs as well."""
         space = self.space
         timers = {name: space.local(node, state).timers for node, name in enumerate(space.names)}
-        scene = self.painter.scene(space.world(state), timers)
+        scene = self.painter.scene(self._world(state), timers)
         return {**scene, "flying": [*scene["flying"], *(self.painter.envelope(*lie) for lie in self._lies())]}
 
     def _lies(self) -> list[tuple[str, str, Any]]:
@@ -235,11 +217,11 @@ class Board(Game):
         scene = {**self._picture_of(state), "crashes": self._crashes_left(state), "moves": [], "won": None}
         if broken or lost:
             return {**scene, "won": self._win(state, [*broken, *lost], loses_first=False)}
-        if self.goals and self.display.is_conceded(self.space.world(state)):
+        if self.goals and self.display.is_conceded(self._world(state)):
             # The scene keeps its moves, because a stored link may play on from here.
             scene["won"] = self._win(state, [*self.goals], loses_first=True)
         if type(self.display).recovery_timer is not Display.recovery_timer:
-            timer = self.display.recovery_timer(self.space.world(state))
+            timer = self.display.recovery_timer(self._world(state))
             scene["recoveryMove"] = f"timer {timer[0]} {words(timer[1])}" if timer else ""
         moves = self._moves(state)
         boots = [self._boot_move(step) for step in self._boots if is_opening]
@@ -251,7 +233,7 @@ class Board(Game):
         last = aftermath[-1].state if aftermath else state
         played = self._frames(state, aftermath)
         frames = [*self._fatal_losses(state), *played] if loses_first else [*played, *self._fatal_losses(last)]
-        return {"claims": claims, "harm": self.display.harm(self.space.world(last)), "aftermath": frames}
+        return {"claims": claims, "harm": self.display.harm(self._world(last)), "aftermath": frames}
 
     def _crashes_left(self, state: int) -> int | None:
         """Return the number of crashes that the player may still cause, or None if the rules allow none at all."""
@@ -288,9 +270,12 @@ class Board(Game):
     def _key(self, move: Move) -> str:
         name = self.space.names[move.node]
         if move.event in (Kind.DELIVER, Kind.LOSE):
-            source, message = self._message_of(move)
-            return f"{move.event.value} {source}>{name} {words(message)}"
+            return f"{move.event.value} {self._delivery(move.subject)}"
         return f"timer {name} {words(move.subject)}" if move.event is Kind.TIMER else f"{move.event.value} {name}"
+
+    def _describe_delivery(self, number: Any) -> str:
+        source, target, message = self.space.messages[number]
+        return f"{self.space.names[source]}>{self.space.names[target]} {words(message)}"
 
     def _message_of(self, move: Move) -> tuple[str, Any]:
         assert isinstance(move.subject, int)
@@ -299,10 +284,13 @@ class Board(Game):
 
     def _every_move(self, state: int) -> Iterator[Move]:
         """Yield the moves of a state, including the crash points that a search skips as redundant."""
+        for node, mask in enumerate(self.space._masks):
+            yield from self._moves_of(node, state & mask)
+
+    def _list_moves(self, node: int, part: int) -> list[Move]:
         space = self.space
-        for node, shift in enumerate(space.shifts):
-            moves = space._moves_down if space.local(node, state).node is None else space._moves_up
-            yield from moves(node, (state >> shift) & FIELD, state & space._masks[node])
+        moves = space._moves_down if space.local(node, part).node is None else space._moves_up
+        return [*moves(node, (part >> space.shifts[node]) & FIELD, part)]
 
     def _cuts(self, state: int, steps: Sequence[Step]) -> defaultdict[tuple[str, Any], list[Json]]:
         """Return the cuts of each handler. A redundant crash point borrows the step that has the same result."""
@@ -330,9 +318,17 @@ class Board(Game):
 
     def _told(self, state: int, step: Step) -> Json:
         """Return a step's effects and the display's explanation of it."""
-        script, happening = _script(step.move), self._happening(state, step.move, step.state)
+        happening = self._happening(state, step.move, step.state)
+        key = self.display, step.name, id(_script(step.move))  # the state space keeps every script alive
+        if key not in self._known_effects:
+            self._known_effects[key] = self._effects(step.name, _script(step.move))
+        flags = {"isIgnored": happening.is_ignored, "pauses": self.display.pauses(happening)}
+        return {"effects": self._known_effects[key], **flags, **self._explained(happening)}
+
+    def _effects(self, name: str, script: Sequence[Any]) -> list[Json]:
+        """Return the lines of a handler's to-do list."""
         effects: list[Json] = [
-            {"kind": "other", "text": _branch(each)} if _is_branch(each) else self.painter.effect(step.name, each)
+            {"kind": "other", "text": _branch(each)} if _is_branch(each) else self.painter.effect(name, each)
             for each in (script[place] for place in _listed(script))
         ]
         saves = [effect for effect in effects if effect["kind"] == "save"]
@@ -341,16 +337,15 @@ class Board(Game):
         for effect in effects:
             if effect["kind"] == "timer" and self.space.rules.timers == 0:
                 effect["isIdle"] = True
-        flags = {"isIgnored": happening.is_ignored, "pauses": self.display.pauses(happening)}
-        return {"effects": effects, **flags, **self._explained(happening)}
+        return effects
 
     def _happening(self, before: int, move: Move, after: int) -> Happening:
         """Return a move between two states as a `Happening`."""
         space = self.space
         source, subject = self._message_of(move) if move.event in (Kind.DELIVER, Kind.LOSE) else (None, move.subject)
-        is_unchanged = space.local(move.node, before) == space.local(move.node, after)
-        is_ignored = move.event is Kind.DELIVER and is_unchanged and not _script(move)
-        worlds = space.world(before), space.world(after)
+        is_silent = move.event is Kind.DELIVER and not _script(move)
+        is_ignored = is_silent and space.local(move.node, before) == space.local(move.node, after)
+        worlds = self._world(before), self._world(after)
         return Happening(move.event, space.names[move.node], subject, source, *worlds, is_ignored)
 
     def _explained(self, happening: Happening) -> Json:
@@ -364,10 +359,10 @@ class Board(Game):
         """Yield the deliveries that change nothing. A search omits them if messages may arrive any number of times."""
         if self.space.network != "set":
             return
-        world = self.space.world(state)
+        world = self._world(state)
         handled = {self._key(move) for move in self._every_move(state)}
         for source, target, message in (*world.in_flight, *self._lies()):
-            key = f"deliver {source}>{target} {words(message)}"
+            key = f"deliver {self.painter.envelope(source, target, message)['id']}"
             if key not in handled and world.nodes[target] is not None:
                 explained = self._explained(Happening(Kind.DELIVER, target, message, source, world, world, True))
                 yield {"key": key, "kind": "deliver", "node": target, "outcomes": [], **explained}
@@ -384,7 +379,7 @@ class Board(Game):
                 source, message = self._message_of(move)
                 event["envelope"] = self.painter.envelope(source, step.name, message)
             elif move.event is Kind.TIMER:
-                event["timer"] = self.painter.timer(step.name, move.subject, self.space.world(state))
+                event["timer"] = self.painter.timer(step.name, move.subject, self._world(state))
             frames.append({"scene": self._picture_of(step.state), "event": event})
             state = step.state
         return frames
@@ -425,11 +420,9 @@ class Board(Game):
         waiting = deque(ways)
         while waiting and len(ways) < MOST_STATES_AT_ONCE:
             state = waiting.popleft()
-            if self.display.harm(self.space.world(state)):
+            if self.display.harm(self._world(state)):
                 rivals = {
-                    other: self.space.world(other)
-                    for other in (state, *waiting)
-                    if len(ways[other]) == len(ways[state])
+                    other: self._world(other) for other in (state, *waiting) if len(ways[other]) == len(ways[state])
                 }
                 harmful = [other for other, world in rivals.items() if self.display.harm(world)]
                 worst = max(harmful, key=lambda other: self.display.damage(rivals[other]))
@@ -490,27 +483,3 @@ def _branch(happening: Reading | _Pick) -> str:
     if isinstance(happening, Reading):
         return f"The clock reads {words(happening.reading_seconds)} s"
     return f"Choose {words(happening.option)} for “{words(happening.name)}”"
-
-
-def _steps_in(scene: Json) -> Iterator[str]:
-    """Yield the steps of a scene in the order in which its moves mention them."""
-    for move in scene["moves"]:
-        for outcome in move["outcomes"]:
-            yield outcome["step"]
-            yield from (cut["step"] for cut in outcome["cuts"])
-
-
-def _add_distances(scenes: Sequence[Json]) -> None:
-    """Give each scene its distance to a win, by a breadth-first search backwards from the wins."""
-    before = defaultdict(list)
-    for number, scene in enumerate(scenes):
-        scene["distance"] = 0 if scene["won"] else None
-        for following in scene["next"]:
-            before[following].append(number)
-    waiting = deque(number for number, scene in enumerate(scenes) if scene["won"])
-    while waiting:
-        number = waiting.popleft()
-        for earlier in before[number]:
-            if scenes[earlier]["distance"] is None:
-                scenes[earlier]["distance"] = scenes[number]["distance"] + 1
-                waiting.append(earlier)

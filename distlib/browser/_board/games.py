@@ -10,6 +10,7 @@ from distlib.browser._board.board import Board
 from distlib.browser._board.changes.change import search
 from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.browser._board.displays.puzzles import for_puzzle
+from distlib.browser._board.precomputed import required_scenes
 from distlib.browser._board.scene import Json
 from distlib.puzzles import puzzle
 
@@ -24,12 +25,12 @@ def board(name: str) -> Board:
     return Board(display=cover.DISPLAYS.get(name) or for_puzzle(name), **arguments(name))
 
 
-def levels(name: str, most_scenes: int) -> Iterator[Json]:
+def levels(name: str) -> Iterator[Json]:
     """Yield the level of a game's first round, and then that of each change in its second round.
 
-    The first round has no `scenes` if there are more than `most_scenes` of them.
+    Raise a ValueError if a level has too many states to precompute its scenes.
     """
     first, changes = board(name), CHANGES.get(name, ())
-    level = {**first.level(), "scenes": first.every_scene(most_scenes), "search": search(first)}
+    level = {**first.level(), "scenes": required_scenes(first), "search": search(first)}
     yield {**level, "changes": [each.card() for each in changes]}
     yield from (each.level(arguments(name)) for each in changes)

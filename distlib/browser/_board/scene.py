@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, TypeAlias
+from functools import cache
+from typing import Any, NamedTuple, TypeAlias
 
 from distlib.browser._board.display import Display, Label
 from distlib.figures.wording import words
@@ -19,6 +20,7 @@ Json: TypeAlias = dict[str, Any]
 PROSE = {"title", "story", "goal", "normal", "hint", "why", "name", "text", "detail", "note", "harm", "label"}
 PROSE |= {"caption", "value", "disk", "tag", "figure", "triumph", "finding", "offer", "prompt"}
 """The keys whose values a reader sees, and which a translated edition therefore translates."""
+_LISTS = (list, tuple)
 
 
 class Painter:
@@ -29,6 +31,8 @@ class Painter:
         self._first: dict[str, Any] = {}
         self._changing: dict[str, set[str]] = {name: set() for name in names}
         self._has_disk: set[str] = set()
+        self._envelopes: dict[tuple[Display, str, str, int], tuple[Json, Any]] = {}
+        """Each envelope by the identity of its message, together with that message so that it stays alive."""
         self._unread_saves: dict[str, list[Any]] = {name: [] for name in names}
 
     def learn(self, name: str, node: Any, saved: Any) -> None:
@@ -46,7 +50,7 @@ class Painter:
         texts = {key: getattr(display, key) for key in ("title", "story", "goal", "normal", "hint", "why", "triumph")}
         top = [name for name in display.top if name in self.names] or self.names[: max(1, len(self.names) // 2)]
         experiments = [
-            {"text": each.text, "finding": each.finding, "isBlocked": each.is_blocked} for each in display.experiments
+            {"title": each.title, "text": each.text, "finding": each.finding} for each in display.experiments
         ]
         texts["prompt"] = display.opening
         return {**texts, "experiments": experiments, "top": [*top], "keySentence": display.key_sentence}
@@ -61,6 +65,12 @@ class Painter:
 
     def envelope(self, source: str, target: str, message: Any) -> Json:
         """Return a message's envelope. Equal messages on the same link have the same `id`."""
+        key = self.display, source, target, id(message)  # a display that fails is replaced during a game
+        if key not in self._envelopes:
+            self._envelopes[key] = self._envelope(source, target, message), message
+        return self._envelopes[key][0]
+
+    def _envelope(self, source: str, target: str, message: Any) -> Json:
         label = self.display.message(message)
         envelope = {"id": f"{source}>{target} {words(message)}", "from": source, "to": target, **label._asdict()}
         extras = {
@@ -137,6 +147,13 @@ def _pairs(pairs: Iterable[tuple[str, str]]) -> list[Json]:
     return [{"caption": caption, "value": value} for caption, value in pairs]
 
 
+class _Scalar(NamedTuple):
+    """A number, a boolean or None with its type, which tells 1 from True."""
+
+    kind: type
+    value: Any
+
+
 def pack(value: Any) -> str:
     """Encode a value as a JSON table that holds each distinct part once. `dsBoard.unpack` decodes it in a page.
 
@@ -146,23 +163,41 @@ def pack(value: Any) -> str:
     >>> print(pack({"twice": ["a", "a"]}))
     ["","twice",[1],"a",[3,3],[-2,4]]
     """
-    rows: dict[Any, int] = {(str, ""): 0}
+    rows: dict[Any, int] = {"": 0}
+    known: dict[int, int] = {}  # by identity, because scenes share many of their parts
+
+    @cache
+    def row_of_keys(*keys: str) -> int:
+        return rows.setdefault(tuple(map(row_of, keys)), len(rows))
 
     def row_of(part: Any) -> int:
+        if (number := known.get(id(part))) is not None:
+            return number
+        if isinstance(part, str):
+            return rows.setdefault(part, len(rows))
         if isinstance(part, dict):
-            row: Any = (-row_of([*part]), *map(row_of, part.values()))
+            row: Any = (-row_of_keys(*part), *map(row_of, part.values()))
         else:
-            row = tuple(map(row_of, part)) if isinstance(part, list | tuple) else part
-        return rows.setdefault((type(row), row), len(rows))
+            row = tuple(map(row_of, part)) if isinstance(part, _LISTS) else _Scalar(type(part), part)
+        number = known[id(part)] = rows.setdefault(row, len(rows))
+        return number
 
     row_of(value)
-    return json.dumps([row for _, row in rows], separators=(",", ":"), ensure_ascii=False).replace("</", r"<\/")
+    table = [row.value if isinstance(row, _Scalar) else row for row in rows]
+    return json.dumps(table, separators=(",", ":"), ensure_ascii=False).replace("</", r"<\/")
 
 
 def translated(value: Any, say: Callable[[str], str | None], key: str = "") -> Any:
     """Return a copy of a JSON value in which the text that a reader sees is translated where possible."""
-    if isinstance(value, dict):
-        return {name: translated(part, say, name) for name, part in value.items()}
-    if isinstance(value, list | tuple):
-        return [translated(part, say, key) for part in value]
-    return (say(value) or value) if isinstance(value, str) and value and key in PROSE else value
+    copies: dict[int, Json] = {}  # by identity, so that a shared part is translated once and stays shared
+
+    def copy(part: Any, key: str) -> Any:
+        if isinstance(part, str):
+            return (say(part) or part) if part and key in PROSE else part
+        if isinstance(part, dict):
+            if id(part) not in copies:
+                copies[id(part)] = {name: copy(each, name) for name, each in part.items()}
+            return copies[id(part)]
+        return [copy(each, key) for each in part] if isinstance(part, _LISTS) else part
+
+    return copy(value, key)

@@ -13,11 +13,9 @@ from typing import Any, NamedTuple
 
 from distlib.browser._board.board import Board
 from distlib.browser._board.display import Display
+from distlib.browser._board.precomputed import required_scenes
 from distlib.browser._board.scene import Json
 from distlib.browser.game import Ahead
-
-MOST_SCENES = 3_000
-"""A breakable change is played without Python, so all of its scenes are precomputed when the book is built."""
 
 
 class Move(NamedTuple):
@@ -72,9 +70,7 @@ class Change:
         level = {**board.level(), "search": search(board), "isChange": True}
         if level["search"]["distance"] is None:
             return {**level, "rematch": [*scripted_frames(board, self.rematch)]}
-        if (scenes := board.every_scene(MOST_SCENES)) is None:
-            raise ValueError(f"“{self.title}” has more than {MOST_SCENES:,} states, so allow it fewer faults")
-        return {**level, "scenes": scenes}
+        return {**level, "scenes": required_scenes(board)}
 
 
 def search(board: Board) -> Json:

@@ -1,0 +1,112 @@
+"""Compute every scene of a board in advance, so that a page can play it without Python."""
+
+from __future__ import annotations
+
+from collections import defaultdict, deque
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache
+from typing import TYPE_CHECKING
+
+from distlib.browser._board.scene import Json
+
+if TYPE_CHECKING:
+    from distlib.browser._board.board import Board, Position
+
+MOST_SCENES = 20_000
+"""The most states that a game in the book may have. A larger one would slow down both the build and its page."""
+
+
+def required_scenes(board: Board) -> list[Json]:
+    """Return every scene of a board, or raise a ValueError if it has too many states."""
+    if (scenes := board.every_scene(MOST_SCENES)) is None:
+        raise ValueError(
+            f"“{board.display.title}” has more than {MOST_SCENES:,} states, which is too many to precompute. "
+            "Allow it fewer faults or fewer timeouts"
+        )
+    return scenes
+
+
+def every_scene(board: Board, most: int) -> list[Json] | None:
+    """Return the result of `Board.every_scene`."""
+    violated = cache(board._violated)
+    if (states := _reachable(board, most, violated)) is None:
+        return None
+    lost = _lost_goals(board, [state for state in states if not violated(None, state)])
+    board._go_to("")
+    positions: list[Position] = [(board._initial, (*board._broken,), (*board._out_of_reach,))]
+    numbers: dict[Position, int] = {}  # excludes the opening, the only scene in which a boot can be changed
+    compares_states = bool(board._here._steps_always)
+    scenes: list[Json] = []
+    for position in positions:
+        state, is_opening = position[0], not scenes
+        scene = board._scene(position, is_opening=is_opening)
+        steps = {step.letters: step for step in board._available(state, is_opening)} if scene["moves"] else {}
+        scene["next"] = []
+        for step in (steps[letters] for letters in _steps_in(scene)):
+            before = state if compares_states and not (is_opening and step in board._boots) else None
+            broken = violated(before, step.state)
+            following = step.state, broken, () if broken else lost[step.state]
+            if following not in numbers:
+                numbers[following] = len(positions)
+                positions.append(following)
+            scene["next"].append(numbers[following])
+        scenes.append(scene)
+    _add_distances(scenes)
+    if scenes[0]["distance"] is None:
+        for scene, (state, _, _) in zip(scenes, positions, strict=True):
+            scene["recovery"] = board._recovering_step(state)
+    return scenes
+
+
+def _reachable(board: Board, most: int, violated: Callable[[int | None, int], Sequence[str]]) -> list[int] | None:
+    """Return the states that are reachable until a claim is violated, nearest first, or None if they exceed `most`."""
+    space, states = board.space, [*board.space.initial()]
+    seen = set(states)
+    for state in states:
+        if len(seen) > most:
+            return None
+        if not violated(None, state):
+            ordinary, faulty = space.successors(state)
+            new = {*ordinary, *faulty} - seen
+            seen |= new
+            states += [each for each in new if board.within is None or board.within(space.world(each))]
+    return states if len(seen) <= most else None
+
+
+def _lost_goals(board: Board, states: Sequence[int]) -> dict[int, tuple[str, ...]]:
+    """Return the goals that are unreachable from each state.
+
+    A state has lost no goal if a step without a fault leads to another that has lost none. Starting with the farthest
+    states therefore spares most of them a search of their own.
+    """
+    if not board.goals:
+        return dict.fromkeys(states, ())
+    lost: dict[int, tuple[str, ...]] = {}
+    for state in reversed(states):
+        is_hopeful = any(lost.get(following) == () for following in board.space.successors(state)[0])
+        lost[state] = () if is_hopeful else board._lost(state)
+    return lost
+
+
+def _steps_in(scene: Json) -> Iterator[str]:
+    """Yield the steps of a scene in the order in which its moves mention them."""
+    for move in scene["moves"]:
+        for outcome in move["outcomes"]:
+            yield outcome["step"]
+            yield from (cut["step"] for cut in outcome["cuts"])
+
+
+def _add_distances(scenes: Sequence[Json]) -> None:
+    """Give each scene its distance to a win, by a breadth-first search backwards from the wins."""
+    before = defaultdict(list)
+    for number, scene in enumerate(scenes):
+        scene["distance"] = 0 if scene["won"] else None
+        for following in scene["next"]:
+            before[following].append(number)
+    waiting = deque(number for number, scene in enumerate(scenes) if scene["won"])
+    while waiting:
+        number = waiting.popleft()
+        for earlier in before[number]:
+            if scenes[earlier]["distance"] is None:
+                scenes[earlier]["distance"] = scenes[number]["distance"] + 1
+                waiting.append(earlier)
