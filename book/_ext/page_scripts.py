@@ -32,8 +32,10 @@ SCRIPTS = (
     "purify/purify.min.js",
     *(
         f"live/{name}.js"
-        for name in ("answer", "python", "editor", "versions", "link", "share", "game", "cells", "sent", "puzzles")
+        for name in ("answer", "python", "editor", "versions", "link", "share", "game", "cells", "sent")
     ),
+    "live/screen.js",
+    "live/puzzles.js",
 )
 
 
@@ -150,6 +152,7 @@ def add_scripts(
         for script in SCRIPTS:
             app.add_js_file(script, priority=900, loading_method="defer")  # after the scripts in _config.yml
         app.add_css_file("live/game.css", priority=900)
+        app.add_css_file("live/screen.css", priority=900)
         add_board(app)
         for cell in doctree.findall(nodes.container):
             for name in cell.get("boards", ()):

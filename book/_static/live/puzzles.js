@@ -1,13 +1,13 @@
 /* Show the boards of the cover and the puzzles, and remember in this browser what has been solved and tried.
  *
- * Their scenes are computed when the book is built (book/_ext/page_scripts.py), and loaded as they come into view. A
- * puzzle that is too large for that has only its opening scene, and starts Python at the reader's first move. */
+ * Their scenes are computed when the book is built (book/_ext/page_scripts.py), and loaded as they come into view. */
 "use strict";
 book.levels = {};
 {
   const [SOLVED, TRIED] = ["solved ", "tried "];
   const folder = new URL("../boards/", document.currentScript.src);
   const places = [...document.querySelectorAll(".board-place")];
+  const screens = new Map(); // on a phone, each place has one
   const namesOf = (place) => place.dataset.boards.split(" ");
 
   const load = (name) =>
@@ -30,8 +30,8 @@ book.levels = {};
       onward: { label: "More puzzles", go: () => location.assign("puzzles.html") },
       aside: chapter && { label: "Read the chapter", go: () => chapter.click() },
     };
-    if (name === hasty) return { ...exits, opensNormally: true, showsDeadEnds: true, sequel: { label: "Stress-test it", go } };
-    return { ...exits, isPuzzle: true, isSolved: Boolean(book.store.get(SOLVED + name)), secondRound: "Finale: sabotage it" };
+    if (name === hasty) return { ...exits, opensNormally: true, showsDeadEnds: true, sequel: { label: "Round 3: stress test", go } };
+    return { ...exits, isPuzzle: true, isSolved: Boolean(book.store.get(SOLVED + name)), round: 3 };
   };
 
   /* A solved puzzle leads to the next unsolved one, and to the chapter that its explanation links to. */
@@ -39,10 +39,14 @@ book.levels = {};
     const here = places.indexOf(place);
     const others = [...places.slice(here + 1), ...places.slice(0, here)].map((other) => other.closest("section"));
     const next = () => others.find((section) => !section.matches(".solved")) ?? others[0];
+    const go = () => {
+      screens.get(place)?.close();
+      location.assign(`#${next().id}`);
+    };
     const chapter = place.closest("section").querySelector(".why a[href*='chapters/']");
     return {
       isSolved: Boolean(place.closest(".solved")),
-      onward: others[0] && { label: "Next puzzle", go: () => location.assign(`#${next().id}`) },
+      onward: others[0] && { label: "Next puzzle", go },
       aside: chapter && { label: "Read the chapter", go: () => chapter.click() },
     };
   };
@@ -62,26 +66,38 @@ book.levels = {};
     return list;
   };
 
+  const showPuzzle = (place, level, options) => {
+    const start = (host, title) => dsBoard.play(host, { ...level, title }, { ...options, ...afterPuzzle(place), isPuzzle: true });
+    if (!book.Screen.isWanted) return start(place, ""); // the heading has the title
+    const screen = new book.Screen(place);
+    screens.set(place, screen);
+    const play = screen.advertise(level, () => start(screen.host, level.title));
+    return options.run && play();
+  };
+
+  /* On a phone, the cover's normal run plays in the page, and the game takes over the screen at the player's first move. */
+  const showCover = (place, level, options, name) => {
+    if (book.Screen.isWanted && !screens.has(place)) {
+      const screen = new book.Screen(place);
+      screens.set(place, screen);
+      const isMove = (target) => target.closest("[data-do=accept], [data-do=leave], [data-mode=play] [data-do], .db-workshop [data-do]");
+      screen.host.addEventListener("click", ({ target }) => isMove(target) && screen.open(), true);
+    }
+    const host = screens.get(place)?.host ?? place;
+    const game = dsBoard.play(host, level, { ...options, ...onTheCover(place, name) });
+    const [first] = namesOf(place);
+    if (name !== first || book.store.get(SOLVED + first)) host.prepend(tabs(place, name)); // a first visit has one path
+    return game;
+  };
+
   const show = async (place, name, run) => {
     watcher.unobserve(place);
     place.dataset.shown = name;
     const level = await load(name);
     if (place.dataset.shown !== name) return undefined;
-    const cell = place.closest(".cell");
-    const number = book.cells.all.indexOf(cell);
     const options = { run, ticks: [book.store.get(TRIED + name) ?? []].flat(), link: (steps) => book.link.write("d", { board: name, run: steps }) };
     options.load = async (change) => load(`${name}-${change}`);
-    if (!level.scenes) {
-      options.source = book.game.source({ code: book.cells.originals[number], number });
-      options.notice = "Your first move starts Python, which is a download of 16 MB the first time.";
-    }
-    if (cell.matches(".puzzle")) {
-      return dsBoard.play(place, { ...level, title: "" }, { ...options, ...afterPuzzle(place), isPuzzle: true }); // the heading has the title
-    }
-    const game = dsBoard.play(place, level, { ...options, ...onTheCover(place, name) });
-    const [first] = namesOf(place);
-    if (name !== first || book.store.get(SOLVED + first)) place.prepend(tabs(place, name)); // a first visit has one path
-    return game;
+    return (place.closest(".puzzle") ? showPuzzle : showCover)(place, level, options, name);
   };
 
   const watcher = new IntersectionObserver(
@@ -96,14 +112,7 @@ book.levels = {};
     const sent = await book.link.read("d").catch(() => {});
     const place = places.find((one) => namesOf(one).includes(sent?.board));
     if (!place || typeof sent.run !== "string") return;
-    const isPrecomputed = (await load(sent.board)).scenes;
-    await show(place, sent.board, isPrecomputed ? `.${sent.run}` : undefined);
-    if (!isPrecomputed) {
-      const button = Object.assign(document.createElement("button"), { textContent: "See the run" });
-      button.onclick = () => show(place, sent.board, `.${sent.run}`);
-      place.prepend(Object.assign(document.createElement("div"), { className: "board-levels" }));
-      place.firstChild.append(button);
-    }
+    await show(place, sent.board, `.${sent.run}`);
     place.scrollIntoView({ block: "center" });
   };
   // A shared run goes first, so that the board's usual opening doesn't appear and then get replaced.
@@ -123,7 +132,9 @@ book.levels = {};
     const [count] = document.getElementsByClassName("solved-count");
     if (count) count.textContent = `You have solved ${solved.length} of ${sections.length}.`;
   };
-  document.addEventListener("boardwon", ({ target, detail }) => {
+  document.addEventListener("boardwon", (event) => {
+    const [target, { detail }] = [event.target.closest(".board-place"), event];
+    if (!target) return; // a chapter's game
     if (target.closest(".puzzle") && detail.isSolved) book.store.set(SOLVED + target.closest("section").id, true);
     // The board has just given its explanation, so the page's own waits until the next visit.
     target.closest(".puzzle")?.closest("section").querySelector(":scope:not(.solved) > .why")?.setAttribute("hidden", "");
@@ -133,6 +144,9 @@ book.levels = {};
     }
     mark();
   });
-  document.addEventListener("boardticked", ({ target, detail }) => target.dataset.shown && book.store.set(TRIED + target.dataset.shown, detail));
+  document.addEventListener("boardticked", ({ target, detail }) => {
+    const place = target.closest(".board-place");
+    if (place) book.store.set(TRIED + place.dataset.shown, detail);
+  });
   mark();
 }

@@ -28,7 +28,6 @@ from typing import Any, TypeAlias, TypeVar
 
 from distlib.browser._board import precomputed
 from distlib.browser._board.display import Display, Happening
-from distlib.browser._board.precomputed import _steps_in as _steps_in
 from distlib.browser._board.recovery import Recovery
 from distlib.browser._board.scene import Json, Painter
 from distlib.browser.game import MOST_STATES_AT_ONCE, Ahead, Game, Step, WithoutFaults, _say_boot

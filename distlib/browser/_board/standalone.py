@@ -11,6 +11,7 @@ from importlib.resources import files
 
 from distlib._hooks import BOARD_FILE
 from distlib.browser._board.board import Board
+from distlib.browser._board.precomputed import required_scenes
 from distlib.browser._board.scene import Json, pack
 
 SCRIPTS = (
@@ -19,7 +20,6 @@ SCRIPTS = (
     *("search", "rematch", "workshop"),
 )
 """The scripts in `static/board`, in the order in which they must run."""
-MOST_SCENES = 20_000
 
 PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>The board</title>
 <meta name="viewport" content="width=device-width, initial-scale=1"><link rel="icon" href="data:,">
@@ -44,9 +44,7 @@ def page(shown: Board | Json, width: int = 1180) -> str:
     """Return an HTML page that plays a board, all of whose scenes are precomputed, or that shows a film."""
     start, data = "watch", shown
     if isinstance(shown, Board):
-        scenes = shown.every_scene(MOST_SCENES)
-        if scenes is None:
-            raise ValueError(f"`shown` has more than {MOST_SCENES:,} states, which is too many for a page of its own")
+        scenes = required_scenes(shown)
         start, data = "play", {**shown.level(), "scenes": scenes}
     return PAGE.format(width=width, styles=styles(), script=script(), start=start, data=pack(data))
 

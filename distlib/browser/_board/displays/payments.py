@@ -73,7 +73,7 @@ class Payment(Banks):
     goal = "Make money vanish, or appear out of thin air."
     normal = HastyBanks.normal
     triumph = "Every dollar is safe"
-    bank_timer = "Time out: ask others"
+    bank_timer = "Time out: ask"
     shows_bank_memory = False
     """Whether the puzzle turns on a difference between a bank's memory and its disk."""
 

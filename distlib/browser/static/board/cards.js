@@ -59,7 +59,8 @@
     }
   };
 
-  /* The padlock of a lock service or a cache. It hangs on the card of the node that their status names as its holder. */
+  /* The padlock of a lock service or a cache. It hangs on the card of the node that their status names as its holder,
+   * or on their own card if they are locked and name nobody. */
   dsBoard.Padlock = class {
     constructor(cards) {
       this.cards = cards;
@@ -70,8 +71,9 @@
       const { element } = this;
       const keeper = nodes.find(({ symbol, isUp, status }) => isUp && (symbol === "lock" || (symbol === "bolt" && status.tone === "wait")));
       const named = nodes.filter((node) => keeper && node !== keeper && keeper.status.text.includes(node.name));
-      if (named.length !== 1) return element.remove();
-      const card = this.cards.get(named[0].id).element;
+      const holder = named.length === 1 ? named[0] : keeper?.symbol === "bolt" && keeper;
+      if (!holder) return element.remove();
+      const card = this.cards.get(holder.id).element;
       if (element.parentNode === card) return undefined;
       const before = (element.isConnected ? element : this.cards.get(keeper.id).element).getBoundingClientRect();
       card.append(element);

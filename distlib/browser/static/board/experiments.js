@@ -1,8 +1,8 @@
-/* A puzzle's experiments, which the board calls bonus tasks. Completing one ticks it off and shows its finding.
- * The ticks survive Undo and Start over, because one run seldom has room for all three. */
+/* A puzzle's experiments, each of which earns a medal. A medal shows only its title until the player asks for its clue
+ * or earns it. Medals survive Undo and Start over, because one run seldom has room for all three. */
 "use strict";
 (() => {
-  const { el, icon, text, button, isStill } = dsBoard;
+  const { el, icon, text, isStill } = dsBoard;
 
   dsBoard.Experiments = class {
     /* `list` is the `experiments` of a level, `source` supplies its scenes (see run.js), and `done` lists earlier ticks. */
@@ -10,7 +10,7 @@
       Object.assign(this, { list, source });
       this.done = new Set(done.filter((number) => list[number]));
       this.latest = null; // the experiment that was completed last: its number, and the frame that completed it
-      this.chosen = null; // the number of the experiment that the player has asked to see
+      this.chosen = null; // the number of the medal that the player has opened
     }
 
     /* The numbers of the experiments that are still to do. */
@@ -30,11 +30,10 @@
     /* Tick off the experiments that a frame's event completes, and return whether there were any. */
     credit(frame) {
       const fresh = this.open.filter((number) => frame.event.experiments?.includes(number));
+      if (this.done.has(this.chosen) || fresh.includes(this.chosen)) this.chosen = null;
       for (const number of fresh) this.done.add(number);
-      if (!fresh.length) return false;
-      this.latest = { number: fresh.at(-1), frame };
-      this.chosen = null;
-      return true;
+      if (fresh.length) this.latest = { number: fresh.at(-1), frame };
+      return fresh.length > 0;
     }
 
     /* Return the number of the experiment that a frame has just completed, or undefined. */
@@ -42,54 +41,41 @@
       return this.latest?.frame === frame ? this.latest.number : undefined;
     }
 
-    /* Return the badge for the card on which an experiment has just been completed, or nothing. */
+    /* Return the sticker for the card on which an experiment has just been completed, or nothing. */
     badge(frame) {
-      const number = this.completedBy(frame);
-      const experiment = this.list[number];
-      if (!experiment) return undefined;
-      const [look, symbol, word] = experiment.isBlocked ? ["blocked", "shield", "blocked"] : ["worked", "check", "worked"];
-      return { node: frame.event.node, content: el(`span.result.${look}`, {}, icon(symbol), text(word, { number: number + 1 })) };
+      const experiment = this.list[this.completedBy(frame)];
+      return experiment && { node: frame.event.node, content: el("span.result", {}, icon("medal"), experiment.title) };
     }
 
-    /* Return the list. A narrow board shows only the current line, with a button for each of the others. */
+    /* Return a button for each medal. An open one shows its clue or, once it has been earned, its finding. */
     draw(frame, redraw) {
       if (!this.list.length) return null;
-      const ahead = this.ahead(frame);
-      const current = this.chosen ?? this.completedBy(frame) ?? ahead[0] ?? this.open[0];
-      const mark = (number) => (this.done.has(number) ? icon("check") : String(number + 1));
-      const look = (number) => `${this.done.has(number) ? ".tried" : ""}${number === current ? ".current" : ""}`;
-      const isLate = (number) => !this.done.has(number) && !ahead.includes(number);
-      const lead = (number) => [el("b.try", {}, text("try", { number: number + 1 }), " "), isLate(number) && el("b.late", {}, text("tryAgain"), " ")];
-      const showsFinding = (number) => number === current && this.done.has(number);
-      const line = ({ text: words, finding }, number) =>
-        el(
-          `.experiment${look(number)}`,
-          { role: "listitem" },
-          el("span.pip", { "aria-hidden": true }, mark(number)),
-          el("span", {}, lead(number), showsFinding(number) ? finding : words),
-        );
-      const tab = (_, number) => {
-        const show = () => {
-          this.chosen = number;
+      const current = this.completedBy(frame) ?? this.chosen;
+      const clue = (number) => [this.list[number].text, !this.ahead(frame).includes(number) && [" ", el("b.late", {}, text("tryAgain"))]];
+      const medal = ({ title, finding }, number) => {
+        const [isDone, isOpen] = [this.done.has(number), number === current];
+        const toggle = () => {
+          this.latest = null;
+          this.chosen = isOpen ? null : number;
           redraw();
         };
-        const label = text(this.done.has(number) ? "experimentDone" : "experiment", { number: number + 1 });
-        return button(`experiment ${number}`, show, { look: `pip${look(number)}`, label }, mark(number));
+        const words = isDone ? finding : isOpen ? clue(number) : text("showClue");
+        return el(
+          isDone ? "button.experiment.tried" : "button.experiment",
+          { type: "button", "data-do": `experiment ${number}`, "aria-expanded": isOpen, click: toggle },
+          el("span.medal", { role: "img", "aria-label": text(isDone ? "medalEarned" : "medal") }, icon("medal")),
+          el("span.feat", {}, el("b", {}, title), " ", el("span.clue", {}, words)),
+        );
       };
-      return [
-        el(".caption", {}, text("experiments", { done: this.done.size, count: this.list.length })),
-        el(".experiment-list", { role: "list" }, this.list.map(line)),
-        current === undefined && el(".summary", {}, text("allTried")),
-        el(".pips", {}, this.list.map(tab)),
-      ];
+      return el(".medals", { role: "group", "aria-label": text("medals") }, this.list.map(medal));
     }
 
-    /* Draw attention to the experiment that a frame has just completed, in a list that `draw` has filled. */
+    /* Celebrate the medal that a frame has just earned, among the buttons that `draw` has put in `element`. */
     flash(frame, element) {
-      if (this.completedBy(frame) === undefined || isStill()) return;
-      for (const pip of element.querySelectorAll(".db-current.db-pip, .db-current > .db-pip")) {
-        pip.animate({ scale: [0, 1.7, 1], rotate: ["-90deg", "10deg", "0deg"] }, 600);
-      }
+      const medal = element.querySelectorAll(".db-medal")[this.completedBy(frame)];
+      if (!medal || isStill()) return;
+      medal.animate({ scale: [0, 1.9, 1], rotate: ["-90deg", "10deg", "0deg"] }, 700);
+      dsBoard.confetti(medal.parentNode);
     }
   };
 })();

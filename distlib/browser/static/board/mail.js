@@ -1,22 +1,27 @@
 /* The envelopes in flight. Each waits in its receiver's lane, between the two rows of cards, and an arrow leads on from
- * it. The envelopes of one link queue in the order in which they were sent, with the oldest nearest to the receiver. */
+ * it. The envelopes of one link queue in the order in which they were sent, with the oldest nearest to the receiver.
+ * On a narrow stage, a tray holds each receiver's envelopes and takes the place of their arrows. */
 "use strict";
 (() => {
-  const { el, svg, fill, isStill } = dsBoard;
+  const { el, svg, text, fill, isStill } = dsBoard;
   const FLIGHT_MILLISECONDS = 420;
   const GAP = 10; // between two envelopes
   const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
   const MOST_ABREAST = 3;
-  const MOST_ROOMY = 4; // more envelopes than this would fill a narrow stage, so they are flattened even if they fit
+  const TRAY = { rim: 5, label: 17, spout: 13 }; // around the envelopes, and then on the receiver's side
   const NARROW_PIXELS = 600; // as in board.css
 
   const overlap = (one, other, margin) =>
     Math.abs(one.x - other.x) < (one.width + other.width) / 2 + margin && Math.abs(one.y - other.y) < (one.height + other.height) / 2 + margin;
 
+  /* Return the x nearest to `wish` at which a wire may touch a card. */
+  const within = (card, wish) => card.x + Math.max(-0.4 * card.width, Math.min(0.4 * card.width, wish - card.x));
+
   dsBoard.Mail = class {
-    /* `cardOf` returns the element of a node's card. If `mayReorder`, envelopes wait side by side rather than in a queue. */
-    constructor(stage, network, cast, cardOf, mayReorder) {
-      Object.assign(this, { stage, network, cast, cardOf, mayReorder });
+    /* `cardOf` returns the element of a node's card. If `mayReorder`, envelopes wait side by side rather than in a queue.
+     * A replay has a fixed height, so there is room for trays only if this `isGame`. */
+    constructor(stage, network, cast, cardOf, { mayReorder, isGame }) {
+      Object.assign(this, { stage, network, cast, cardOf, mayReorder, isGame });
       this.wires = svg("svg.wires", { "aria-hidden": true });
       this.envelopes = new Map();
       this.receivers = new Set();
@@ -64,6 +69,40 @@
       if (wire) for (const element of [wire, this.cardOf(message.to)]) element.classList.add("db-traced");
     }
 
+    /* Whether envelopes wait in trays, which needs a narrow stage on which every card borders on the network. */
+    get hasTrays() {
+      const rows = new Set(this.cast.ids.map((id) => this.cardOf(id).offsetTop));
+      return this.isGame && this.width < NARROW_PIXELS && rows.size <= 2;
+    }
+
+    /* Return the box of each receiver's tray, which surrounds its envelopes and reaches as far as its card. */
+    trays(slots) {
+      return [...Map.groupBy(slots, ([{ message }]) => message.to)].map(([to, own]) => {
+        const card = this.box(this.cardOf(to));
+        const [[, { side }]] = own;
+        const xs = own.flatMap(([, { x, width }]) => [x - width / 2 - TRAY.rim, x + width / 2 + TRAY.rim]);
+        const ys = own.flatMap(([, { y, height }]) => [y - side * (height / 2 + TRAY.rim), y + side * (height / 2 + TRAY.label)]);
+        const spout = within(card, (Math.min(...xs) + Math.max(...xs)) / 2);
+        xs.push(spout - 2 * TRAY.spout, spout + 2 * TRAY.spout);
+        const [left, right, top, bottom] = [Math.min(...xs), Math.max(...xs), Math.min(...ys), Math.max(...ys)];
+        return { to, side, spout, card, x: (left + right) / 2, y: (top + bottom) / 2, width: right - left, height: bottom - top };
+      });
+    }
+
+    /* Return the picture of a tray, with its receiver's name and a spout that points at that card. */
+    drawTray({ to, side, spout, card, x, y, width, height }) {
+      const edge = y + (side * height) / 2;
+      const tip = card.y - side * (card.height / 2 + 2);
+      return svg(
+        "g.tray",
+        { "data-hue": this.cast.hue(to) },
+        svg("rect", { x: x - width / 2, y: y - height / 2, width, height, rx: 11 }),
+        svg("path.wire", { d: `M${spout},${edge}V${tip - 8 * side}` }),
+        svg("path.tip", { d: `M${spout},${tip}l-9,${-11 * side}h18z` }),
+        svg("text", { x, y: edge - (side * TRAY.label) / 2 }, text("addressee", { to: this.cast.name(to) })),
+      );
+    }
+
     /* Return the lanes that hold envelopes. `side` is -1 for the upper row of cards, and 1 for the lower row. */
     lanes(area) {
       const cards = this.cast.ids.map((id) => ({ id, ...this.box(this.cardOf(id)) }));
@@ -74,8 +113,8 @@
       for (const envelope of this.order.map((id) => this.envelopes.get(id)).filter(Boolean)) {
         const [sender, receiver] = [envelope.message.from, envelope.message.to].map((name) => cards.find(({ id }) => id === name));
         const side = sideOf(receiver);
-        // On a narrow stage, the mail for a single upper card waits above its sender, so that it uses every column.
-        const card = side < 0 && hasOneHub && this.width < NARROW_PIXELS && sideOf(sender) > 0 ? sender : receiver;
+        // On a narrow stage without trays, the mail for a single upper card waits above its sender, to use every column.
+        const card = side < 0 && hasOneHub && this.width < NARROW_PIXELS && !this.hasTrays && sideOf(sender) > 0 ? sender : receiver;
         const neighbours = cards.filter((other) => sideOf(other) === sideOf(card) && Math.abs(other.x - card.x) > 1);
         const borders = neighbours.filter(isBusy).map(({ x }) => (x + card.x) / 2);
         const left = Math.max(area.x - (area.width + GAP) / 2, ...borders.filter((x) => x < card.x));
@@ -111,31 +150,34 @@
         const height = Math.max(...queue.map(({ size }) => size.height));
         const kept = Math.max(...queue.map(({ slot }) => (keeps && slot?.columns) || 1));
         const columns = Math.max(1, Math.min(Math.max(kept, Math.min(abreast, places.length)), Math.floor(room / (width + GAP))));
-        const half = (columns * (width + GAP)) / 2;
+        const half = (columns * (width + GAP)) / 2 + (this.hasTrays ? TRAY.rim : 0);
         const centre = Math.max(left + half, Math.min(left + room - half, isCentred && side < 0 ? area.x : x));
         for (const envelope of queue) {
           const place = places.indexOf(envelope);
-          const depth = lead + Math.floor(place / columns) * (height + GAP) + height / 2;
-          const across = ((place % columns) - (columns - 1) / 2) * (width + GAP);
+          const depth = lead + Math.floor(place / columns) * (height + (this.hasTrays ? TRAY.rim : GAP)) + height / 2;
+          const across = ((place % columns) - (columns - 1) / 2) * (width + GAP) * (this.hasTrays && x > area.x + GAP ? -1 : 1);
           const ahead = places.findLast((other, before) => other && before < place && (place - before) % columns === 0);
           const slot = { x: centre + across, y: area.y + side * (area.height / 2 - depth), ...envelope.size, place, columns, side, ahead };
           if (depth + height / 2 > area.height - 6 || [...taken, ...slots.values()].some((other) => overlap(slot, other, 3))) return undefined;
           slots.set(envelope, slot);
         }
       }
-      return slots;
+      const trays = this.hasTrays ? this.trays(slots) : [];
+      return trays.some((one) => trays.some((other) => one.side !== other.side && overlap(one, other, 4))) ? undefined : slots;
     }
 
     /* Return a layout that fits the network as it is, moving as few envelopes as possible, or undefined if none fits. */
     plan(obstacle) {
       const area = this.box(this.network);
       const lanes = this.lanes(area);
-      for (const { room, queue } of lanes) for (const { element } of queue) element.style.maxWidth = `${room - GAP}px`;
+      const { hasTrays } = this;
+      const [least, most] = hasTrays ? [TRAY.label + TRAY.spout, TRAY.label + TRAY.spout] : [LEAST_LEAD, MOST_LEAD];
+      for (const { room, queue } of lanes) for (const { element } of queue) element.style.maxWidth = `${room - GAP - (hasTrays ? 2 * TRAY.rim : 0)}px`;
       for (const envelope of this.envelopes.values()) envelope.size = { width: envelope.element.offsetWidth, height: envelope.element.offsetHeight };
       const taken = obstacle.hidden ? [] : [this.box(obstacle)];
       for (const keeps of [true, false]) {
-        for (let abreast = this.mayReorder ? 2 : 1; abreast <= MOST_ABREAST; abreast++) {
-          for (let lead = this.network.matches(".db-crowded") ? LEAST_LEAD : MOST_LEAD; lead >= LEAST_LEAD; lead -= GAP) {
+        for (let abreast = this.mayReorder || hasTrays ? 2 : 1; abreast <= MOST_ABREAST; abreast++) {
+          for (let lead = this.network.matches(".db-crowded") ? least : most; lead >= least; lead -= GAP) {
             const attempt = (isCentred) => this.layOut(area, lanes, taken, { abreast, keeps, lead, isCentred });
             const slots = attempt(false) ?? attempt(true);
             if (slots) return slots;
@@ -156,9 +198,9 @@
       if (this.width !== network.offsetWidth) this.loosen();
       this.width = network.offsetWidth;
       network.classList.toggle("db-narrow", this.width < NARROW_PIXELS);
+      network.classList.toggle("db-sorted", this.hasTrays);
       network.style.minHeight = "";
       if (!envelopes.size || !network.offsetWidth) return this.wires.replaceChildren();
-      if (this.width < NARROW_PIXELS && envelopes.size > MOST_ROOMY) network.classList.add("db-crowded");
       let slots = this.plan(obstacle);
       if (!slots) network.classList.add("db-crowded");
       for (let tries = 0; !slots && tries < 200; tries++) {
@@ -174,6 +216,7 @@
       }
       const placed = [...(slots?.keys() ?? [])];
       this.wires.replaceChildren(...placed.map((envelope) => this.wire(envelope, obstacle.hidden ? undefined : this.box(obstacle))));
+      if (slots && this.hasTrays) this.wires.append(...this.trays(slots).map((tray) => this.drawTray(tray)));
       for (const envelope of placed) envelope.behind.classList.toggle("db-blocked", this.isBlocked(envelope, placed));
     }
 
@@ -192,7 +235,6 @@
       const { message, slot } = envelope;
       const { x, y, side } = slot;
       const [from, to] = [message.from, message.to].map((id) => this.box(this.cardOf(id)));
-      const within = (card, wish) => card.x + Math.max(-0.4 * card.width, Math.min(0.4 * card.width, wish - card.x));
       const inward = Math.sign(y - from.y);
       const start = { x: within(from, message.from === message.to ? x - 30 : (2 * from.x + x) / 3), y: from.y + inward * (from.height / 2 + 3) };
       const bend = inward === side ? `${x},${(start.y + y) / 2}` : `${start.x},${y}`;
@@ -205,7 +247,7 @@
       const shaft = svg("path.wire", { d: `M${x},${y}C${x},${(y + end.y) / 2} ${end.x},${y} ${end.x},${end.y - 8 * side}` });
       const tip = svg("path.tip", { d: `M${end.x},${end.y}l-7,${-10 * side}h14z`, "data-hue": this.cast.hue(message.to) });
       shaft.dataset.hue = tip.dataset.hue;
-      return svg("g", { "data-hue": this.cast.hue(message.from) }, envelope.behind, envelope.ahead, !slot.ahead && [shaft, tip]);
+      return svg("g", { "data-hue": this.cast.hue(message.from) }, envelope.behind, envelope.ahead, !slot.ahead && !this.hasTrays && [shaft, tip]);
     }
 
     fly({ element, slot, behind, ahead }, { isLeaving, delay = 0 }) {

@@ -11,7 +11,7 @@
 
   dsBoard.goalOf = ({ goal, claims }) => {
     const aims = claims.map(({ name, isGoal }) => text(isGoal ? "blockGoal" : "breakClaim", { name }));
-    return [el("b", {}, text("role")), " ", goal || aims.join(" ") || text("noClaim")];
+    return [el("b.role", {}, text("role")), " ", goal || aims.join(" ") || text("noClaim")];
   };
 
   /* Return the buttons that lead on from a finished game. `isSecondary` leaves the limelight to another button. */
@@ -98,7 +98,7 @@
     const tool = (action, perform, symbol, word, isOff, looks) =>
       offer(game, action, () => isOff || perform(), { symbol, isOff, ...looks }, text(word));
     const isAtStart = run.frames.length === 1 && !run.job && !game.proof;
-    const [symbol, word] = game.hasEnded && !game.wasGuided && game.experiments.open.length ? ["star", "untried"] : ["reset", "startOver"];
+    const [symbol, word] = game.hasEnded && !game.wasGuided && game.experiments.open.length ? ["medal", "untried"] : ["reset", "startOver"];
     const back = [
       options.back && button("back", options.back.go, { symbol: "previous" }, options.back.label),
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
@@ -195,11 +195,11 @@
   };
 
   /* Explain the buttons that have a symbol instead of a word. */
-  const key = ({ run }) => {
+  const key = ({ run, experiments }) => {
     const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
     const item = (symbol, word) => el("span", {}, icon(symbol), text(word));
     const mayLose = run.now.flying.length > 0 && (run.keepsMessages || has("lose"));
-    return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"));
+    return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), experiments.open.length > 0 && item("medal", "keyMedal"));
   };
 
   const commentary = (game) => {
@@ -217,7 +217,7 @@
       const prompt = dsBoard.soFar(level) ?? el(".said", {}, el("b", {}, level.prompt || text(now.flying.length ? "begin" : "beginWithoutMail")));
       const guided = guidance(game);
       const shortcut = options.isSolved && el(".actions", {}, secondRound(game));
-      return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || key(game), options.notice && el(".facts", {}, options.notice)];
+      return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || key(game)];
     }
     if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale", { count: run.length }))];
     const { effects, done } = now.event;
@@ -254,7 +254,7 @@
       note: hasEnded ? ending(game) : commentary(game),
       todo: run.job && todo(game),
       tools: tools(game, isOver),
-      experiments: !isOver && (game.options.par ? race(game) : experiments.draw(run.now, () => game.draw())),
+      experiments: game.options.par ? race(game) : experiments.draw(run.now, () => game.draw()),
       badge: !hasEnded && !run.job && experiments.badge(run.now),
     });
     if (isLively && !run.job) experiments.flash(run.now, view.experiments);

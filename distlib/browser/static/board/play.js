@@ -499,12 +499,11 @@
    * showsDeadEnds  whether to point out a dead end without being asked
    * isPuzzle       whether the game is scored, and a verdict needs an attempt first
    * ticks          the numbers of the experiments that have been done before
-   * notice         a sentence to show before the first move
    * link           takes a run, and returns a promise of an address that shares it
    * onward         a button {label, go} to offer after a win
    * aside          a second such button
    * load           takes the number of a change, and returns a promise of its level; this enables the second round
-   * secondRound    a name for that round instead of the usual one
+   * round          the number of this round, if it isn't the first
    * sequel         a button that replaces `onward` in the second round, once the change that holds has been played
    * isSolved       whether the second round is open from the start
    * par            the length of the shortest win, if the player is to be told that there is one

@@ -109,7 +109,7 @@
         isLively,
         buttons: isOver ? undefined : (node) => this.cardButtons(node),
         envelope: isOver || job ? undefined : (message) => dsBoard.scriptedEnvelope(view, message, rest[0].event, () => this.advance()),
-        goal: [el("b", {}, text("role")), " ", text("rematchGoal")],
+        goal: [el("b.role", {}, text("role")), " ", text("rematchGoal")],
         stamp: isOver && el(".verdict.held", {}, level.triumph),
         note: isOver ? ending() : [told ?? dsBoard.soFar(level), this.prompt()],
         todo: job && this.todo(),

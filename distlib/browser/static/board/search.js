@@ -36,10 +36,10 @@
 
   /* Draw a level's `search` in `element`, a column at a time if `isLively`, and return a promise that is fulfilled when
    * it is complete. A `cover` is an element that goes over the picture instead of the verdict. */
-  dsBoard.drawSearch = async (element, { layers, distance }, { isLively = false, cover } = {}) => {
+  dsBoard.drawSearch = async (element, { layers, distance }, { isLively = false, cover, caption = text("checker") } = {}) => {
     const picture = svg("svg.tree", { "aria-hidden": true });
     const count = el("b");
-    const frame = el(".search", {}, el(".caption", {}, text("checker"), count), picture, el(".legend", {}, text("searchLegend")));
+    const frame = el(".search", {}, el(".caption", {}, caption, count), picture, el(".legend", {}, text("searchLegend")));
     element.replaceChildren(frame);
     const box = picture.getBoundingClientRect();
     const height = (WIDTH * box.height) / box.width || WIDTH / 2;

@@ -26,6 +26,14 @@
     }
   };
 
+  /* Return a level's story, in which the rule that the puzzle turns on is highlighted. */
+  dsBoard.storyOf = ({ story, keySentence, isChange }) => {
+    if (!story) return null;
+    const sentences = isChange ? [story] : story.split(/(?<=\. |。)/);
+    const key = isChange ? story : Number.isInteger(keySentence) && sentences.at(keySentence);
+    return el(".story", {}, sentences.map((sentence) => el(sentence === key ? "span.rule" : "span.context", {}, sentence)));
+  };
+
   dsBoard.View = class {
     /* Build an empty board in `place`. `level` has the texts and the upper row, and `scene` names the nodes. */
     constructor(place, level, scene) {
@@ -52,7 +60,8 @@
       const arena = el(".arena", {}, this.stage, this.diagram, this.sheet);
       this.table = el(".table", {}, el(".gauges", {}, this.stake, this.experiments), arena, this.note, this.todo, this.tools);
       this.root = el(".layout", {}, this.brief, this.table, this.reader);
-      this.mail = new Mail(this.stage, this.network, this.cast, (id) => this.cards.get(id).element, ["set", "multiset"].includes(level.network));
+      const habits = { mayReorder: ["set", "multiset"].includes(level.network), isGame: Boolean(level.opening) };
+      this.mail = new Mail(this.stage, this.network, this.cast, (id) => this.cards.get(id).element, habits);
       this.padlock = new Padlock(this.cards);
       place.replaceChildren(el(".board", { role: "group", "aria-label": level.title || text("board") }, this.root));
       new ResizeObserver(() => requestAnimationFrame(() => this.arrange())).observe(this.stage);
@@ -88,6 +97,7 @@
     /* Scroll to show the stage and the controls and, if there is room, the goal, the highlighted rule and the story. If the
      * story doesn't fit, the first part that does goes right under the header, so that no line is cut in half. */
     bringIntoView() {
+      if (this.root.closest("dialog")) return void this.tools.scrollIntoView({ block: "nearest" }); // it has the screen to itself
       const { bottom } = this.root.getBoundingClientRect();
       const { starts } = this;
       const fits = (part) => bottom - part.getBoundingClientRect().top <= innerHeight - HEADER_PIXELS - FOOT_PIXELS;
@@ -108,20 +118,9 @@
     face({ text: words, detail, from, to }) {
       const sender = el("span.sender", {}, text("sender", { from: this.cast.name(from) }));
       const addressee = el("span.addressee", { "data-hue": this.cast.hue(to) }, text("addressee", { to: this.cast.name(to) }));
-      const ends = [el("span", {}, text("routeFrom", { from: this.cast.name(from) })), el("span", { "data-hue": this.cast.hue(to) }, this.cast.name(to))];
+      const ends = [el("span", {}, this.cast.name(from)), " ", el("span", { "data-hue": this.cast.hue(to) }, `→ ${this.cast.name(to)}`)];
       const route = el("span.route", { "aria-hidden": true }, ends); // replaces those two lines on a flat envelope
       return [el("b", {}, words), detail && el("span.detail", { title: detail }, detail), sender, addressee, route];
-    }
-
-    /* Return the story, in which the rule that the puzzle turns on is highlighted. */
-    story() {
-      const { story, keySentence } = this.level;
-      if (!story) return null;
-      if (this.level.isChange) return el(".story", {}, el("span.rule", {}, story));
-      const sentences = story.split(/(?<=\. |。)/);
-      const key = Number.isInteger(keySentence) && sentences.at(keySentence);
-      const [opening, ...rest] = sentences.map((sentence) => (sentence === key ? el("span.rule", {}, sentence) : sentence));
-      return el(".story", {}, opening, el("span.rest", {}, rest));
     }
 
     /* Throw confetti from the verdict. */
@@ -135,7 +134,7 @@
       const focused = root.contains(document.activeElement) ? document.activeElement : null;
       if (focused) this.wanted = focused.dataset.do ?? "";
       Object.assign(root.dataset, { mode, mood, diagram: history ? (history.isInFront ? "front" : "beside") : "" });
-      fill(this.brief, level.title && el(".title", {}, level.title), this.story(), goal && el(".goal", {}, goal));
+      fill(this.brief, level.title && el(".title", {}, level.title), dsBoard.storyOf(level), goal && el(".goal", {}, goal));
       if (mood === "fresh" || mood === "demo") {
         this.table.style.minHeight = "";
         this.skipped = 0;

@@ -39,6 +39,7 @@
       this.words = game.level.search.distance === null ? SABOTAGING : PATCHING;
       this.changes = game.level.changes.map((change) => ({ ...change, level: null, isPlayed: false }));
       this.chosen = null;
+      this.number = (game.options.round ?? 1) + 1;
       this.host = el("");
       for (const part of ["brief", "changes", "bench", "note", "tools"]) this[`${part}Part`] = el(`.${part}`);
       this.notePart.role = "status";
@@ -46,7 +47,7 @@
     }
 
     get invitation() {
-      return this.game.options.secondRound ?? text(this.words.title);
+      return text(this.words.title, this);
     }
 
     get open() {
@@ -65,14 +66,14 @@
       this.host.replaceChildren(el(".board", { role: "group", "aria-label": this.invitation }, this.root));
       this.chosen = null;
       this.draw();
-      if (this.open.length) drawSearch(this.benchPart, this.game.level.search, { cover: el(".cover", {}, el("span", {}, say("checkerWaits"))) });
+      if (this.open.length) drawSearch(this.benchPart, this.game.level.search, { caption: text("beforeChange") });
       else this.applaud();
       this.bringIntoView();
       this.focus(this.open.length ? `[data-do="change ${this.changes.indexOf(this.open[0])}"]` : "[data-do=onward]");
     }
 
     applaud() {
-      const cover = el(".cover", {}, el(".verdict.held", {}, text("roundComplete")), el("span", {}, text(this.words.finished)));
+      const cover = el(".cover", {}, el(".verdict.held", {}, text("roundComplete", this)), el("span", {}, text(this.words.finished)));
       drawSearch(this.benchPart, this.changes.find(({ level }) => level.rematch).level.search, { cover });
       dsBoard.confetti(this.benchPart.firstChild);
     }
@@ -128,7 +129,7 @@
       const { level } = chosen;
       chosen.isPlayed ||= Boolean(level.rematch);
       const another = level.rematch ? words.others : words.another;
-      const again = { ...back, label: text(isLast ? "finishRound" : another) };
+      const again = { ...back, label: text(isLast ? "finishRound" : another, this) };
       const { sequel } = this.game.options;
       const exits = sequel && level.rematch && !isLast ? { onward: sequel, aside: again } : { onward: again, aside: this.onward };
       const { view } = level.rematch
@@ -155,7 +156,7 @@
 
     note() {
       const { chosen, words } = this;
-      if (!chosen) return [];
+      if (!chosen) return this.open.length > 0 && el(".said", {}, say("checkerWaits"));
       if (!chosen.level) return el(".said", {}, this.message);
       const { search, rematch } = chosen.level;
       const praise = rematch && words === PATCHING && chosen.isFirstChoice && [el("b", {}, text("firstTry")), " "];
@@ -169,12 +170,12 @@
       const { onward } = this;
       const { aside } = game.options;
       const goal = el(".goal", {}, el("b", {}, text(words.role)), " ", text(words.goal));
-      fill(this.briefPart, el(".title", {}, this.invitation), goal, game.view.story());
+      fill(this.briefPart, el(".title", {}, this.invitation), goal, dsBoard.storyOf(game.level));
       fill(this.changesPart, changes.map((change, place) => this.card(change, place)));
       fill(this.notePart, this.note());
       fill(
         this.toolsPart,
-        button("back", () => this.leave(), { symbol: "previous" }, text("roundOne")),
+        button("back", () => this.leave(), { symbol: "previous" }, text("round", { number: this.number - 1 })),
         aside && button("aside", aside.go, {}, aside.label),
         onward && button("onward", onward.go, { look: !this.open.length && "primary", symbol: "next" }, onward.label),
       );

@@ -1,0 +1,62 @@
+/* On a phone, a game is played in a dialog that fills the screen, so that the page never scrolls under the player's thumb.
+ * A poster tells a puzzle's story in the page, and opens that dialog. */
+"use strict";
+{
+  const { el, icon, isIcon, button, text, Cast } = dsBoard;
+
+  book.Screen = class {
+    static get isWanted() {
+      return matchMedia("(max-width: 575px)").matches; // as in game.css
+    }
+
+    /* The game goes in `host`, which moves from `place` into the dialog while that is open. */
+    constructor(place) {
+      this.place = place;
+      this.host = el(".host");
+      const close = button("close", () => this.close(), { symbol: "cross", label: text("close") });
+      this.dialog = el("dialog.screen", { "aria-label": text("board"), close: () => this.restore() }, el(".board.exit", {}, close));
+      place.replaceChildren(this.host, this.dialog);
+    }
+
+    open() {
+      if (this.dialog.open) return;
+      this.place.style.minHeight = `${this.place.offsetHeight}px`; // the page behind the dialog keeps its length
+      this.dialog.prepend(this.host);
+      this.dialog.showModal();
+    }
+
+    close() {
+      this.dialog.close();
+    }
+
+    restore() {
+      if (this.dialog.open) return;
+      this.dialog.before(this.host);
+      this.place.style.minHeight = "";
+    }
+
+    /* Show a level's cast, story and goal in the page, instead of the game. `start` runs when it is first opened. */
+    advertise(level, start) {
+      const { nodes } = level.opening;
+      const cast = new Cast(nodes);
+      const actor = ({ id, name, symbol }) =>
+        el(".actor", { "data-hue": cast.hue(id) }, el("span.badge", {}, icon(isIcon(symbol) ? symbol : "server")), el("span.name", {}, name));
+      let game;
+      const play = () => {
+        this.open();
+        game ??= start();
+        this.host.querySelector("button.db-letter, .db-card button, button")?.focus({ preventScroll: true });
+        return game;
+      };
+      const watch = () => {
+        game ??= play();
+        this.open();
+        if (game.view.root.isConnected) game.showNormalRun().play();
+      };
+      const actions = [button("enter", play, { look: "primary", symbol: "play" }, text("play")), level.normalRun.length > 0 && button("preview", watch, {}, text("normalRun"))];
+      const poster = el(".poster", {}, el(".actors", {}, nodes.map(actor)), dsBoard.storyOf(level), el(".goal", {}, dsBoard.goalOf(level)), el(".actions", {}, actions));
+      this.place.prepend(el(".board", {}, poster));
+      return play;
+    }
+  };
+}
