@@ -26,7 +26,7 @@ class Banks(Display):
     top = ("customer", "coordinator")
     verdict = ""
     """Why a run broke, in which `{moved}` is the bank that did its half of the payment and `{idle}` is the other."""
-    commit_detail = "move the money"
+    commit_detail = "go ahead"
     """The small print on “Commit”. Use `NO_AMOUNT` if it can reach a bank that doesn't know the amount."""
 
     def __init__(self, dollars_per_unit: int = 40) -> None:
@@ -238,7 +238,7 @@ class HastyBanks(Banks):
     )
     verdict = "The coordinator told {moved} “Commit” and {idle} “Abort”."
     key_sentence = -1
-    goal = "Get one bank to commit and the other to abort."
+    goal = "Make one bank commit and the other abort."
     normal = "When nothing fails, both banks vote yes, both commit, and the $40 arrives."
     hint = "A crash erases memory, but not the disk. What if only one bank has been told when the coordinator crashes?"
     why = (

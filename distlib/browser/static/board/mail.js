@@ -65,7 +65,7 @@
     /* Highlight the wire of a message and the card that it is going to, and nothing else. */
     trace(message) {
       for (const other of this.stage.querySelectorAll(".db-traced")) other.classList.remove("db-traced");
-      const wire = message && this.envelopes.get(message.id)?.ahead?.parentNode;
+      const wire = message && !this.hasTrays && this.envelopes.get(message.id)?.ahead?.parentNode;
       if (wire) for (const element of [wire, this.cardOf(message.to)]) element.classList.add("db-traced");
     }
 
@@ -145,12 +145,13 @@
     layOut(area, lanes, taken, { abreast, keeps, lead, isCentred }) {
       const slots = new Map();
       for (const { x, side, left, room, queue } of lanes) {
-        const places = this.places(queue, keeps);
+        let places = this.places(queue, keeps);
         const { width } = queue[0].size;
         const height = Math.max(...queue.map(({ size }) => size.height));
         const kept = Math.max(...queue.map(({ slot }) => (keeps && slot?.columns) || 1));
         const columns = Math.max(1, Math.min(Math.max(kept, Math.min(abreast, places.length)), Math.floor(room / (width + GAP))));
         const half = (columns * (width + GAP)) / 2 + (this.hasTrays ? TRAY.rim : 0);
+        if (this.hasTrays && columns > 1 && Math.ceil(places.length / columns) > Math.ceil(queue.length / columns)) places = queue; // no empty rows
         const centre = Math.max(left + half, Math.min(left + room - half, isCentred && side < 0 ? area.x : x));
         for (const envelope of queue) {
           const place = places.indexOf(envelope);
@@ -216,16 +217,19 @@
       }
       const placed = [...(slots?.keys() ?? [])];
       this.wires.replaceChildren(...placed.map((envelope) => this.wire(envelope, obstacle.hidden ? undefined : this.box(obstacle))));
-      if (slots && this.hasTrays) this.wires.append(...this.trays(slots).map((tray) => this.drawTray(tray)));
-      for (const envelope of placed) envelope.behind.classList.toggle("db-blocked", this.isBlocked(envelope, placed));
+      const trays = slots && this.hasTrays ? this.trays(slots) : [];
+      this.wires.append(...trays.map((tray) => this.drawTray(tray)));
+      for (const envelope of placed) {
+        const others = [...placed.filter((other) => other !== envelope).map(({ slot }) => slot), ...trays.filter(({ to }) => to !== envelope.message.to)];
+        envelope.behind.classList.toggle("db-blocked", this.isBlocked(envelope, others));
+      }
     }
 
-    /* Return whether the wire from an envelope's sender runs behind another envelope. */
-    isBlocked(envelope, all) {
-      const { behind } = envelope;
+    /* Return whether the wire from an envelope's sender runs behind any of these boxes. */
+    isBlocked({ behind }, boxes) {
       const length = behind.getTotalLength();
       return Array.from({ length: 16 }, (_, step) => behind.getPointAtLength((length * step) / 15)).some(({ x, y }) =>
-        all.some((other) => other !== envelope && overlap({ x, y, width: 0, height: 0 }, other.slot, 3)),
+        boxes.some((box) => overlap({ x, y, width: 0, height: 0 }, box, 3)),
       );
     }
 
