@@ -38,3 +38,10 @@ def make_an_attempt(board: Locator) -> None:
             board.locator("[data-do=all]").press("Enter")
         board.locator("[data-do=reset]").press("Enter")
         board.locator("[aria-busy=false] [data-do=undo][aria-disabled]").wait_for()
+
+
+def copied_link(board: Locator) -> str:
+    """Press "Copy link" after a win, and return the link."""
+    board.page.evaluate("navigator.clipboard.writeText = async (text) => { window.copied = text; }")
+    board.locator("[data-do=share]").click()
+    return str(board.page.wait_for_function("window.copied").json_value())

@@ -3,34 +3,22 @@
 from __future__ import annotations
 
 import re
-from functools import cache
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Locator, Page, expect
+from playwright.sync_api import Page, expect
 
 from distlib import explore
-from distlib.browser._board.board import Board
 from distlib.browser._board.cell_to_board import PUZZLE
-from distlib.browser._board.displays.puzzles import DISPLAYS, for_puzzle
+from distlib.browser._board.displays.puzzles import DISPLAYS
 from distlib.puzzles import puzzle
 from tests.book.firefox import PATIENCE_SECONDS
-from tests.book.playing import make_an_attempt, press, win_by_keyboard
+from tests.book.playing import copied_link, make_an_attempt, press, win_by_keyboard
 from tests.repository import ROOT
 
 pytestmark = pytest.mark.browser
 
 WON = "Broken in 9 steps. The claim “all or nothing” no longer holds."
-SCENES_FROM_THE_TEST = """addEventListener("DOMContentLoaded", () => {
-  book.python.ask = async (_, [code, , , asked, run]) => JSON.stringify(await answer(code, asked, run));
-});"""
-
-
-def copied_link(board: Locator) -> str:
-    """Press "Copy link" after a win, and return the link."""
-    board.page.evaluate("navigator.clipboard.writeText = async (text) => { window.copied = text; }")
-    board.locator("[data-do=share]").click()
-    return str(board.page.wait_for_function("window.copied").json_value())
 
 
 def test_a_reader_can_break_a_protocol_by_keyboard_and_share_the_run(page: Page) -> None:
@@ -82,10 +70,8 @@ def test_a_figure_opens_as_a_replay_from_which_the_reader_can_take_over(page: Pa
 
 
 def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page: Page) -> None:
-    # The larger puzzles get their scenes from this process, which is several times faster than the page's Python.
-    board_of = cache(lambda name: Board(display=for_puzzle(name), **puzzle(name)))
-    page.expose_function("answer", lambda code, asked, run: getattr(board_of(PUZZLE.findall(code)[0]), asked)(run))
-    page.add_init_script(SCENES_FROM_THE_TEST)
+    loaded = []
+    page.on("request", lambda request: loaded.append(request.url))
     page.goto("/book/puzzles.html")
     names = PUZZLE.findall((ROOT / "book/puzzles.md").read_text(encoding="utf-8"))
     assert len(names) == page.locator(".puzzle").count() > 10
@@ -99,6 +85,7 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
             make_an_attempt(board)
             board.get_by_role("button", name="Nobody can break it").press("Enter")
             board.locator(".db-held").wait_for()
+    assert not [url for url in loaded if "pyodide" in url]
 
 
 def test_a_puzzle_that_nobody_can_break_is_solved_by_trying_and_then_saying_so(page: Page) -> None:
@@ -136,34 +123,45 @@ def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(
     assert page.locator(".solved").count() == 1
 
 
-def test_an_experiment_is_ticked_off_with_its_finding_and_stays_so_after_a_reload(page: Page) -> None:
+def test_a_medal_keeps_its_clue_hidden_until_the_player_asks_for_it(page):
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-shop-and-its-warehouse]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver customer>shop")
+    experiment = DISPLAYS["a shop and its warehouse"].experiments[1]
+    medal = board.get_by_role("button", name=experiment.title)
+    expect(medal).not_to_contain_text(experiment.text)
+    medal.press("Enter")
+    expect(medal).to_contain_text(experiment.text)
+    expect(medal).not_to_contain_text("Start over first")
+    press(board, "deliver customer>shop", "next", "plug")  # the bike can't ship now
+    expect(medal).to_contain_text("Start over first")
+
+
+def test_a_medal_is_awarded_with_its_finding_and_kept_after_a_reload(page):
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
+    board.scroll_into_view_if_needed()
+    press(board, "timer customer", "deliver customer>shop")
     expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("no order yet")  # until it is saved
-    press(board, "next", "plug")
-    expect(board.locator(".db-result")).to_have_text("Bonus 3!")
-    experiment = DISPLAYS["a shop and its warehouse"].experiments[2]
-    expect(board.locator(".db-experiment.db-tried")).to_contain_text(experiment.finding)
-    expect(board.locator(".db-experiment").nth(1)).to_contain_text("After starting over")  # the bike can't ship now
+    press(board, "all", "deliver customer>shop")
+    experiment = DISPLAYS["a shop and its warehouse"].experiments[0]
+    expect(board.locator(".db-result")).to_have_text(experiment.title)
+    expect(board.get_by_role("button", name="Nobody can break it")).to_be_enabled()  # after only three moves
     press(board, "reset")
-    expect(board.locator(".db-result, .db-late")).to_have_count(0)
+    expect(board.locator(".db-result")).to_have_count(0)
     page.reload()
     board.scroll_into_view_if_needed()
-    expect(board.locator(".db-experiment.db-tried")).to_contain_text(experiment.text)
+    expect(board.get_by_role("button", name="Medal earned")).to_contain_text(experiment.finding)
 
 
-def test_a_retry_adds_a_second_envelope_and_three_experiments_earn_the_third_star(page: Page) -> None:
+def test_a_retry_adds_a_second_envelope_and_three_medals_earn_the_third_star(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-shop-and-its-warehouse]")
     board.scroll_into_view_if_needed()
     press(board, "timer customer")
     expect(board.locator(".db-count")).to_have_text("×2")
-    press(board, "deliver customer", "next", "plug", "start shop", "deliver customer", "reset")
-    press(board, "deliver customer", "all", "deliver shop>warehouse", "all", "resend")
-    board.locator("[data-do^='option shop>warehouse']").click()
-    press(board, "deliver shop>warehouse", "declare")
+    press(board, "deliver customer", "next", "plug", "start shop", "deliver customer", "deliver shop>customer", "reset")
+    press(board, "deliver customer", "all", "deliver shop>warehouse", "crash warehouse", "start warehouse", "declare")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")
 
 
@@ -200,9 +198,9 @@ def test_the_liar_sends_only_the_votes_that_the_player_chooses(page: Page) -> No
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-majority-with-a-liar]")
     board.scroll_into_view_if_needed()
-    board.get_by_role("button", name="To Bob: “Pay Ann”").click()
+    board.get_by_role("button", name="Tell Bob he loses").click()
     expect(board.locator("[data-do^='deliver liar']")).to_have_accessible_name(
-        "Deliver “Pay Ann” from Mal to Bob’s server"
+        "Deliver “Vote for Ann” from Mal to Bob’s server"
     )
 
 
@@ -321,14 +319,6 @@ def test_surviving_mutants_are_reported_after_the_verdict(page: Page) -> None:
     assert "always holds" in str(answers.nth(0).text_content())
     expect(answers.nth(0)).to_be_in_viewport(timeout=PATIENCE_SECONDS * 1000)  # despite the long code above it
     assert "The claims also hold if any one of these is removed" in str(answers.nth(1).text_content())
-
-
-def test_any_bonus_task_unlocks_the_verdict(page):
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
-    board.scroll_into_view_if_needed()
-    press(board, "deliver customer>shop", "next", "plug")  # which strands the order, so it isn't a blocked attack
-    expect(board.get_by_role("button", name="Nobody can break it")).to_be_enabled()
 
 
 def test_only_a_move_that_counts_as_a_step_is_numbered_and_only_sent_votes_are_in_the_diagram(page):

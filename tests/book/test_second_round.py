@@ -123,6 +123,7 @@ def test_the_choice_of_a_change_fits_on_a_phone_and_is_accessible(page, theme):
     page.emulate_media(color_scheme=theme)
     open_solved_puzzles(page)
     board = board_of(page, "a promise in memory")  # which has the longest rules
+    board.get_by_role("button", name="Play").click()
     press(board, "round 2")
     for place in (0, 1):
         board.locator(f"[data-do='change {place}']").click()

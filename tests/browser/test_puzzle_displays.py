@@ -112,8 +112,9 @@ def test_a_puzzle_has_three_experiments_that_can_all_be_done_before_the_game_is_
 
 
 @pytest.mark.parametrize("name", [*PUZZLES][1:])
-def test_the_results_of_the_experiments_do_not_reveal_whether_a_puzzle_can_be_broken(name):
-    assert {experiment.is_blocked for experiment in DISPLAYS[name].experiments} == {False, True}
+def test_a_puzzles_medals_have_titles_that_no_other_puzzle_uses(name):
+    titles = [experiment.title for display in DISPLAYS.values() for experiment in display.experiments]
+    assert [titles.count(experiment.title) for experiment in DISPLAYS[name].experiments] == [1, 1, 1]
 
 
 def run_of(board: Board, *keys: str) -> str:
@@ -166,6 +167,9 @@ def test_the_cache_names_the_holder_each_time_that_its_lease_changes_hands():
     board, keys = tour("a page for two, for a while").board, ["timer r1 come", "timer r2 come"]
     for fan, name in (("r1", "Ann"), ("r2", "Bob"), ("r1", "Ann")):
         keys.append(f"deliver {fan}>cache")
+        if keys.count(keys[-1]) == 1:  # a fan's first lease is shown once the grant has arrived
+            assert board.scene(run_of(board, *keys))["nodes"][2]["status"]["text"] == "locked"
+            keys.append(f"deliver cache>{fan} Miss")
         assert board.scene(run_of(board, *keys))["nodes"][2]["status"]["text"] == f"locked for {name}"
         keys.append("timer cache")
 

@@ -1,0 +1,104 @@
+"""On a phone, a game fills the screen, and each receiver's envelopes wait in a tray."""
+
+from __future__ import annotations
+
+import random
+
+import pytest
+from playwright.sync_api import expect
+
+from distlib.browser._board.displays.puzzles import DISPLAYS
+from tests.book.playing import copied_link, press, win_by_keyboard
+from tests.book.reader import barriers
+
+pytestmark = pytest.mark.browser
+
+MOVES = 6
+MISPLACED_ENVELOPES = """(stage) => {
+  const isInside = (inner, outer) =>
+    inner.left >= outer.left && inner.right <= outer.right && inner.top >= outer.top && inner.bottom <= outer.bottom;
+  const isIn = (envelope, tray) => isInside(envelope.getBoundingClientRect(), tray.firstChild.getBoundingClientRect());
+  const trays = [...stage.querySelectorAll(".db-tray")];
+  return [...stage.querySelectorAll(".db-envelope")].flatMap((envelope) => {
+    const labels = trays.filter((tray) => isIn(envelope, tray)).map((tray) => tray.textContent);
+    return String(labels) === envelope.querySelector(".db-addressee").textContent ? [] : envelope.textContent;
+  });
+}"""
+
+
+@pytest.fixture
+def phone(page):
+    page.set_viewport_size({"width": 390, "height": 844})
+    return page
+
+
+def enter(page, name):
+    board = page.locator(f"[data-boards={name}]")
+    board.scroll_into_view_if_needed()
+    board.get_by_role("button", name="Play").press("Enter")
+    return board
+
+
+def test_every_puzzle_fits_the_screen_with_each_envelope_in_its_receivers_tray(phone):
+    phone.goto("/book/puzzles.html")
+    names = phone.locator(".board-place").evaluate_all("places => places.map((place) => place.dataset.boards)")
+    assert len(names) > 10
+    for name in names:
+        board, choose = enter(phone, name), random.Random(1).choice
+        for _ in range(MOVES):
+            moves = board.locator(":is(button.db-letter, .db-timer, [data-do=all]):not([aria-disabled]):visible").all()
+            if not moves:
+                break
+            choose(moves).press("Enter")
+            board.locator("[aria-busy=false]").wait_for()
+            assert not board.locator(".db-stage").evaluate(MISPLACED_ENVELOPES), name
+            assert board.locator("dialog").evaluate("screen => screen.scrollHeight <= screen.clientHeight"), name
+        phone.keyboard.press("Escape")
+
+
+@pytest.mark.parametrize("theme", ["light", "dark"])
+def test_closing_a_puzzle_shows_its_whole_story_and_keeps_the_moves(phone, theme):
+    phone.emulate_media(color_scheme=theme)
+    phone.goto("/book/puzzles.html")
+    board = enter(phone, "one-yes")
+    press(board, "deliver customer")
+    expect(board.locator(".db-envelope")).to_have_count(2)
+    assert not barriers(phone)
+    board.get_by_role("button", name="Close the game").click()
+    expect(board.locator(".db-story:visible")).to_have_text(DISPLAYS["one yes"].story, use_inner_text=True)
+    expect(board.get_by_role("button", name="Play")).to_be_focused()
+    assert not barriers(phone)
+    phone.keyboard.press("Enter")
+    expect(board.locator(".db-envelope:visible")).to_have_count(2)
+
+
+def test_a_puzzle_that_is_won_on_a_phone_is_remembered_and_leads_to_the_next(phone):
+    phone.goto("/book/puzzles.html")
+    board = enter(phone, "one-yes")
+    press(board, "deliver customer", "deliver coordinator>p1", "deliver p1", "finale", "finale")
+    board.get_by_role("button", name="Next puzzle").click()
+    expect(phone.locator("[data-boards=a-shop-and-its-warehouse] [data-do=enter]")).to_be_in_viewport()
+    expect(phone.locator("dialog:modal")).to_have_count(0)
+    expect(phone.locator(".solved-count")).to_contain_text("You have solved 1 of")
+
+
+def test_a_shared_run_opens_full_screen(phone):
+    phone.goto("/book/puzzles.html")
+    board = enter(phone, "one-yes")
+    win_by_keyboard(board)
+    link = copied_link(board)
+    phone.goto("about:blank")
+    phone.goto(link)
+    board.get_by_role("slider").press("End")
+    expect(phone.locator("dialog:modal .db-verdict")).to_have_text("$40 vanished")
+
+
+def test_the_cover_takes_over_the_screen_only_when_the_player_takes_a_turn(phone):
+    phone.goto("/book/index.html")
+    board = phone.locator(".board-place")
+    board.get_by_role("button", name="Next step").click()
+    expect(phone.locator("dialog:modal")).to_have_count(0)
+    board.get_by_role("button", name="Your turn").press("Enter")
+    expect(phone.locator("dialog:modal .db-letter:focus")).to_have_count(1)
+    assert "Broken in 9 steps" in win_by_keyboard(board)
+    expect(board.locator(".db-layout")).to_be_in_viewport(ratio=0.99)
