@@ -174,7 +174,7 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
         expect(board.locator("[data-do=finale]")).to_have_accessible_name(re.compile(f"Commit.* to {bank}"))
         press(board, "finale")
     expect(board.locator(".db-verdict")).to_have_text("$40 vanished")
-    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")  # since no win is shorter
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")  # so short a win needs the medals too
 
 
 def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_in_flight_then_arrive(
@@ -194,14 +194,14 @@ def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # rather than a timeout and an abort
 
 
-def test_the_liar_sends_only_the_votes_that_the_player_chooses(page: Page) -> None:
+def test_the_liars_vote_goes_to_both_servers_and_one_undo_takes_it_back(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-majority-with-a-liar]")
     board.scroll_into_view_if_needed()
-    board.get_by_role("button", name="Tell Bob he loses").click()
-    expect(board.locator("[data-do^='deliver liar']")).to_have_accessible_name(
-        "Deliver “Vote for Ann” from Mal to Bob’s server"
-    )
+    board.get_by_role("button", name="Vote for Ann", exact=True).click()
+    expect(board.locator("[data-do^='deliver liar'] b")).to_have_text(["Vote for Ann", "Vote for Ann"])
+    press(board, "undo")
+    expect(board.locator("[data-do^='deliver liar']")).to_have_count(0)
 
 
 def test_the_recovery_can_be_skipped(page: Page) -> None:
@@ -245,13 +245,34 @@ def test_a_restart_notice_does_not_crowd_the_payment_puzzles(page: Page) -> None
     expect(board.locator(".db-options b")).to_have_text(["Pay Bob"])
 
 
-def test_the_player_loses_the_envelope_that_holds_the_only_copy_of_the_essay(page: Page) -> None:
+def test_the_essay_is_gone_only_once_the_player_has_lost_its_envelope(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-file-moves]")
     board.scroll_into_view_if_needed()
     press(board, "deliver client>s1", "timer directory", "deliver directory>s1", "deliver s1>client")
-    expect(board.locator("[data-do=finale]")).to_have_accessible_name(re.compile("^Lose “File with essay"))
-    press(board, "finale")
+    press(board, "deliver s1>s2")  # the claim was violated, but the game goes on and the essay arrives
+    expect(board.locator(".db-stake")).to_contain_text("new disk")
+    press(board, "undo")
+    expect(board.locator(".db-stake")).to_have_attribute("data-tone", "wait")
+    expect(board.locator(".db-pointed, .db-verdict")).to_have_count(0)
+    press(board, "lose s1>s2")
+    expect(board.locator(".db-verdict")).to_have_text("Ann’s essay is gone")
+    expect(board.locator(".db-stake")).to_have_attribute("data-tone", "bad")
+    link = copied_link(board)
+    page.goto("about:blank")
+    page.goto(link)
+    board.get_by_role("slider").press("End")
+    expect(board.locator(".db-verdict")).to_have_text("Ann’s essay is gone")
+
+
+def test_the_only_copy_of_the_essay_cannot_be_resent_once_it_is_lost(page):
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-file-moves]")
+    board.scroll_into_view_if_needed()
+    press(board, "deliver client>s1", "timer directory", "deliver directory>s1", "lose s1>s2", "resend")
+    expect(board.locator(".db-options b")).to_have_text(["Send the file", "Save essay"])
+    board.get_by_role("button", name="Cancel").click()
+    press(board, "deliver s1>client")
     expect(board.locator(".db-verdict")).to_have_text("Ann’s essay is gone")
 
 
@@ -321,15 +342,15 @@ def test_surviving_mutants_are_reported_after_the_verdict(page: Page) -> None:
     assert "The claims also hold if any one of these is removed" in str(answers.nth(1).text_content())
 
 
-def test_only_a_move_that_counts_as_a_step_is_numbered_and_only_sent_votes_are_in_the_diagram(page):
+def test_only_a_move_that_counts_as_a_step_is_numbered_but_every_vote_is_in_the_diagram(page):
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-majority-with-a-liar]")
     board.scroll_into_view_if_needed()
     press(board, "send liar>a Vote(value x", "deliver liar>a")
     expect(board.locator(".db-step")).to_have_text("Step 1")
-    press(board, "send liar>b Vote(value y")
+    press(board, "send liar>a Vote(value y")
     expect(board.locator(".db-step")).to_have_count(0)
-    press(board, "deliver liar>b", "replay")
+    press(board, "deliver liar>b Vote(value y", "replay")
     board.get_by_role("slider").press("End")
     expect(board.get_by_role("button", name="Back to the result")).to_be_visible()
-    expect(board.locator(".db-arrow")).to_have_count(4)  # two of Mal's four votes, and the two honest ones
+    expect(board.locator(".db-arrow")).to_have_count(6)  # Mal's four votes, and the two honest ones

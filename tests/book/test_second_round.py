@@ -106,6 +106,15 @@ def test_a_win_in_the_second_round_neither_solves_the_first_nor_disturbs_it(page
     expect(board.locator(".db-facts")).to_contain_text(verdict)
 
 
+def test_the_flaw_in_a_change_is_explained_on_request(page):
+    open_solved_puzzles(page)
+    board = board_of(page, LIAR)
+    press(board, "round 2")
+    board.locator("[data-do='change 0']").click()
+    board.get_by_role("button", name="Just tell me").click()
+    expect(board.locator(".db-said")).to_have_text(CHANGES[LIAR][0].why)
+
+
 def test_a_change_that_fails_to_load_says_so_and_can_be_picked_again(page):
     open_solved_puzzles(page)
     board = board_of(page, LIAR)

@@ -213,6 +213,10 @@ class Display:
         """Return what is at stake, or None to show the claims instead."""
         return None
 
+    def stake_after_loss(self, world: World) -> Stake | None:
+        """Return the stake once the player has lost the message that `is_last_copy`."""
+        return self.stake(world)
+
     def harm(self, world: World) -> str:
         """Return a headline such as "$40 vanished" if harm is visible in this state, or else an empty string.
 
@@ -243,7 +247,10 @@ class Display:
         return True
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        """Return the label of a button with which the player sends a message that is in flight from the start."""
+        """Return the label of a button with which the player sends a message that is in flight from the start.
+
+        Messages with the same sender and label share a button, and are sent together.
+        """
         return ""
 
     def is_redundant(self, message: Any) -> bool:

@@ -40,6 +40,8 @@ def every_scene(board: Board, most: int) -> list[Json] | None:
     for position in positions:
         state, is_opening = position[0], not scenes
         scene = board._scene(position, is_opening=is_opening)
+        if position[1] and _awaits_loss(board, state):
+            scene |= {"moves": board._moves(state), "won": {**scene["won"], "isOpen": True}}
         steps = {step.letters: step for step in board._available(state, is_opening)} if scene["moves"] else {}
         scene["next"] = []
         for step in (steps[letters] for letters in _steps_in(scene)):
@@ -58,6 +60,16 @@ def every_scene(board: Board, most: int) -> list[Json] | None:
     return scenes
 
 
+def _awaits_loss(board: Board, state: int) -> bool:
+    """Return whether a violation does its harm as soon as one message is lost, which takes no step.
+
+    The game then goes on, so that the player can find that last move, or miss the chance.
+    """
+    if board.space.network != "set" or not any(board._fatal_losses(state)):
+        return False
+    return bool(board.display.harm(board._world(state)))
+
+
 def _reachable(board: Board, most: int, violated: Callable[[int | None, int], Sequence[str]]) -> list[int] | None:
     """Return the states that are reachable until a claim is violated, nearest first, or None if they exceed `most`."""
     space, states = board.space, [*board.space.initial()]
@@ -65,7 +77,7 @@ def _reachable(board: Board, most: int, violated: Callable[[int | None, int], Se
     for state in states:
         if len(seen) > most:
             return None
-        if not violated(None, state):
+        if not violated(None, state) or _awaits_loss(board, state):
             ordinary, faulty = space.successors(state)
             new = {*ordinary, *faulty} - seen
             seen |= new

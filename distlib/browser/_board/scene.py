@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from typing import Any, NamedTuple, TypeAlias
 
-from distlib.browser._board.display import Display, Label
+from distlib.browser._board.display import Display, Label, Stake
 from distlib.figures.wording import words
 from distlib.node import CancelTimer, Complete, Invoke, Save, Send, SetTimer, World
 
@@ -60,7 +60,7 @@ class Painter:
         return {
             "nodes": [self._card(name, world, timers[name]) for name in self.names],
             "flying": [self.envelope(*message) for message in world.in_flight],
-            "stake": self._stake(world),
+            "stake": self.stake(self.display.stake(world)),
         }
 
     def envelope(self, source: str, target: str, message: Any) -> Json:
@@ -75,6 +75,7 @@ class Painter:
         envelope = {"id": f"{source}>{target} {words(message)}", "from": source, "to": target, **label._asdict()}
         extras = {
             "isRedundant": self.display.is_redundant(message),
+            "isLastCopy": self.display.is_last_copy(message),
             "offer": self.display.offer(source, target, message),
         }
         return {**envelope, **{key: value for key, value in extras.items() if value}}
@@ -131,8 +132,8 @@ class Painter:
         self._unread_saves[name].clear()
         return name in self._has_disk
 
-    def _stake(self, world: World) -> Json | None:
-        stake = self.display.stake(world)
+    def stake(self, stake: Stake | None) -> Json | None:
+        """Return a stake as the board draws it."""
         if stake is None:
             return None
         tokens = [token._asdict() for token in stake.tokens]

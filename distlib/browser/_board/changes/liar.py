@@ -222,9 +222,6 @@ class _FiveVoters(_Crowd):
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         return None  # five cards leave no room for the votes, and the status already counts them
 
-    def offer(self, source: str, target: str, message: Any) -> str:
-        return f"Back {VOTERS[target]}" if source == "liar" else ""
-
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         cat, dan = (newcomer.value for newcomer in world.of(_Newcomer))
@@ -261,8 +258,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "ties are possible."
             ),
             why=(
-                "Any two majorities now share two voters, so one liar can’t split them. That’s safety, not liveness: "
-                "Mal can still force a tie, which is why real protocols add more rounds."
+                "Any two majorities now share two voters, so one liar can’t split them. Mal can still force "
+                "a tie and stall the vote, which is why real protocols add more rounds."
             ),
             so_far="Ann and Bob have voted for themselves, and each is asking Cat for a vote.",
             display=_FourVoters(),
@@ -275,7 +272,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("deliver liar>b Vote(value y", "Last time, this lie finished the job."),
                 Move("deliver c>a", "That makes three votes, so the server pays Ann."),
                 Move("deliver b>c", "Bob needs a third vote too, but Cat, unlike Mal, votes only once."),
-                Move("deliver c>b", "Cat’s vote leaves Bob’s server tied 2–2, and Mal has run out of voters."),
+                Move("deliver c>b", "Cat’s vote leaves Bob’s server tied 2–2, and nobody is left to break the tie."),
             ),
         ),
         Change(

@@ -68,7 +68,7 @@ class Essay(Story):
 
     goal = "Let Ann see “Saved”, but lose her essay."
     normal = "When nothing fails, Ann saves her essay, and it moves to the new server with the file."
-    cause = "The old server said that the essay was safe and then wiped its disk, so one lost envelope is fatal."
+    cause = "The old server said that the essay was safe and then wiped its disk, so one lost envelope was fatal."
     """What the stake says once the essay is gone."""
     top = ("client", "directory")
     names: ClassVar = {"client": "Ann’s laptop", "directory": "Directory", "s1": "Old server", "s2": "New server"}
@@ -177,14 +177,21 @@ class Essay(Story):
         holders = disks_with_essay(world)
         figures = [("Ann sees", "“Saved”" if _has_heard(world) else "saving…"), ("Essay on", _PLACES[holders])]
         pages = [Token("page")] * len(holders) or [Token("page", is_missing=True)]
-        note, tone = (self.cause, "bad") if self.harm(world) else self.outlook(world)
-        return Stake(note, tone, figures, pages)
+        if not self.harm(world):
+            return Stake(*self.outlook(world), figures, pages)
+        if any(self.is_last_copy(message) for *_, message in world.in_flight):
+            return Stake("Ann thinks that her essay is safe. Is it?", "wait", figures, pages)
+        return Stake(self.cause, "bad", figures, pages)
+
+    def stake_after_loss(self, world: World) -> Stake:
+        """Say why the essay is gone."""
+        return self.stake(world)._replace(note=self.cause, tone="bad")
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Say why the essay doesn't count as lost yet, in one line of a phone's screen, and return a tone to match."""
         holders = disks_with_essay(world)
         if not holders and was_sent(world, sharding.Answer):  # the player may have lost that reply
-            return "No disk has it. Deliver or resend “Essay saved”.", "wait"
+            return "No disk has it, but Ann hasn’t seen “Saved” yet.", "wait"
         if not holders:
             return "Ann hasn’t been promised anything yet.", "wait"
         if holders == ("s1",) and was_sent(world, sharding.Give):

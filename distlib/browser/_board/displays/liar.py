@@ -16,13 +16,6 @@ VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
 """Everyone who may vote. Cat and Dan join only in the second round."""
 _MOODS = ("shameless", "keeps a straight face", "honest by accident", "not even blushing")
 """Mal's status before any payout, after one, after two that agree, and after two that don't."""
-_OFFERS = {
-    ("a", "x"): "Tell Ann she wins",
-    ("a", "y"): "Tell Ann she loses",
-    ("b", "x"): "Tell Bob he loses",
-    ("b", "y"): "Tell Bob he wins",
-}
-"""Mal's buttons, by the server that gets the vote and the vote's value."""
 
 
 def _payees(world: World) -> list[str]:
@@ -58,11 +51,11 @@ class Liar(Story):
     title = "A majority with a liar"
     story = (
         "Mal owes his only coin to both Ann and Bob, so the three of them vote on who gets it. Ann and Bob vote for "
-        "themselves, but Mal has bribed the network, and will say whatever you suggest. Ann and Bob each have a "
-        "server, which pays the first person to get two of the three votes."
+        "themselves, so Mal’s vote is decisive, and he will do whatever you suggest. Ann and Bob each have a server, "
+        "which pays the first person to get two of the three votes."
     )
     goal = "Get Mal’s one coin paid to both Ann and Bob."
-    opening = "Choose what Mal says, then tap his envelope to deliver it."
+    opening = "Cast Mal’s vote, which goes to both servers. Then deliver it."
     experiments = (
         Experiment(
             "Own goal",
@@ -79,14 +72,14 @@ class Liar(Story):
         Experiment(
             "Cliffhanger",
             "Get Mal’s vote counted by both servers while neither of them pays.",
-            "Mal told them both that they lose. Each server knows only what it is told.",
+            "Each server has heard Mal vote for its rival, and knows only what it is told.",
             _keeps_both_waiting,
         ),
     )
-    hint = "Each server starts one vote short of a majority. What does it know about the other server’s votes?"
+    hint = "Who says that Mal may vote only once, or that both servers must get the same envelope?"
     why = (
         "Each server saw two votes out of three, because Mal voted in both majorities. A node that tells different "
-        "stories to different peers is called Byzantine. Now for the harder question: how would you stop him?"
+        "stories to different peers is called Byzantine. That was the warm-up. How would you stop him?"
     )
     top: Sequence[str] = ("liar",)
     names: ClassVar = {"a": "Ann’s server", "b": "Bob’s server", "liar": "Mal"}
@@ -126,7 +119,7 @@ class Liar(Story):
         return slots
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return _OFFERS[target, message.value] if source == "liar" else ""
+        return self.message(message).text if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
         return Label(f"Vote for {OWNERS[message.value]}")

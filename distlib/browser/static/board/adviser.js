@@ -28,6 +28,8 @@ dsBoard.Adviser = class {
   /* Return the advice for the current position. If a to-do list is open, only its remaining steps are considered. */
   async advise() {
     const { job, now } = this.run;
+    const { fatalLoss } = this.run;
+    if (fatalLoss && !job) return { verdict: "breakable", distance: 1, action: `lose ${fatalLoss.envelope.id}` };
     const advice = await this.search(now.run);
     if (!job || advice.verdict !== "breakable") return advice;
     const steps = [job.outcome.step, ...job.outcome.cuts.filter(({ done }) => done >= job.done).map(({ step }) => step)];
@@ -52,7 +54,7 @@ dsBoard.Adviser = class {
     const { envelope } = run.eventOf(move, outcome);
     const option = `option ${outcome.step}`;
     if (move.kind === "other") return { action: "more", option };
-    if (run.now.old.includes(envelope?.id) && envelope.offer) return { action: `send ${envelope.id}` };
+    if (run.now.old.includes(envelope?.id) && envelope.offer) return { action: run.offers(envelope.from).find(({ label }) => label === envelope.offer).action };
     if (run.now.old.includes(envelope?.id)) return { action: "resend", option: `option ${envelope.id}`, resent: envelope.id };
     const isToCrashedNode = move.kind === "lose" && !run.now.scene.nodes.find(({ id }) => id === move.node).isUp;
     return { action: isToCrashedNode ? `deliver ${envelope.id}` : move.key, option };

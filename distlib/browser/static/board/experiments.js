@@ -3,6 +3,7 @@
 "use strict";
 (() => {
   const { el, icon, text, isStill } = dsBoard;
+  const MOVES_TO_READ = 3;
 
   dsBoard.Experiments = class {
     /* `list` is the `experiments` of a level, `source` supplies its scenes (see run.js), and `done` lists earlier ticks. */
@@ -10,7 +11,13 @@
       Object.assign(this, { list, source });
       this.done = new Set(done.filter((number) => list[number]));
       this.latest = null; // the experiment that was completed last: its number, and the frame that completed it
-      this.chosen = null; // the number of the medal that the player has opened
+      this.show(null);
+    }
+
+    /* Open the medal with this number, or none. A clue stays open, but a finding closes after a few moves. */
+    show(number) {
+      this.chosen = number;
+      this.movesSinceFinding = 0;
     }
 
     /* The numbers of the experiments that are still to do. */
@@ -30,10 +37,12 @@
     /* Tick off the experiments that a frame's event completes, and return whether there were any. */
     credit(frame) {
       const fresh = this.open.filter((number) => frame.event.experiments?.includes(number));
-      if (this.done.has(this.chosen) || fresh.includes(this.chosen)) this.chosen = null;
+      if (this.done.has(this.chosen) && ++this.movesSinceFinding >= MOVES_TO_READ) this.chosen = null;
+      if (!fresh.length) return false;
       for (const number of fresh) this.done.add(number);
-      if (fresh.length) this.latest = { number: fresh.at(-1), frame };
-      return fresh.length > 0;
+      this.latest = { number: fresh.at(-1), frame };
+      this.show(fresh.at(-1));
+      return true;
     }
 
     /* Return the number of the experiment that a frame has just completed, or undefined. */
@@ -50,13 +59,11 @@
     /* Return a button for each medal. An open one shows its clue or, once it has been earned, its finding. */
     draw(frame, redraw) {
       if (!this.list.length) return null;
-      const current = this.completedBy(frame) ?? this.chosen;
       const clue = (number) => [this.list[number].text, !this.ahead(frame).includes(number) && [" ", el("b.late", {}, text("tryAgain"))]];
       const medal = ({ title, finding }, number) => {
-        const [isDone, isOpen] = [this.done.has(number), number === current];
+        const [isDone, isOpen] = [this.done.has(number), number === this.chosen];
         const toggle = () => {
-          this.latest = null;
-          this.chosen = isOpen ? null : number;
+          this.show(isOpen ? null : number);
           redraw();
         };
         const words = isDone ? finding : isOpen ? clue(number) : text("showClue");
@@ -70,12 +77,12 @@
       return el(".medals", { role: "group", "aria-label": text("medals") }, this.list.map(medal));
     }
 
-    /* Celebrate the medal that a frame has just earned, among the buttons that `draw` has put in `element`. */
-    flash(frame, element) {
-      const medal = element.querySelectorAll(".db-medal")[this.completedBy(frame)];
+    /* Celebrate the medal that a frame has just earned, once the view has drawn it. */
+    flash(frame, view) {
+      const medal = view.experiments.querySelectorAll(".db-medal")[this.completedBy(frame)];
       if (!medal || isStill()) return;
       medal.animate({ scale: [0, 1.9, 1], rotate: ["-90deg", "10deg", "0deg"] }, 700);
-      dsBoard.confetti(medal.parentNode);
+      view.celebrate();
     }
   };
 })();

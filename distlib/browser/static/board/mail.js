@@ -180,7 +180,7 @@
         for (let abreast = this.mayReorder || hasTrays ? 2 : 1; abreast <= MOST_ABREAST; abreast++) {
           for (let lead = this.network.matches(".db-crowded") ? least : most; lead >= least; lead -= GAP) {
             const attempt = (isCentred) => this.layOut(area, lanes, taken, { abreast, keeps, lead, isCentred });
-            const slots = attempt(false) ?? attempt(true);
+            const slots = attempt(false) ?? (!hasTrays && attempt(true));
             if (slots) return slots;
           }
         }

@@ -4,6 +4,7 @@
   const { el, icon, button, say, text } = dsBoard;
   const LESSONS = 2; // how many to-do lists come with an explanation
   const MOST_PIPS = 12;
+  const STEPS_WORTH_A_STAR = 5;
   const MOVES_BEFORE_HELP = 25; // then the Hint button draws attention to itself, or sooner in a tutorial's dead end
 
   /* Return a button that queues one of the game's actions. */
@@ -14,12 +15,12 @@
     return [el("b.role", {}, text("role")), " ", goal || aims.join(" ") || text("noClaim")];
   };
 
-  /* Return the buttons that lead on from a finished game. `isSecondary` leaves the limelight to another button. */
-  dsBoard.exits = ({ onward, aside }, isSecondary = false) =>
+  /* Return the buttons that lead on from a finished game. */
+  dsBoard.exits = ({ onward, aside }) =>
     el(
       ".actions",
       {},
-      onward && button("onward", onward.go, { look: !isSecondary && "primary", symbol: "next" }, onward.label),
+      onward && button("onward", onward.go, { look: "primary", symbol: "next" }, onward.label),
       aside && button("aside", aside.go, {}, aside.label),
     );
 
@@ -35,12 +36,9 @@
     if (run.job?.event.node === id) return [];
     const timer = ({ id: which, text: words, isNamed }) =>
       move(`timer ${which}`, { look: "timer", symbol: !isNamed && "timer", label: text("fireTimer", { node: name, timer: words }) }, words);
-    const send = (envelope) => {
-      const isOff = !run.now.old.includes(envelope.id);
-      return offer(game, `send ${envelope.id}`, () => isOff || game.send(envelope), { look: "timer", isOff }, envelope.offer);
-    };
+    const send = ({ action, label, unsent }) => offer(game, action, () => game.send(unsent), { look: "timer", isOff: !unsent.length }, label);
     return [
-      run.now.scene.flying.filter((envelope) => envelope.offer && envelope.from === id).map(send),
+      run.offers(id).map(send),
       timers.filter(({ text: words }) => words).map(timer),
       move(`crash ${id}`, { look: "crash", symbol: "plug", label: text("unplugNode", { node: name }) }),
       move(`start ${id}`, { look: "start", symbol: "power", label: text("plugInNode", { node: name }) }, text("plugIn")),
@@ -130,8 +128,10 @@
     ];
   };
 
-  /* Return whether the third star is still to be earned, by the shortest win or by all the experiments. */
-  const lacksBonus = ({ won, run, shortest, experiments }) => !experiments.areFinished && !(won && run.length === shortest);
+  /* Return whether the shortest win earns the third star. If it is only a few steps long, that takes the medals instead. */
+  const rewardsSpeed = ({ won, shortest, experiments }) => won && (shortest >= STEPS_WORTH_A_STAR || !experiments.list.length);
+
+  const lacksBonus = (game) => !game.experiments.areFinished && !(rewardsSpeed(game) && game.run.length === game.shortest);
 
   /* Return three stars, minus two for the gold ring, one for a wrong guess and one without the bonus, but at least one. */
   const stars = (game) => {
@@ -161,14 +161,14 @@
     const remark = game.message ?? (options.isPuzzle && game.wasGuided && !options.run && !options.par && text("usedHint"));
     const isScored = options.isPuzzle && !options.run && (proof || shortest);
     const mayEarnStar = isScored && !game.wasGuided && lacksBonus(game) && game.experiments.list.length > 0;
-    const shorter = mayEarnStar ? "starEitherWay" : "shorter";
-    const record = isScored && (won ? text(run.length === shortest ? "shortest" : shorter, { count: shortest }) : mayEarnStar && text("anotherStar"));
+    const pace = isScored && won && text(run.length === shortest ? "shortest" : "shorter", { count: shortest });
+    const record = mayEarnStar && rewardsSpeed(game) ? [text("starEitherWay", { count: shortest })] : [pace, mayEarnStar && text("anotherStar")];
     return [
       el(".headline", {}, text(won ? "won" : "right"), isScored && stars(game)),
       level.why && el(".said", {}, level.why),
-      el(".facts", {}, [...facts, record, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
+      el(".facts", {}, [...facts, ...record, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
       remark && el(".remark", {}, remark),
-      dsBoard.exits(options, Boolean(game.workshop)),
+      !game.workshop && dsBoard.exits(options), // otherwise the second round has them
     ];
   };
 
@@ -257,7 +257,7 @@
       experiments: game.options.par ? race(game) : experiments.draw(run.now, () => game.draw()),
       badge: !hasEnded && !run.job && experiments.badge(run.now),
     });
-    if (isLively && !run.job) experiments.flash(run.now, view.experiments);
+    if (isLively && !run.job) experiments.flash(run.now, view);
 
     // With hints on, the focus follows the ring, so that pressing Enter repeatedly plays the shortest win.
     const pointed = view.point(!game.waiting && (finale ? "finale" : game.isGuided && advice?.action));

@@ -197,7 +197,7 @@
     async commit(event, scene, step) {
       this.run.push(event, scene, step);
       this.count();
-      if (scene.won) await this.finish();
+      if (this.won) await this.finish();
     }
 
     /* Record the move that the player has just made. */
@@ -286,8 +286,7 @@
     /* Remove an envelope without taking a step, since the state of the protocol stays the same. */
     async hide(event) {
       await this.carry(event);
-      this.run.push(event);
-      this.count();
+      await this.commit(event);
     }
 
     async resend() {
@@ -301,9 +300,9 @@
       return chosen && run.resend(chosen.envelope);
     }
 
-    /* Send an envelope that is offered on a card. */
-    async send(envelope) {
-      if (await this.finishList()) this.run.resend(envelope);
+    /* Send the envelopes that a button on a card offers. */
+    async send(envelopes) {
+      if (await this.finishList()) this.run.send(envelopes);
     }
 
     async more() {
@@ -485,6 +484,7 @@
       await this.run.follow(taken);
       const index = this.run.frames.length - 1;
       if (later) await this.run.follow(later);
+      if (this.run.fatalLoss) this.run.push(this.run.fatalLoss);
       await this.playAftermath(0);
       this.wasGuided = true; // somebody else's win doesn't solve a puzzle
       if (later) this.replay(index).playWhenSeen();

@@ -108,6 +108,20 @@
       return [...this.now.doubled.filter((id) => id !== envelope?.id), ...retried];
     }
 
+    /* Return a scene as the player sees it. An open win is only a `flaw` until its fatal envelope is among the `old`. */
+    judged(scene, old) {
+      const flaw = scene.won?.isOpen ? scene.won : scene.flaw;
+      if (!flaw) return scene;
+      const [loss] = flaw.aftermath;
+      if (!old.includes(loss.event.envelope.id)) return { ...scene, won: null, flaw };
+      return { ...scene, won: { ...flaw, isOpen: false }, flaw: null, stake: loss.scene.stake };
+    }
+
+    /* The event that would turn the current scene's flaw into a win, if it has one. */
+    get fatalLoss() {
+      return this.now.scene.flaw?.aftermath[0].event;
+    }
+
     /* Add a frame. Without a `scene`, the event changes only which envelopes are shown. */
     push(event, scene = this.now.scene, step = "", more = {}) {
       const [old, doubled] = [this.oldAfter(event), this.doubledAfter(event)];
@@ -116,19 +130,36 @@
       const sent = [...this.now.flying, ...event.effects.map((effect) => effect.envelope), event.envelope].map((one) => one?.id);
       const place = ({ id }) => (sent.includes(id) ? sent.indexOf(id) : sent.length);
       if (!this.isOrdered) flying.sort((one, other) => place(one) - place(other));
-      this.frames.push({ scene, flying, run: this.now.run + step, old, doubled, event, job: this.job, ...more });
+      this.frames.push({ scene: this.judged(scene, old), flying, run: this.now.run + step, old, doubled, event, job: this.job, ...more });
       this.job = null;
     }
 
     /* Return the hidden envelopes that are worth sending again, newest first. `wanted` is the id of one to include anyway. */
     resendable(wanted) {
       const { old, scene } = this.now;
-      const hidden = scene.flying.filter(({ id, isRedundant, offer }) => old.includes(id) && !offer && (!isRedundant || id === wanted));
+      const isGone = ({ id, isLastCopy }) => isLastCopy && this.frames.findLast(({ event }) => event?.envelope?.id === id)?.event.kind === "lose";
+      const hidden = scene.flying.filter((one) => old.includes(one.id) && !one.offer && (one.id === wanted || !(one.isRedundant || isGone(one))));
       return hidden.sort((one, other) => old.lastIndexOf(other.id) - old.lastIndexOf(one.id));
     }
 
     resend(envelope) {
       this.push({ kind: "duplicate", node: envelope.from, envelope, effects: [] });
+    }
+
+    /* Return the buttons with which a node offers to send messages. Envelopes with the same label share a button. */
+    offers(node) {
+      const offered = this.now.scene.flying.filter(({ offer, from }) => offer && from === node);
+      return [...Map.groupBy(offered, ({ offer }) => offer)].map(([label, envelopes]) => {
+        return { label, action: `send ${envelopes[0].id}`, unsent: envelopes.filter(({ id }) => this.now.old.includes(id)) };
+      });
+    }
+
+    /* Send the envelopes of an offer, as a single move. */
+    send(envelopes) {
+      for (const [place, envelope] of envelopes.entries()) {
+        this.resend(envelope);
+        this.now.event.isBroadcast = place > 0;
+      }
     }
 
     /* Take the steps of a run, skipping any that aren't possible because the protocol has been edited. */
@@ -181,7 +212,7 @@
     undo() {
       if (this.job) this.job = this.job.done ? { ...this.job, done: this.job.done - 1 } : null;
       else {
-        while (this.now.isAftermath) this.frames.pop();
+        while (this.now.isAftermath || this.now.event?.isBroadcast) this.frames.pop();
         if (this.frames.length > 1) this.job = this.frames.pop().job;
       }
     }

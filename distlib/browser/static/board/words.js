@@ -45,6 +45,7 @@ dsBoard.WORDS = {
   acted: "{node}: “*{timer}*”.",
   chose: "You chose “*{timer}*” for {node}.",
   offered: "{from} sends “*{message}*” to {to}.",
+  broadcast: "{from} sends “*{message}*” to everybody.",
   sentOne: "*{message}* is on its way to {to}.",
   sentSeveral: "That sends {count} messages.",
   sentNothing: "Nothing is sent, so the others don’t know yet.",
@@ -159,9 +160,10 @@ dsBoard.WORDS = {
 
   // The model checker's search
   checker: "Model checker",
-  beforeChange: "Before your change",
+  originalHolds: "Original: no attack",
+  originalBreaks: "Original: broken",
   statesChecked: "States checked: {count}",
-  searchLegend: "Dots are states. Each column is one step further from the start.",
+  searchLegend: "A sketch of the states, step by step. A red line is an attack.",
   noAttack: "No attack exists",
   attackFound: "Attack found",
   checkerWaits: "The model checker is a program that tries every possible move. *Pick a card*, and it will attack your version.",
@@ -188,6 +190,7 @@ dsBoard.WORDS = {
   youBrokeIt: "You broke it",
   breakable: "Can be broken",
   breakItYourself: "Break it yourself",
+  tellMe: "Just tell me",
   attackAgain: "Try the attack again",
   seeWhy: "See why it holds",
   race: "Target: *{par} steps*. Taken: *{count}*.",

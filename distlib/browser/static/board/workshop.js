@@ -66,7 +66,7 @@
       this.host.replaceChildren(el(".board", { role: "group", "aria-label": this.invitation }, this.root));
       this.chosen = null;
       this.draw();
-      if (this.open.length) drawSearch(this.benchPart, this.game.level.search, { caption: text("beforeChange") });
+      if (this.open.length) drawSearch(this.benchPart, this.game.level.search, { isOriginal: true });
       else this.applaud();
       this.bringIntoView();
       this.focus(this.open.length ? `[data-do="change ${this.changes.indexOf(this.open[0])}"]` : "[data-do=onward]");
@@ -158,11 +158,17 @@
       const { chosen, words } = this;
       if (!chosen) return this.open.length > 0 && el(".said", {}, say("checkerWaits"));
       if (!chosen.level) return el(".said", {}, this.message);
-      const { search, rematch } = chosen.level;
+      const { search, rematch, why } = chosen.level;
       const praise = rematch && words === PATCHING && chosen.isFirstChoice && [el("b", {}, text("firstTry")), " "];
       const verdict = rematch ? say(words.holds, { count: statesIn(search).toLocaleString("en") }) : say(words.breaks, { count: search.distance });
       const begin = button("begin", () => this.begin(), { look: "primary", symbol: "next" }, text(rematch ? words.rematch : "breakItYourself"));
-      return [el(".said", {}, praise, verdict), el(".actions", {}, begin)];
+      const tell = () => {
+        chosen.isTold = true;
+        this.draw();
+        this.focus("[data-do=begin]");
+      };
+      const spoiler = !rematch && !chosen.isTold && button("tell", tell, {}, text("tellMe"));
+      return [el(".said", {}, chosen.isTold ? why : [praise, verdict]), el(".actions", {}, begin, spoiler)];
     }
 
     draw() {
