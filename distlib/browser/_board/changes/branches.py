@@ -7,75 +7,86 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.branches import Branches, adds_up, has_counted_payment, money_in_flight, snapshot
+from distlib.browser._board.display import Happening
+from distlib.browser._board.displays.branches import TOTAL, Branches, adds_up, has_counted_payment, snapshot, uncounted
 from distlib.node import World
 
 checkpointing: Any = import_module("distlib.fault_tolerance.checkpointing")
 mistakes: Any = import_module("distlib.fault_tolerance.checkpointing.mistakes")
 
 
-class _Sabotaged(Branches):
-    """Shows a snapshot that can go wrong before every branch has recorded its state."""
-
-    def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        branches = world.of(snapshot.Branch)
-        total = snapshot.adds_up(world) + sum(branch.balance for branch in branches if branch.recorded is None)
-        if self.harm(world) or money_in_flight(world) or total == sum(branch.balance for branch in branches):
-            return stake
-        return stake._replace(note="The audit is going wrong! Now get every branch to count.")
+def _is_within_total(world: World) -> bool:
+    """Return whether the count is at most $300. A count only grows, so an excess is final even with open books."""
+    return bool(snapshot.adds_up(world) <= TOTAL)
 
 
-class _Reordered(_Sabotaged):
+class _Reordered(Branches):
     """Shows branches whose links may reorder messages. Only Leeds makes a payment."""
 
+    def mistake(self, world: World) -> str:
+        leeds, york, _ = world.of(snapshot.Branch)
+        if leeds.recorded is None:
+            return ""
+        share = york.balance if york.recorded is None else york.recorded + york.in_flight
+        excess = leeds.recorded + share - 200
+        if excess > 0:
+            if self.is_fooled(world):
+                return "Leeds and York both counted the same $10."
+            return "The $10 will count twice! Now close all the books."
+        if excess == 0 or york.recorded is None or self.is_open("b", world):
+            return ""
+        if self.is_fooled(world):
+            return "Neither Leeds nor York counted the $10."
+        return "York has missed the $10! Now get Hull to count."
+
     def explain(self, step: Happening) -> str:
-        node: Any = step.before.nodes[step.name]
+        is_mistaken = bool(self.mistake(step.after))
         match step.subject:
-            case snapshot.Money(amount=amount):
-                is_counted_by_payer = has_counted_payment(step.before.nodes[str(step.source)])
-                is_counted_by_payee = node.recorded is None or step.source in node.awaiting_marker
-                if is_counted_by_payer and is_counted_by_payee:
-                    return f"The ${amount} overtook “Count now”! Leeds has counted it, and York will count it too."
-                if not (is_counted_by_payer or is_counted_by_payee):
-                    return f"“Count now” overtook the ${amount}! York assumes that Leeds counted it, but nobody did."
-                if node.recorded is not None:
-                    return f"Nothing was overtaken, so the ${amount} is counted exactly once."
-            case (_, amount) if node.recorded is None:
-                return f"The ${amount} is in flight, and a later message may overtake it."
+            case snapshot.Money() if is_mistaken and self.mistake(step.before):
+                return "Too late! York’s books are closed, so the $10 is in nobody’s count."
+            case snapshot.Money() if is_mistaken:
+                return "The $10 overtook “Count now”! Leeds has counted it, and York will count it too."
+            case snapshot.Marker() if is_mistaken and not self.mistake(step.before):
+                return "“Count now” overtook the $10! York closes its books without the money."
         return super().explain(step)
 
 
-class _Greedy(_Sabotaged):
+class _Greedy(Branches):
     """Shows branches that never stop recording incoming payments."""
 
-    def is_catching(self, name: str, world: World) -> bool:
-        node: Any = world.nodes[name]
-        return node.recorded is not None and name != "a"  # no branch pays Leeds
+    goal = "Fool the audit: push the count above $300."
 
-    def status(self, name: str, world: World) -> Label:
-        status = super().status(name, world)
-        return status._replace(text="still adding") if status.tone == "wait" else status
+    def is_open(self, name: str, world: World) -> bool:
+        return name != "a" and name not in uncounted(world)  # no branch pays Leeds
 
-    def last_wait(self, payee: str) -> str:
-        return "The total is right so far, but York and Hull never stop adding."
+    def is_fooled(self, world: World) -> bool:
+        return not _is_within_total(world)
+
+    def mistake(self, world: World) -> str:
+        leeds, york, hull = world.of(snapshot.Branch)
+        has_doubled_ten = york.in_flight and has_counted_payment(leeds)
+        if hull.in_flight and has_counted_payment(york):
+            return "York and Hull both counted the same $20."
+        if has_doubled_ten and self.is_fooled(world):
+            return "Leeds and York both counted the same $10."
+        if has_doubled_ten and hull.recorded is None:
+            return "The $10 was counted twice! Now get Hull to count."
+        return ""
+
+    def taunt(self, amount: int) -> str:
+        return f"${amount} is still in the mail, and will be added when it arrives."
+
+    def last_wait(self, world: World) -> str:
+        return "The total is right so far, but the books are still open."
 
     def explain(self, step: Happening) -> str:
-        node: Any = step.before.nodes[step.name]
-        match step.subject:
-            case snapshot.Money(amount=amount) if node.recorded is not None and step.source not in node.awaiting_marker:
-                return f"It adds the ${amount} to its count, although the payer has counted it already!"
-            case snapshot.Marker() if node.recorded is None and not self.harm(step.after):
-                return f"It counts its ${node.balance}, and will add every payment from now on."
-            case snapshot.Marker() if node.recorded is not None:
-                return "It has counted already, so this changes nothing."
+        if isinstance(step.subject, snapshot.Money) and has_counted_payment(step.before.nodes[str(step.source)]):
+            sender = self.name(str(step.source))
+            return f"It adds the ${step.subject.amount} to its count, although {sender} has already counted it!"
         return super().explain(step)
 
 
 _NODES = checkpointing.bank()
-_CLAIMS = {"adds up": adds_up}
-"""The puzzle's claim, judged without waiting for markers that can't change the total."""
 
 CHANGES: dict[str, tuple[Change, ...]] = {
     "money in flight": (
@@ -90,7 +101,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             display=Branches(),
             arguments={"nodes": {name: replace(node, looks=0.0) for name, node in _NODES.items()}},
             rematch=(
-                Move("timer b c", "York pays Hull, so for now the $20 is in neither branch."),
+                Move("timer b c", "York pays Hull, so for now the $20 is in nobody’s till."),
                 Move("timer c look", "Hull counts its own $100, without the $20."),
                 Move("timer a look", "Leeds hasn’t heard from Hull, so there are now two rival counts."),
                 Move("deliver a>b Marker", "York joins Leeds’s count with $80. Neither count has the $20!"),
@@ -101,30 +112,30 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Let messages overtake",
             symbol="link",
-            rule="A message may overtake an earlier one on the same link. This time, only Leeds makes a payment.",
+            rule="Mail between two branches may arrive in any order. This time, only Leeds makes a payment.",
             why=(
                 "The $10 and Leeds’s “Count now” swapped places, so York misjudged whether Leeds had counted it. "
                 "“Count now” separates earlier payments from later ones only on in-order (FIFO) links."
             ),
-            hint="What if a payment and its payer’s “Count now” swap places?",
+            hint="What if the $10 and Leeds’s “Count now” swap places?",
             display=_Reordered(),
             arguments={
                 "nodes": {**_NODES, "b": replace(_NODES["b"], pays=())},
                 "messages": "multiset",
-                "always": _CLAIMS,
+                "always": {"adds up": adds_up},
             },
         ),
         Change(
             title="Add every late payment",
             symbol="lens",
-            rule="To be safe, a branch adds every late payment, even one that arrives after the payer’s “Count now”.",
+            rule="To be safe, York and Hull never close their books. The audit fails if its count goes above $300.",
             why=(
-                "One branch counted its cash and then made a payment, which the receiving branch counted again. "
-                "A payment that arrives after the payer’s “Count now” is already in the payer’s count."
+                "One branch counted its till and then sent money, which the next branch counted again. "
+                "Money behind a branch’s “Count now” is already in that branch’s count, so the books must close."
             ),
             hint="Can the same $10 be in Leeds’s count and in York’s?",
             display=_Greedy(),
-            arguments={"nodes": checkpointing.bank(mistakes.GreedyBranch), "always": _CLAIMS},
+            arguments={"nodes": checkpointing.bank(mistakes.GreedyBranch), "always": {"adds up": _is_within_total}},
         ),
     )
 }
