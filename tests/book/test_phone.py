@@ -75,7 +75,8 @@ def test_closing_a_puzzle_shows_its_whole_story_and_keeps_the_moves(phone, theme
 def test_a_puzzle_that_is_won_on_a_phone_is_remembered_and_leads_to_the_next(phone):
     phone.goto("/book/puzzles.html")
     board = enter(phone, "one-yes")
-    press(board, "deliver customer", "deliver coordinator>p1", "deliver p1", "finale", "finale", "round 2")
+    press(board, "deliver customer", "deliver coordinator>p1", "deliver p1")
+    press(board, "deliver coordinator>p1", "deliver coordinator>p2 Decision", "round 2")
     board.get_by_role("button", name="Next puzzle").click()
     expect(phone.locator("[data-boards=a-shop-and-its-warehouse] [data-do=enter]")).to_be_in_viewport()
     expect(phone.locator("dialog:modal")).to_have_count(0)

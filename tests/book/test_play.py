@@ -113,12 +113,10 @@ def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-page-for-two]")
     board.scroll_into_view_if_needed()
-    press(board, "timer r1 come", "deliver r1>cache", "timer r1 patience")
+    press(board, "timer r1 come", "deliver r1>cache", "timer r1 patience", "timer r2 come", "deliver r2>cache")
     board.locator("[data-do=finale]").wait_for()
-    ready = board.locator("[aria-busy=false] :is([data-do=finale], .db-verdict)")
-    while ready.evaluate("next => next.matches('button')"):
-        assert not page.locator(".solved").count()
-        ready.click()
+    assert not page.locator(".solved").count()
+    press(board, "finale")
     expect(board.locator(".db-verdict")).to_have_text("Bob is locked out")
     assert page.locator(".solved").count() == 1
 
@@ -170,9 +168,11 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
     board = page.locator("[data-boards=one-yes]")
     board.scroll_into_view_if_needed()
     press(board, "deliver customer", "deliver coordinator>p1", "deliver p1")  # no to-do list gets in the way
-    for bank in ("Alice", "Bob"):
-        expect(board.locator("[data-do=finale]")).to_have_accessible_name(re.compile(f"Commit.* to {bank}"))
-        press(board, "finale")
+    press(board, "deliver coordinator>p2 Prepare", "deliver coordinator>p2 Decision", "deliver coordinator>p1")
+    expect(board.locator(".db-amounts")).to_contain_text("$140")  # the flaw did no harm, so the game isn't won
+    expect(board.locator(".db-verdict")).to_have_count(0)
+    press(board, "undo", "undo", "undo", "deliver coordinator>p2 Decision", "deliver coordinator>p1")
+    expect(board.locator(".db-facts")).to_contain_text("Broken in 3 steps. Your later moves")
     expect(board.locator(".db-verdict")).to_have_text("$40 vanished")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")  # so short a win needs the medals too
 
@@ -184,7 +184,7 @@ def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_
     board = page.locator(".board-place")
     page.evaluate("book.store.set('solved cover-hasty', true)")  # a returning reader can choose between the games
     page.reload()
-    board.get_by_role("button", name="Stress test").click()
+    board.get_by_role("button", name="Round 3").click()
     board.locator(".db-experiment").first.wait_for()
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("deciding")

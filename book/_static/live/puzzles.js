@@ -30,8 +30,9 @@ book.levels = {};
       onward: { label: "More puzzles", go: () => location.assign("puzzles.html") },
       aside: chapter && { label: "Read the chapter", go: () => chapter.click() },
     };
-    if (name === hasty) return { ...exits, opensNormally: true, showsDeadEnds: true, sequel: { label: "Round 3: stress test", go } };
-    return { ...exits, isPuzzle: true, isSolved: Boolean(book.store.get(SOLVED + name)), round: 3 };
+    const isSolved = Boolean(book.store.get(SOLVED + name));
+    if (name === hasty) return { ...exits, isSolved, opensNormally: !isSolved, showsDeadEnds: true, sequel: { label: "Round 3: stress test", go } };
+    return { ...exits, isPuzzle: true, isSolved, round: 3 };
   };
 
   /* A solved puzzle leads to the next unsolved one, and to the chapter that its explanation links to. */
@@ -54,7 +55,7 @@ book.levels = {};
   const tabs = (place, current) => {
     const list = Object.assign(document.createElement("div"), { className: "board-levels" });
     namesOf(place).forEach((name, number) => {
-      const button = Object.assign(document.createElement("button"), { textContent: ["The bug", "Stress test"][number] });
+      const button = Object.assign(document.createElement("button"), { textContent: ["Round 1", "Round 3"][number] });
       button.classList.toggle("is-solved", Boolean(book.store.get(SOLVED + name)));
       button.ariaCurrent = name === current;
       button.onclick = async () => {

@@ -438,8 +438,7 @@ class Board(Game):
             if self.display.is_last_copy(message):
                 envelope = self.painter.envelope(source, target, message)
                 event = {"kind": "lose", "node": target, "envelope": envelope, "effects": []}
-                stake = self.painter.stake(self.display.stake_after_loss(self._world(state)))
-                yield {"scene": {**self._picture_of(state), "stake": stake}, "event": event}
+                yield {"scene": self._picture_of(state), "event": event}
 
     def _bad_news(self, state: int) -> list[Step]:
         """Return the delivery that tells the victim about the harm, if there is one."""

@@ -139,6 +139,11 @@ class Display:
     """The explanation that is shown once the puzzle is solved."""
     triumph: str = ""
     """The headline for a protocol that nobody can break, such as "Saved by the lease"."""
+    plays_on: bool = False
+    """Whether a precomputed game continues after a violation, until the player has made the harm visible.
+
+    This suits a puzzle whose claim is violated before the player has had to think. It multiplies the number of scenes.
+    """
     top: Sequence[str] = ()
     """The nodes in the upper row. By default, it holds the first half of the nodes."""
 
@@ -212,10 +217,6 @@ class Display:
     def stake(self, world: World) -> Stake | None:
         """Return what is at stake, or None to show the claims instead."""
         return None
-
-    def stake_after_loss(self, world: World) -> Stake | None:
-        """Return the stake once the player has lost the message that `is_last_copy`."""
-        return self.stake(world)
 
     def harm(self, world: World) -> str:
         """Return a headline such as "$40 vanished" if harm is visible in this state, or else an empty string.

@@ -40,13 +40,13 @@ def every_scene(board: Board, most: int) -> list[Json] | None:
     for position in positions:
         state, is_opening = position[0], not scenes
         scene = board._scene(position, is_opening=is_opening)
-        if position[1] and _awaits_loss(board, state):
-            scene |= {"moves": board._moves(state), "won": {**scene["won"], "isOpen": True}}
+        if scene["won"] and _plays_on(board, state):
+            scene = _opened(board, state, scene)
         steps = {step.letters: step for step in board._available(state, is_opening)} if scene["moves"] else {}
         scene["next"] = []
         for step in (steps[letters] for letters in _steps_in(scene)):
             before = state if compares_states and not (is_opening and step in board._boots) else None
-            broken = violated(before, step.state)
+            broken = violated(before, step.state) or _harmed(board, step.state)
             following = step.state, broken, () if broken else lost[step.state]
             if following not in numbers:
                 numbers[following] = len(positions)
@@ -60,14 +60,20 @@ def every_scene(board: Board, most: int) -> list[Json] | None:
     return scenes
 
 
-def _awaits_loss(board: Board, state: int) -> bool:
-    """Return whether a violation does its harm as soon as one message is lost, which takes no step.
+def _plays_on(board: Board, state: int) -> bool:
+    """Return whether the game continues from a winning state, because the player has yet to do the harm."""
+    return board.display.plays_on and (not board.display.harm(board._world(state)) or any(board._fatal_losses(state)))
 
-    The game then goes on, so that the player can find that last move, or miss the chance.
-    """
-    if board.space.network != "set" or not any(board._fatal_losses(state)):
-        return False
-    return bool(board.display.harm(board._world(state)))
+
+def _harmed(board: Board, state: int) -> tuple[str, ...]:
+    """Return the invariants if a game that has played on shows harm, which may outlast their violation."""
+    return (*board.always,) if board.display.plays_on and board.display.harm(board._world(state)) else ()
+
+
+def _opened(board: Board, state: int, scene: Json) -> Json:
+    """Return a winning scene with its moves. If no harm can follow from it, it doesn't count as a win."""
+    won = {**scene["won"], "isOpen": True, "showsHarm": bool(board.display.harm(board._world(state)))}
+    return {**scene, "moves": board._moves(state), "won": won if won["harm"] else None}
 
 
 def _reachable(board: Board, most: int, violated: Callable[[int | None, int], Sequence[str]]) -> list[int] | None:
@@ -77,7 +83,7 @@ def _reachable(board: Board, most: int, violated: Callable[[int | None, int], Se
     for state in states:
         if len(seen) > most:
             return None
-        if not violated(None, state) or _awaits_loss(board, state):
+        if not violated(None, state) or _plays_on(board, state):
             ordinary, faulty = space.successors(state)
             new = {*ordinary, *faulty} - seen
             seen |= new

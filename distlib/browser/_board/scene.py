@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from typing import Any, NamedTuple, TypeAlias
 
-from distlib.browser._board.display import Display, Label, Stake
+from distlib.browser._board.display import Display, Label
 from distlib.figures.wording import words
 from distlib.node import CancelTimer, Complete, Invoke, Save, Send, SetTimer, World
 
@@ -60,7 +60,7 @@ class Painter:
         return {
             "nodes": [self._card(name, world, timers[name]) for name in self.names],
             "flying": [self.envelope(*message) for message in world.in_flight],
-            "stake": self.stake(self.display.stake(world)),
+            "stake": self._stake(world),
         }
 
     def envelope(self, source: str, target: str, message: Any) -> Json:
@@ -132,8 +132,8 @@ class Painter:
         self._unread_saves[name].clear()
         return name in self._has_disk
 
-    def stake(self, stake: Stake | None) -> Json | None:
-        """Return a stake as the board draws it."""
+    def _stake(self, world: World) -> Json | None:
+        stake = self.display.stake(world)
         if stake is None:
             return None
         tokens = [token._asdict() for token in stake.tokens]

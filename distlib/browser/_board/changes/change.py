@@ -57,7 +57,7 @@ class Change:
         """Return the board of the changed protocol, given the puzzle's arguments for `explore`."""
         display = copy(self.display)
         display.title, display.story, display.why, display.hint = self.title, self.rule, self.why, self.hint
-        display.opening, display.normal, display.experiments = self.so_far, "", ()
+        display.opening, display.normal, display.experiments, display.plays_on = self.so_far, "", (), False
         return Board(display=display, **{**original, **self.arguments})
 
     def card(self) -> Json:

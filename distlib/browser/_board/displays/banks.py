@@ -15,7 +15,7 @@ from distlib.runtimes.trace import Kind
 tpc: Any = import_module("distlib.transactions.two_phase_commit.protocol")
 
 OWNERS = {"p1": "Alice", "p2": "Bob"}
-OPENING, COIN = 100, 10
+OPENING, PAYMENT, COIN = 100, 40, 10
 TRANSFER = "t1"
 NO_AMOUNT = "no amount"
 
@@ -174,6 +174,7 @@ class Banks(Display):
         third = ("Total", f"${alice + bob}")
         if harm := self.harm(world):
             note, tone = self._verdict(world) or harm, "bad"
+            third = ("Bob is short of", f"${PAYMENT}") if alice == bob == OPENING else third
         else:
             warning = self.warning(world)
             note, tone = (warning, "wait") if warning else ("Every dollar is there.", "good")
@@ -210,7 +211,7 @@ class Banks(Display):
     def _verdict(self, world: World) -> str:
         idle = [bank for bank in OWNERS if self.balance(bank, world) == OPENING]
         if len(idle) != 1:
-            return "The coordinator committed, but neither bank did its half." if idle else ""
+            return "The coordinator has recorded Bob as paid, but neither bank did its half." if idle else ""
         if _has_moved_nothing(idle[0], world):
             return f"{self.name(idle[0])} didn’t know the amount, so it moved $0."
         (moved,) = OWNERS.keys() - idle

@@ -90,7 +90,7 @@ class Branches(Story):
             lambda step: _delivers_payment(step, is_counted=False),
         ),
         Experiment(
-            "Double dip",
+            "Seeing double",
             "Let one branch count some money, then get that money to another branch.",
             "The money was behind “Count now”, so the books had already closed.",
             lambda step: _delivers_payment(step, is_counted=True),

@@ -177,15 +177,8 @@ class Essay(Story):
         holders = disks_with_essay(world)
         figures = [("Ann sees", "“Saved”" if _has_heard(world) else "saving…"), ("Essay on", _PLACES[holders])]
         pages = [Token("page")] * len(holders) or [Token("page", is_missing=True)]
-        if not self.harm(world):
-            return Stake(*self.outlook(world), figures, pages)
-        if any(self.is_last_copy(message) for *_, message in world.in_flight):
-            return Stake("Ann thinks that her essay is safe. Is it?", "wait", figures, pages)
-        return Stake(self.cause, "bad", figures, pages)
-
-    def stake_after_loss(self, world: World) -> Stake:
-        """Say why the essay is gone."""
-        return self.stake(world)._replace(note=self.cause, tone="bad")
+        note, tone = (self.cause, "bad") if self.harm(world) else self.outlook(world)
+        return Stake(note, tone, figures, pages)
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Say why the essay doesn't count as lost yet, in one line of a phone's screen, and return a tone to match."""
@@ -221,6 +214,7 @@ class _FullMove(Essay):
 
 class _EagerMove(_FullMove):
     title = "A file moves"
+    plays_on = True
     story = _SETTING + "The old server sends the file, and deletes its own copy straight away."
     experiments = (
         Experiment(

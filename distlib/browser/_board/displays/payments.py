@@ -46,10 +46,14 @@ def _bank_states(world: World) -> set[str]:
     return {state_of(bank, world) for bank in OWNERS}
 
 
+def _has_announced_an_abort(world: World) -> bool:
+    announced = (message for source, _, message in world.in_flight if source == "coordinator")
+    return tpc.Decision(TRANSFER, tpc.ABORTED) in announced
+
+
 def _has_forgotten_an_abort(world: World) -> bool:
     """Return whether the coordinator has announced an abort of which it has no record."""
-    announced = (message for source, _, message in world.in_flight if source == "coordinator")
-    return not state_of("coordinator", world) and tpc.Decision(TRANSFER, tpc.ABORTED) in announced
+    return not state_of("coordinator", world) and _has_announced_an_abort(world)
 
 
 def _forgotten_vote(world: World) -> str:
@@ -113,7 +117,7 @@ class Payment(Banks):
         is_over = all(is_settled(name, world) for name in ("coordinator", *OWNERS))
         is_paid = state_of("coordinator", world) == tpc.COMMITTED
         if is_over and all(state_of(bank, world) != state_of("coordinator", world) for bank in OWNERS):
-            return "“Paid”, but no money moved" if is_paid else "“Cancelled”, but Alice paid"
+            return "Bob’s $40 never comes" if is_paid else "“Cancelled”, but Alice paid"
         return ""
 
 
@@ -127,6 +131,7 @@ class _TellThenWrite(Payment):
 
 class _OneYes(Payment):
     title = "One yes"
+    plays_on = True
     story = _SETTING_WITH_AMOUNT + "This coordinator is an optimist: it commits after a single yes."
     commit_detail = NO_AMOUNT
     verdict = "{moved} said yes, but {idle} had promised nothing."
@@ -266,7 +271,7 @@ class DeafPayment(Payment):
 
     def status(self, name: str, world: World) -> Label:
         is_deaf = name in OWNERS and not state_of(name, world)
-        return Label("not listening") if is_deaf else super().status(name, world)
+        return Label("not asked yet") if is_deaf else super().status(name, world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Decision) and step.is_ignored and not before:
@@ -299,7 +304,7 @@ class DeafPayment(Payment):
         for bank, other in permutations(OWNERS):
             match state_of(bank, world), state_of(other, world):
                 case "", "":
-                    return "The payment is off, but neither bank is listening."
+                    return "The payment is off, but neither bank would listen."
                 case tpc.IN_DOUBT, "":
                     return "That’s one yes for an aborted payment. Can you get two?"
                 case tpc.IN_DOUBT, tpc.IN_DOUBT:
@@ -307,7 +312,7 @@ class DeafPayment(Payment):
                 case tpc.ABORTED, "":
                     return f"One bank has cancelled, but {OWNERS[other]}’s bank could still vote yes."
                 case tpc.ABORTED, tpc.IN_DOUBT:
-                    return f"One bank has cancelled. Now you just need a “Commit” for {OWNERS[other]}’s bank!"
+                    return f"One bank has cancelled. Could {OWNERS[other]}’s bank still get a “Commit”?"
         return ""
 
 
@@ -391,8 +396,8 @@ class _AgreeingBanks(Payment):
     )
     hint = "Suppose neither bank has heard a decision. Does that mean that the coordinator hasn’t made one?"
     why = (
-        "A bank cancelled because both banks were waiting. That said nothing about the coordinator, which received "
-        "two yes votes and committed."
+        "A bank cancelled because the other was waiting too. But neither of them could know what the coordinator "
+        "would do, and with two yes votes it committed."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -406,15 +411,17 @@ class _AgreeingBanks(Payment):
 
 class _ShortLog(Payment):
     title = "A short log"
-    story = _SETTING + "This coordinator writes commits to disk, but keeps aborts only in memory."
+    story = _SETTING + (
+        "You can resend any old message. This coordinator writes commits to disk, but keeps aborts only in memory."
+    )
     verdict = "The coordinator told {idle} “Abort”, forgot, and told {moved} “Commit”."
     goal = HastyBanks.goal
     experiments = (
         Experiment(
             "Mental note",
-            "Get the coordinator to make a decision without writing it down.",
-            "The abort is only in memory, which saves the coordinator a write to disk.",
-            lambda step: step.name == "coordinator" and _change(step) == ("", tpc.ABORTED),
+            "Get the coordinator to announce a decision without writing it down.",
+            "The abort never reaches the disk, which saves the coordinator a write.",
+            lambda step: step.name == "coordinator" and _has_announced_an_abort(step.after),
         ),
         Experiment(
             "Clean slate",

@@ -279,7 +279,7 @@ class Scores(Story):
         if self.holder(world) == "Bob":
             return "Bob has the lock, so he doesn’t need Ann."
         if _has_ann_walked_off(world):
-            return "Ann has walked off with the lock!"
+            return "The lock is Ann’s, but she has left. What happens to Bob?"
         if self.holder(world) == "Ann" and ann.state == "served":
             return "Ann has sent the score, which can always be resent."
         if self.holder(world) == "Ann":
@@ -293,6 +293,7 @@ class Locked(Scores):
     """The story of a lock that never expires."""
 
     title = "A page for two"
+    plays_on = True
     story = _SETTING + (
         "The first fan to ask gets a lock and goes to the database, while the other waits. The cache stays locked "
         "until the fan with the lock brings it the score."
@@ -354,8 +355,9 @@ class Leased(Scores):
 
     title = "A page for two, for a while"
     story = _SETTING + (
-        "The first fan to ask gets a lock, called a lease, and goes to the database while the other waits. When a "
-        "lease expires, any request can win the next, even a duplicate from a fan who has left."
+        "The first fan to ask gets a lock and goes to the database, while the other waits. This lock has a time "
+        "limit, which makes it a lease. When the lease expires, the lock goes to the next request, even a duplicate "
+        "from a fan who has left."
     )
     experiments = (
         Experiment(
@@ -379,9 +381,8 @@ class Leased(Scores):
     )
     hint = "Bob is trapped only if no button and no message could ever help him again. Which buttons are left?"
     why = (
-        "Every lease expires, even one that a duplicate has won, so Bob always gets another chance. You can beat him "
-        "to the lock again and again, which is called starvation, but never once and for all. A lease promises a way "
-        "out, not a fair turn."
+        "Every lease expires, even one that a duplicate has won. You can keep delaying Bob, which is called "
+        "starvation, but he always gets another chance."
     )
     triumph = "Saved by the lease"
     lock_button = "Expire lease"

@@ -71,6 +71,8 @@ class Tickets(Story):
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
+        if name == "lock" and node.holder and not _has_token(world.nodes[node.holder]):
+            return Label("reserved", "wait")  # the board hangs its padlock on the clerk that this status names
         if name == "lock":
             return Label(f"leased to {node.holder.title()}", "wait") if node.holder else Label("free")
         if name == "disk":

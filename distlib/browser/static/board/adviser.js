@@ -28,8 +28,7 @@ dsBoard.Adviser = class {
   /* Return the advice for the current position. If a to-do list is open, only its remaining steps are considered. */
   async advise() {
     const { job, now } = this.run;
-    const { fatalLoss } = this.run;
-    if (fatalLoss && !job) return { verdict: "breakable", distance: 1, action: `lose ${fatalLoss.envelope.id}` };
+    if (now.scene.flaw) return this.towardsHarm();
     const advice = await this.search(now.run);
     if (!job || advice.verdict !== "breakable") return advice;
     const steps = [job.outcome.step, ...job.outcome.cuts.filter(({ done }) => done >= job.done).map(({ step }) => step)];
@@ -42,6 +41,15 @@ dsBoard.Adviser = class {
       if (after.distance + 1 < best.distance) best = { ...after, distance: after.distance + 1, step };
     }
     return best;
+  }
+
+  /* Return the advice once the protocol is broken, and only the harm remains to be done. */
+  towardsHarm() {
+    const { wayToHarm, job } = this.run;
+    const [{ kind, node, envelope, timer }] = wayToHarm;
+    const key = `${kind} ${(envelope ?? timer)?.id ?? node}`;
+    const next = job || kind === "lose" ? { action: job ? "all" : key } : { step: this.run.move(key).outcomes[0].step };
+    return { verdict: "breakable", distance: wayToHarm.length, ...next };
   }
 
   /* Return the action of the button that leads towards a step, and the option to pick if it opens a list. */

@@ -71,7 +71,7 @@
       const { element } = this;
       const keeper = nodes.find(({ symbol, isUp, status }) => isUp && (symbol === "lock" || (symbol === "bolt" && status.tone === "wait")));
       const named = nodes.filter((node) => keeper && node !== keeper && keeper.status.text.includes(node.name));
-      const holder = named.length === 1 ? named[0] : keeper?.symbol === "bolt" && keeper;
+      const holder = named.length === 1 ? named[0] : keeper?.status.tone === "wait" && keeper;
       if (!holder) return element.remove();
       const card = this.cards.get(holder.id).element;
       if (element.parentNode === card) return undefined;

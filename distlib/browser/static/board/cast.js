@@ -81,7 +81,7 @@
         const symbol = icon(place < done ? "check" : (SYMBOLS.get(effect.kind) ?? "dot"));
         return el(place < done ? ".line.done" : ".line.left", { role: "listitem" }, symbol, el("span", {}, this.line(effect)));
       };
-      const matters = ({ kind, disk, isRepeat, envelope }) => kind !== "timer" && !envelope?.isRedundant && (kind !== "save" || (disk && !isRepeat));
+      const matters = ({ kind, disk, isRepeat, envelope }) => !["timer", "cancel"].includes(kind) && !envelope?.isRedundant && (kind !== "save" || (disk && !isRepeat));
       const shown = done < effects.length ? effects : effects.filter(matters);
       return shown.length > 0 && el(".lines", { role: "list" }, shown.map(item));
     }

@@ -119,8 +119,9 @@
         const borders = neighbours.filter(isBusy).map(({ x }) => (x + card.x) / 2);
         const left = Math.max(area.x - (area.width + GAP) / 2, ...borders.filter((x) => x < card.x));
         const right = Math.min(area.x + (area.width + GAP) / 2, ...borders.filter((x) => x > card.x));
+        const leansRight = (Math.abs(card.x - area.x) > GAP ? card : sender).x > area.x; // then a tray fills from the right
         const key = `${side} ${Math.round(card.x)}`;
-        if (!lanes.has(key)) lanes.set(key, { x: card.x, side, left, room: right - left, queue: [] });
+        if (!lanes.has(key)) lanes.set(key, { x: card.x, side, left, room: right - left, queue: [], isMirrored: this.hasTrays && (envelope.slot?.isMirrored ?? leansRight) });
         lanes.get(key).queue.push(envelope);
       }
       return [...lanes.values()];
@@ -144,7 +145,7 @@
      * `isCentred`, those on their way up wait nearer the middle, clear of those on their way down. */
     layOut(area, lanes, taken, { abreast, keeps, lead, isCentred }) {
       const slots = new Map();
-      for (const { x, side, left, room, queue } of lanes) {
+      for (const { x, side, left, room, queue, isMirrored } of lanes) {
         let places = this.places(queue, keeps);
         const { width } = queue[0].size;
         const height = Math.max(...queue.map(({ size }) => size.height));
@@ -156,9 +157,9 @@
         for (const envelope of queue) {
           const place = places.indexOf(envelope);
           const depth = lead + Math.floor(place / columns) * (height + (this.hasTrays ? TRAY.rim : GAP)) + height / 2;
-          const across = ((place % columns) - (columns - 1) / 2) * (width + GAP) * (this.hasTrays && x > area.x + GAP ? -1 : 1);
+          const across = ((place % columns) - (columns - 1) / 2) * (width + GAP) * (isMirrored ? -1 : 1);
           const ahead = places.findLast((other, before) => other && before < place && (place - before) % columns === 0);
-          const slot = { x: centre + across, y: area.y + side * (area.height / 2 - depth), ...envelope.size, place, columns, side, ahead };
+          const slot = { x: centre + across, y: area.y + side * (area.height / 2 - depth), ...envelope.size, place, columns, side, ahead, isMirrored };
           if (depth + height / 2 > area.height - 6 || [...taken, ...slots.values()].some((other) => overlap(slot, other, 3))) return undefined;
           slots.set(envelope, slot);
         }

@@ -59,6 +59,7 @@
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
       mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
       isOff && !run.isMidway && run.isOrdered && el("span.queued", { "aria-hidden": true }, text("inLine")),
+      run.isDuplicate(message) && el("span.queued", { "aria-hidden": true }, text("duplicateTag")),
       isCoached && el("span.coach", { "aria-hidden": true }, text("coach")),
     ];
   };
@@ -131,7 +132,7 @@
   /* Return whether the shortest win earns the third star. If it is only a few steps long, that takes the medals instead. */
   const rewardsSpeed = ({ won, shortest, experiments }) => won && (shortest >= STEPS_WORTH_A_STAR || !experiments.list.length);
 
-  const lacksBonus = (game) => !game.experiments.areFinished && !(rewardsSpeed(game) && game.run.length === game.shortest);
+  const lacksBonus = (game) => !game.experiments.areFinished && !(rewardsSpeed(game) && game.run.stepsToFlaw === game.shortest);
 
   /* Return three stars, minus two for the gold ring, one for a wrong guess and one without the bonus, but at least one. */
   const stars = (game) => {
@@ -153,15 +154,16 @@
       const { name, isGoal } = level.claims.find((claim) => claim.id === id);
       return text(isGoal ? "stuck" : "violated", { name });
     };
+    const count = run.stepsToFlaw;
     const assumes = proof && run.keepsMessages && level.claims.some(({ isGoal }) => isGoal) && text("assumesDelivery");
     const isTold = level.goal && won?.harm; // the story has its own goal, and never mentions the claims
     const facts = won
-      ? [text(run.length === 1 ? "wonInOne" : "wonIn", { count: run.length }), ...(isTold ? [] : won.claims.map(failure))]
+      ? [text(count === 1 ? "wonInOne" : "wonIn", { count }), count < run.length && text("afterFlaw"), ...(isTold ? [] : won.claims.map(failure))]
       : [text("checked", { count: proof.states.toLocaleString("en") }), assumes];
     const remark = game.message ?? (options.isPuzzle && game.wasGuided && !options.run && !options.par && text("usedHint"));
     const isScored = options.isPuzzle && !options.run && (proof || shortest);
     const mayEarnStar = isScored && !game.wasGuided && lacksBonus(game) && game.experiments.list.length > 0;
-    const pace = isScored && won && text(run.length === shortest ? "shortest" : "shorter", { count: shortest });
+    const pace = isScored && won && text(count === shortest ? "shortest" : "shorter", { count: shortest });
     const record = mayEarnStar && rewardsSpeed(game) ? [text("starEitherWay", { count: shortest })] : [pace, mayEarnStar && text("anotherStar")];
     return [
       el(".headline", {}, text(won ? "won" : "right"), isScored && stars(game)),
@@ -197,7 +199,7 @@
   /* Explain the buttons that have a symbol instead of a word. */
   const key = ({ run, experiments }) => {
     const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
-    const item = (symbol, word) => el("span", {}, icon(symbol), text(word));
+    const item = (symbol, word) => el(`span.${word}`, {}, icon(symbol), text(word));
     const mayLose = run.now.flying.length > 0 && (run.keepsMessages || has("lose"));
     return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), experiments.open.length > 0 && item("medal", "keyMedal"));
   };
@@ -219,17 +221,18 @@
       const shortcut = options.isSolved && el(".actions", {}, secondRound(game));
       return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || key(game)];
     }
-    if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale", { count: run.length }))];
+    if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale", { count: run.stepsToFlaw }))];
     const { effects, done } = now.event;
     const isStep = !now.isAftermath && now.run !== run.frames.at(-2).run; // resending a message, for example, is free
     const step = isStep && [el("span.step", {}, text("stepTaken", { count: run.length })), " "];
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
+    const hasButtons = now.scene.nodes.some((node) => cardButtons(game, node).flat().some(Boolean));
     const closing = el(".opening", {}, el(".remark", {}, text(game.proof ? "settling" : "aftermath")), skip);
     if (game.proof) return closing; // a recovery is too quick for a caption on each step
     return [
       el(".said", {}, step, view.cast.narrate(now, !now.isAftermath)),
       effects.length > 0 && view.cast.list(effects, done ?? Infinity),
-      game.isInAftermath ? closing : guidance(game) || (!now.flying.length && el(".facts", {}, text("quiet"))),
+      game.isInAftermath ? closing : guidance(game) || (!now.flying.length && el(hasButtons ? ".facts" : ".remark", {}, say(hasButtons ? "quiet" : "exhausted"))),
     ];
   };
 

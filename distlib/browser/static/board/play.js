@@ -467,7 +467,7 @@
     showNormalRun() {
       const { level } = this;
       const run = new Run(level);
-      for (const { event, scene } of level.normalRun) run.push(event, { ...scene, crashes: level.opening.crashes });
+      for (const { event, scene } of level.normalRun) run.push(event, { ...scene, stake: dsBoard.inSuspense(scene.stake), crashes: level.opening.crashes });
       const go = () => {
         this.resume();
         this.draw();
@@ -484,7 +484,8 @@
       await this.run.follow(taken);
       const index = this.run.frames.length - 1;
       if (later) await this.run.follow(later);
-      if (this.run.fatalLoss) this.run.push(this.run.fatalLoss);
+      const { scene } = this.run.now;
+      if (scene.flaw) this.run.now.scene = { ...scene, stake: scene.flaw.stake, won: { ...scene.flaw, isOpen: false }, flaw: null };
       await this.playAftermath(0);
       this.wasGuided = true; // somebody else's win doesn't solve a puzzle
       if (later) this.replay(index).playWhenSeen();

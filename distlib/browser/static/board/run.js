@@ -36,6 +36,9 @@
     };
   };
 
+  /* Return a stake that doesn't report harm yet, because an envelope in flight may still undo it. */
+  dsBoard.inSuspense = (stake) => (stake?.tone === "bad" ? { ...stake, tone: "wait", note: dsBoard.text("atRisk") } : stake);
+
   dsBoard.Run = class {
     constructor(level, source) {
       this.source = source;
@@ -108,18 +111,26 @@
       return [...this.now.doubled.filter((id) => id !== envelope?.id), ...retried];
     }
 
-    /* Return a scene as the player sees it. An open win is only a `flaw` until its fatal envelope is among the `old`. */
+    /* Return a scene as the player sees it. An open win is only a `flaw` until it shows harm and every envelope that
+     * could undo that harm is among the `old`. */
     judged(scene, old) {
       const flaw = scene.won?.isOpen ? scene.won : scene.flaw;
       if (!flaw) return scene;
-      const [loss] = flaw.aftermath;
-      if (!old.includes(loss.event.envelope.id)) return { ...scene, won: null, flaw };
-      return { ...scene, won: { ...flaw, isOpen: false }, flaw: null, stake: loss.scene.stake };
+      const { stake = scene.stake } = flaw;
+      const isWon = flaw.showsHarm && flaw.aftermath.every(({ event }) => event.kind !== "lose" || old.includes(event.envelope.id));
+      if (isWon) return { ...scene, stake, won: { ...flaw, isOpen: false }, flaw: null };
+      return { ...scene, stake: dsBoard.inSuspense(stake), won: null, flaw: { ...flaw, stake } };
     }
 
-    /* The event that would turn the current scene's flaw into a win, if it has one. */
-    get fatalLoss() {
-      return this.now.scene.flaw?.aftermath[0].event;
+    /* The events that would turn the current scene's flaw into a win, if it has one. */
+    get wayToHarm() {
+      const { scene, old } = this.now;
+      return scene.flaw?.aftermath.map(({ event }) => event).filter(({ kind, envelope }) => kind !== "lose" || !old.includes(envelope.id));
+    }
+
+    /* The number of steps that it took to break the protocol, without those that only showed the harm. */
+    get stepsToFlaw() {
+      return (this.frames.find(({ scene }) => scene.won || scene.flaw) ?? this.now).run.length / LETTERS;
     }
 
     /* Add a frame. Without a `scene`, the event changes only which envelopes are shown. */
@@ -144,6 +155,12 @@
 
     resend(envelope) {
       this.push({ kind: "duplicate", node: envelope.from, envelope, effects: [] });
+    }
+
+    /* Return whether an envelope is in flight because the player has resent it. */
+    isDuplicate({ id, offer }) {
+      const sends = (event) => event?.effects.some((effect) => effect.envelope?.id === id);
+      return !offer && this.frames.findLast(({ event }) => event?.envelope?.id === id || sends(event))?.event.kind === "duplicate";
     }
 
     /* Return the buttons with which a node offers to send messages. Envelopes with the same label share a button. */
