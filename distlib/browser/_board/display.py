@@ -254,8 +254,8 @@ class Display:
         """
         return ""
 
-    def is_redundant(self, message: Any) -> bool:
-        """Return whether a message has the same effect as a button, so that the board can leave it out of sight."""
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Return whether the board can hide a message, because it does nothing that matters or that a button can't."""
         return False
 
     def is_last_copy(self, message: Any) -> bool:

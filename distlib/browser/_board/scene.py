@@ -74,7 +74,7 @@ class Painter:
         label = self.display.message(message)
         envelope = {"id": f"{source}>{target} {words(message)}", "from": source, "to": target, **label._asdict()}
         extras = {
-            "isRedundant": self.display.is_redundant(message),
+            "isRedundant": self.display.is_redundant(target, message),
             "isLastCopy": self.display.is_last_copy(message),
             "offer": self.display.offer(source, target, message),
         }

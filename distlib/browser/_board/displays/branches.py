@@ -157,6 +157,10 @@ class Branches(Story):
             return Label(f"${message.amount}", "good")
         return Label("Count now")
 
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Hide the markers that return to Leeds, which has closed its books by then."""
+        return target == "a"
+
     def explain(self, step: Happening) -> str:
         """Return what a step does to the count."""
         node: Any = step.before.nodes[step.name]
@@ -185,10 +189,10 @@ class Branches(Story):
         node: Any = step.after.nodes[step.name]
         branch, payer = self.name(step.name), self.names.get(_payer(step.name, step.after))
         if not payer:
-            return f"It counts ${node.recorded} and tells the others. Nobody pays {branch}, so it closes its books."
+            return f"It counts ${node.recorded} and passes the word on. Nobody pays {branch}, so it closes its books."
         if self.is_open(step.name, step.after):
-            return f"It counts ${node.recorded}, tells the others, and keeps its books open for {payer}."
-        return f"It counts ${node.recorded} and tells the others. It has heard from {payer}, so it closes its books."
+            return f"It counts ${node.recorded}, passes the word on, and keeps its books open for {payer}."
+        return f"It counts ${node.recorded} and passes the word on. It has heard from {payer}, so it closes its books."
 
     def stake(self, world: World) -> Stake:
         """Return the count so far, beside the real total."""

@@ -103,7 +103,7 @@ class Payment(Banks):
     def pauses(self, step: Happening) -> bool:
         return False  # most of these puzzles don't turn on the order of a handler's effects
 
-    def is_redundant(self, message: Any) -> bool:
+    def is_redundant(self, target: str, message: Any) -> bool:
         return isinstance(message, tpc.Recover)  # it only makes a bank ask, as the bank's timeout does
 
     def twist(self, step: Happening, before: str, after: str) -> str:

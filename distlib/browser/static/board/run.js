@@ -136,7 +136,8 @@
     /* Add a frame. Without a `scene`, the event changes only which envelopes are shown. */
     push(event, scene = this.now.scene, step = "", more = {}) {
       const [old, doubled] = [this.oldAfter(event), this.doubledAfter(event)];
-      const flying = scene.flying.filter(({ id }) => !old.includes(id)).flatMap((one) => (doubled.includes(one.id) ? [one, one] : [one]));
+      const isShown = ({ id, isRedundant }) => !old.includes(id) && (this.keepsMessages || !isRedundant);
+      const flying = scene.flying.filter(isShown).flatMap((one) => (doubled.includes(one.id) ? [one, one] : [one]));
       // The board shows which message was sent first, which a scene records only if the network preserves order.
       const sent = [...this.now.flying, ...event.effects.map((effect) => effect.envelope), event.envelope].map((one) => one?.id);
       const place = ({ id }) => (sent.includes(id) ? sent.indexOf(id) : sent.length);
