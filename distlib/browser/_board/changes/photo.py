@@ -69,7 +69,12 @@ class _Versions(Photo):
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
         (picture,) = super().entries(name, world)
-        return [picture._replace(text=f"version {node.seen.get('a', 0)}")]
+        version = node.seen.get("a", 0)
+        if node.data.value:
+            text = f"Photo, version {version}"
+        else:
+            text = f"Tombstone, version {version}" if node.data.time else f"No photo, version {version}"
+        return [picture._replace(text=text)]
 
     def message(self, message: Any) -> Label:
         return super().message(message)._replace(detail=f"version {message.seen.get('a', 0)}")

@@ -114,14 +114,14 @@ class _ResumingSeat(Seat):
         if not isinstance(step.subject, Prepare):
             return super().explain(step)
         if step.subject.ballot < old.promised:
-            return "It keeps its promise and doesn’t answer Ann, but it still saves her question."
+            return "It keeps its promise and doesn’t answer Ann, but it decides to save her question."
         if step.subject.ballot == old.promised:
-            return f"It has already answered {_PEOPLE[str(step.source)]}, but it saves the question again."
+            return f"It has already answered {_PEOPLE[str(step.source)]}, but it decides to save the question again."
         if old.accepted[0]:
-            return "It saves Bob’s question, and tells him that the seat is taken."
+            return "It decides to save Bob’s question, and then to tell him that the seat is taken."
         if step.source == "p":
-            return "It saves Ann’s question, and tells her that the seat is free."
-        return "It saves Bob’s question, tells him that the seat is free, and promises to ignore Ann."
+            return "It decides to save Ann’s question, and then to tell her that the seat is free."
+        return "It decides to save Bob’s question, and then to promise him that it will ignore Ann."
 
 
 class _SavingSeat(Seat):
@@ -136,7 +136,7 @@ class _SavingSeat(Seat):
 
     def explain(self, step: Happening) -> str:
         if isinstance(step.subject, Prepare) and not step.is_ignored:
-            return "It saves its answer on disk, and only then sends it."
+            return "It decides to save its answer on disk, and only then to send it."
         return super().explain(step)
 
 
@@ -202,8 +202,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="disk",
             rule="The box office saves each answer, promise and all, before sending it. It never saves a question.",
             why=(
-                "Any promise an app has received is already on disk, so no crash can take it back. That’s the rule "
-                "in Paxos: save, then send."
+                "Any promise an app has received is already on disk, so no crash can take it back. Real servers "
+                "that must agree follow the same rule, in a protocol called Paxos: save, then send."
             ),
             display=_SavingSeat(),
             arguments={"nodes": synod(acceptors=1)},

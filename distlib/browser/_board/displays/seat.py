@@ -40,7 +40,8 @@ class Seat(Story):
     story = (
         "Ann and Bob both want the last seat at a concert. Their apps first ask if it is free, and then send a "
         "booking, which the box office takes on trust. Bob is a VIP, so when the box office answers him, it promises "
-        "to ignore Ann. The box office saves bookings on disk, but keeps its promise to Bob only in memory."
+        "to ignore Ann. The box office saves nothing on disk until someone books, so its promise to Bob is only in "
+        "memory."
     )
     goal = "Sell the seat to both Ann and Bob."
     normal = "When nothing fails, the promise to Bob keeps Ann’s booking out, and Bob gets the seat."
@@ -60,15 +61,14 @@ class Seat(Story):
         Experiment(
             "Never forget",
             "Make the promise to Bob survive a crash.",
-            "The promise hitched a ride to the disk with Bob’s booking. How lucky!",
+            "The promise hitched a ride to the disk with the booking. How lucky!",
             _recalls_promise,
         ),
     )
     hint = "Suppose that both apps have heard “Seat is free”. What keeps Ann’s booking out, and how long will it last?"
     why = (
-        "Bob’s “Seat is free” was only as good as the promise behind it. The crash erased that promise, so Ann booked, "
-        "and Bob’s booking then replaced hers. The box office is an acceptor in Paxos, the classic consensus "
-        "protocol."
+        "The crash erased the promise to Bob, so Ann could book. Bob had already heard “Seat is free”, so he booked "
+        "too. His booking replaced hers and put the promise on disk, too late to keep her out."
     )
     top = ("p", "q")
     names: ClassVar = {"p": "Ann’s app", "q": "Bob’s app", "a1": "Box office"}
@@ -94,13 +94,16 @@ class Seat(Story):
         return "VIP" if name == "q" else "Ordinary fan"
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        return [("", PROMISES[node.promised])] if name == "a1" else None
+        if name != "a1":
+            return None
+        # Bob's booking also restores an erased promise, which mustn't look as if it had survived the crash.
+        return [("", "Bob has booked: ignore Ann" if node.accepted[1] == "y" else PROMISES[node.promised])]
 
     def disk(self, name: str, saved: Any) -> str:
         if name != "a1" or not saved:
             return ""
-        number, value = saved.accepted
-        return f"{_OWNERS[value]}’s booking" if value == _VALUES[number] else "Ann’s booking, Bob agrees"
+        owner = _OWNERS[saved.accepted[1]]
+        return f"{owner}’s booking and the promise" if saved.promised > 1 else f"{owner}’s booking"
 
     def message(self, message: Any) -> Label:
         match message:
@@ -198,15 +201,22 @@ def _explain_office(step: Happening) -> str:
 
 
 def _explain_booking(step: Happening) -> str:
+    """Return a note that is true both before and after the box office has worked through its to-do list."""
     office: Any = step.before.nodes["a1"]
     value = step.subject.value
+    if step.subject.ballot > office.accepted[0] and value != _VALUES[step.subject.ballot]:
+        return "The seat stays Ann’s. It decides to save her booking again, along with the promise to Bob."
     if office.accepted[1] == value:
         return f"The seat is already {_OWNERS[value]}’s, and it stays that way."
     if step.source == "p" and _is_forgotten(step.before):
         return "Promise? What promise? It cheerfully books the seat for Ann."
     if office.accepted[0]:
-        return "It takes Bob’s booking on trust, and writes it over Ann’s. Nobody tells Ann."
-    return f"It saves {_OWNERS[value]}’s booking on disk, and sends a confirmation."
+        return "It trusts Bob’s booking, which replaces Ann’s and brings back the promise, too late."
+    if step.source == "p":
+        return "It decides to save Ann’s booking, and then to confirm it."
+    if _is_forgotten(step.before):
+        return "Bob’s booking reminds it of the promise, so it decides to save both."
+    return "It decides to save Bob’s booking, along with the promise, and then to confirm it."
 
 
 def _explain_crash(step: Happening) -> str:
@@ -218,9 +228,9 @@ def _explain_crash(step: Happening) -> str:
     if not saved:
         return "It hadn’t promised Bob anything, so nothing important is lost."
     if step.kind is Kind.CRASH:
-        return "The booking is safe on disk."
+        return "The booking and the promise are safe on disk." if saved.promised > 1 else "The booking is safe on disk."
     if saved.promised > 1:
-        return "The booking on its disk shows that it has answered Bob, so it goes on ignoring Ann."
+        return "It finds the promise on its disk, next to the booking, so it goes on ignoring Ann."
     return "It finds Ann’s booking on its disk, so the seat is still hers."
 
 
