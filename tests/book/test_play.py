@@ -172,9 +172,9 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # the flaw did no harm, so the game isn't won
     expect(board.locator(".db-verdict")).to_have_count(0)
     press(board, "undo", "undo", "undo", "deliver coordinator>p2 Decision", "deliver coordinator>p1")
-    expect(board.locator(".db-facts")).to_contain_text("Broken in 3 steps. Your later moves")
+    expect(board.locator(".db-facts")).to_contain_text("Broken in 3 steps, although the damage showed only at step 5")
     expect(board.locator(".db-verdict")).to_have_text("$40 vanished")
-    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")  # so short a win needs the medals too
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")  # since no win is shorter
 
 
 def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_in_flight_then_arrive(
@@ -184,7 +184,7 @@ def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_
     board = page.locator(".board-place")
     page.evaluate("book.store.set('solved cover-hasty', true)")  # a returning reader can choose between the games
     page.reload()
-    board.get_by_role("button", name="Round 3").click()
+    board.get_by_role("button", name="Rounds 3–4").click()
     board.locator(".db-experiment").first.wait_for()
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("deciding")

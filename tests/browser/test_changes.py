@@ -123,6 +123,31 @@ def test_every_win_against_a_change_reaches_a_visible_harm(name):
             assert (last["stake"]["tone"] == "bad") == bool(won) == bool(won and won["harm"]), level["title"]
 
 
+def steps_to_win_without_hints(scenes):
+    """Return the length of the shortest win that pulls the plug only on to-do lists that open by themselves."""
+    reached, layer = {0}, [0]
+    for steps in range(len(scenes)):
+        if any(scenes[number]["won"] for number in layer):
+            return steps
+        following = set()
+        for scene in (scenes[number] for number in layer):
+            targets = iter(scene["next"])
+            for outcome in (outcome for move in scene["moves"] for outcome in move["outcomes"]):
+                following.add(next(targets))
+                cuts = [next(targets) for _ in outcome["cuts"]]
+                following.update(cuts if outcome.get("pauses") else ())
+        layer = following - reached
+        reached |= layer
+    return None
+
+
+@every_game
+def test_the_target_of_a_change_can_be_met_without_a_hint(name):
+    for level in levels(name):
+        if not holds(level):
+            assert steps_to_win_without_hints(level["scenes"]) == level["search"]["distance"], level["title"]
+
+
 @every_game
 def test_a_change_that_starts_partway_through_a_run_says_what_has_happened(name):
     for change in CHANGES[name]:

@@ -55,7 +55,7 @@ book.levels = {};
   const tabs = (place, current) => {
     const list = Object.assign(document.createElement("div"), { className: "board-levels" });
     namesOf(place).forEach((name, number) => {
-      const button = Object.assign(document.createElement("button"), { textContent: ["Round 1", "Round 3"][number] });
+      const button = Object.assign(document.createElement("button"), { textContent: ["Rounds 1–2", "Rounds 3–4"][number] });
       button.classList.toggle("is-solved", Boolean(book.store.get(SOLVED + name)));
       button.ariaCurrent = name === current;
       button.onclick = async () => {

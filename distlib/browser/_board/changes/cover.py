@@ -134,7 +134,7 @@ class _InquiringBanks(HastyBanks):
 _PATCHES = (
     Change(
         title="After a crash, commit",
-        symbol="check",
+        symbol="bolt",
         rule="If the coordinator restarts and finds no decision on its disk, it tells both banks to commit.",
         so_far="The coordinator has sent each bank “Prepare” with the amount. Neither bank has voted yet.",
         hint="The coordinator assumes that both banks have voted. What if it crashes before one of them has?",

@@ -203,7 +203,7 @@ class _EarlyAddress(Essay):
 _PATCHES = (
     Change(
         title="Wait for a receipt",
-        symbol="check",
+        symbol="ticket",
         rule="The old server keeps a frozen, read-only copy, but wipes it as soon as the new one sends a receipt.",
         so_far="The old server has saved Ann’s essay and replied, and the directory has started the move.",
         why=(

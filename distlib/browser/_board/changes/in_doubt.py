@@ -118,7 +118,7 @@ _EVERYBODY_IN_DOUBT = (
     ),
     Change(
         title="Commit instead",
-        symbol="check",
+        symbol="bolt",
         rule="If both banks are waiting, both must have voted yes. A bank that learns this now commits.",
         so_far=VOTES_IN_FLIGHT,
         why=(

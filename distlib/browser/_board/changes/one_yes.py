@@ -86,7 +86,7 @@ class _EagerWithAmount(WithAmount):
 _ONE_YES = (
     Change(
         title="Count to two",
-        symbol="check",
+        symbol="ticket",
         rule="The coordinator counts the yes votes as they arrive, and commits only when the count reaches two.",
         hint="Suppose two yes votes arrive. Does that mean that two banks have voted? “Resend” may help.",
         why=(

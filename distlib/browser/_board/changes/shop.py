@@ -58,7 +58,7 @@ class _Counting(BikeShop):
         return f"bikes out: {len(saved)}" if name == "warehouse" and saved else super().disk(name, saved)
 
     def pauses(self, step: Happening) -> bool:
-        return False
+        return True  # the shortest win crashes the warehouse partway through its list
 
     def explain(self, step: Happening) -> str:
         _, parcels = outbox.saved(step.before)
@@ -172,7 +172,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Keep the list in memory",
             symbol="memory",
-            rule="The warehouse remembers shipped orders in memory. Its disk records only how many bikes have left.",
+            rule="The warehouse remembers shipped orders in memory. Its disk records only how many bikes it has shipped.",
             hint="What would make the warehouse forget order #1? And can “Ship #1” arrive again after that?",
             why=(
                 "The crash erased the warehouse’s list, so it took a duplicate of “Ship #1” for a new order and "

@@ -255,7 +255,7 @@ _SHORT_LOG = (
     ),
     Change(
         title="Save aborts, then tidy up",
-        symbol="check",
+        symbol="reset",
         rule="The coordinator writes each abort to disk, and erases it only when both banks have acknowledged it.",
         so_far="Both yes votes were late, so the coordinator saved and sent “Abort”. Alice’s app has retried.",
         hint="Once the abort has been erased, how would the coordinator recognize Alice’s request, or an old yes?",

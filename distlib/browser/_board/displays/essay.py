@@ -16,7 +16,7 @@ _SETTING = (
     "Ann is saving her essay into a blank file. Meanwhile a directory, which tracks where files live, is moving that "
     "file to a new server. "
 )
-_PLACES = {(): "no disk", ("s1",): "old disk", ("s2",): "new disk", ("s1", "s2"): "both"}
+_PLACES = {(): "neither disk", ("s1",): "old disk", ("s2",): "new disk", ("s1", "s2"): "both disks"}
 
 
 def disks_with_essay(world: World) -> tuple[str, ...]:
@@ -88,7 +88,8 @@ class Essay(Story):
         if name == "client":
             return Label("told “Saved”", "good") if node.written else Label("saving…", "wait")
         if name == "directory":
-            return Label("move complete" if node.moved else "not moved yet")
+            is_moving = was_sent(world, sharding.Give)
+            return Label("move complete" if node.moved else "moving…" if is_moving else "not moved yet")
         texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: "no file"}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
 
@@ -143,7 +144,7 @@ class Essay(Story):
             case sharding.Answer() if _has_heard(step.before):
                 return "Ann has now been told twice, so she closes her laptop."
             case sharding.Answer():
-                return "The laptop shows “Saved”. Ann believes it, but she checks anyway."
+                return "The laptop shows “Saved”. Ann believes it, but asks “Still there?” to be sure."
             case sharding.Give() if node.copy.state == sharding.NONE:
                 return "It sends the file and wipes its own disk, with touching faith in the network."
             case sharding.Give():
@@ -277,7 +278,7 @@ class _SlowMove(_FullMove):
         """Say why an attack has failed."""
         match step.subject:
             case sharding.Write() if _is_save_at_old_server(step, sharding.STOPPED):
-                return "Its copy froze when the file left, so it ignores the save and promises Ann nothing."
+                return "Its copy froze when the file left, so it promises Ann nothing."
             case sharding.Take() if _brings_blank_file(step) and disks_with_essay(step.before):
                 return "It is about to overwrite the essay when it notices that it has had this file before. So close!"
             case sharding.Drop() if disks_with_essay(step.before)[1:] and not step.is_ignored:
@@ -298,7 +299,7 @@ class _SlowMove(_FullMove):
         if was_blank and not holders and world.saved["s2"]:
             return "The file has arrived, but the essay hasn’t.", "wait"
         if was_blank and not holders:
-            return "The file left blank. Can you strand the essay?", "wait"
+            return "The file was sent without the essay. Can you strand it?", "wait"
         if was_blank and client.found is None:
             return "The essay is on one disk. Could you overwrite it?", "wait"
         return super().outlook(world)

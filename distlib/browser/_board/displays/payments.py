@@ -163,8 +163,8 @@ class _OneYes(Payment):
     )
     hint = "What if one bank is told to commit without ever getting “Prepare”?"
     why = (
-        "One yes made the coordinator commit, although the other bank had promised nothing. That bank is free to "
-        "cancel, and even if it obeys, it moves $0, because “Commit” carries no amount."
+        "One yes made the coordinator commit, although the other bank had promised nothing. That bank may not even "
+        "know the amount, and until it votes yes, it is free to cancel."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -184,6 +184,7 @@ class _OneYes(Payment):
 
 class _VoteThenSave(Payment):
     title = "Vote, then save"
+    plays_on = True
     story = _SETTING_WITH_AMOUNT + "These banks send their yes first, and write to disk afterwards."
     commit_detail = NO_AMOUNT
     verdict = "{idle} forgot its yes and cancelled, but {moved} committed."

@@ -60,10 +60,12 @@
     const arrow = (message, row, end, look = "") => {
       const start = point(message.from, row);
       lines.push({ start, end });
-      const angle = (Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI;
+      // An arrow that passes another lane bends, so that it can't be mistaken for one that is relayed there.
+      const bend = { x: (start.x + end.x) / 2, y: (start.y + end.y) / 2 - (Math.abs(end.x - start.x) > 1.5 * lane ? ROW / 2 : 0) };
+      const angle = (Math.atan2(end.y - bend.y, end.x - bend.x) * 180) / Math.PI;
       const tip = look === ".lost" ? "M-4,-4l8,8M-4,4l8,-8" : "M-12,-4l8,4l-8,4";
       const head = svg("path.head-of-arrow", { d: tip, transform: `translate(${end.x} ${end.y}) rotate(${angle})` });
-      arrows.push(svg(`g.arrow${look}`, hue(message.from), svg("path", { d: `M${start.x},${start.y}L${end.x},${end.y}` }), head));
+      arrows.push(svg(`g.arrow${look}`, hue(message.from), svg("path", { d: `M${start.x},${start.y}Q${bend.x},${bend.y} ${end.x},${end.y}` }), head));
     };
     const partway = (message, share, top) => ({ x: x(message.from) + share * (x(message.to) - x(message.from)), y: top });
 

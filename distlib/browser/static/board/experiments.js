@@ -77,12 +77,11 @@
       return el(".medals", { role: "group", "aria-label": text("medals") }, this.list.map(medal));
     }
 
-    /* Celebrate the medal that a frame has just earned, once the view has drawn it. */
-    flash(frame, view) {
-      const medal = view.experiments.querySelectorAll(".db-medal")[this.completedBy(frame)];
+    /* Celebrate the medal that a frame has just earned, among the buttons that `draw` has put in `element`. */
+    flash(frame, element) {
+      const medal = element.querySelectorAll(".db-medal")[this.completedBy(frame)];
       if (!medal || isStill()) return;
       medal.animate({ scale: [0, 1.9, 1], rotate: ["-90deg", "10deg", "0deg"] }, 700);
-      view.celebrate();
     }
   };
 })();

@@ -1,6 +1,6 @@
 /* The envelopes in flight. Each waits in its receiver's lane, between the two rows of cards, and an arrow leads on from
  * it. The envelopes of one link queue in the order in which they were sent, with the oldest nearest to the receiver.
- * On a narrow stage, a tray holds each receiver's envelopes and takes the place of their arrows. */
+ * On a narrow or crowded stage, a tray holds each receiver's envelopes and takes the place of their arrows. */
 "use strict";
 (() => {
   const { el, svg, text, fill, isStill } = dsBoard;
@@ -8,6 +8,7 @@
   const GAP = 10; // between two envelopes
   const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
   const MOST_ABREAST = 3;
+  const [FEW, MANY] = [2, 5]; // envelopes are flattened if there are more than many, until only a few are left
   const TRAY = { rim: 5, label: 17, spout: 13 }; // around the envelopes, and then on the receiver's side
   const NARROW_PIXELS = 600; // as in board.css
 
@@ -69,10 +70,10 @@
       if (wire) for (const element of [wire, this.cardOf(message.to)]) element.classList.add("db-traced");
     }
 
-    /* Whether envelopes wait in trays, which needs a narrow stage on which every card borders on the network. */
+    /* Whether envelopes wait in trays, which takes flat envelopes and every card to border on the network. */
     get hasTrays() {
       const rows = new Set(this.cast.ids.map((id) => this.cardOf(id).offsetTop));
-      return this.isGame && this.width < NARROW_PIXELS && rows.size <= 2;
+      return this.isGame && this.network.matches(".db-narrow, .db-crowded") && rows.size <= 2;
     }
 
     /* Return the box of each receiver's tray, which surrounds its envelopes and reaches as far as its card. */
@@ -170,9 +171,10 @@
 
     /* Return a layout that fits the network as it is, moving as few envelopes as possible, or undefined if none fits. */
     plan(obstacle) {
+      const { hasTrays } = this;
+      this.network.classList.toggle("db-sorted", hasTrays);
       const area = this.box(this.network);
       const lanes = this.lanes(area);
-      const { hasTrays } = this;
       const [least, most] = hasTrays ? [TRAY.label + TRAY.spout, TRAY.label + TRAY.spout] : [LEAST_LEAD, MOST_LEAD];
       for (const { room, queue } of lanes) for (const { element } of queue) element.style.maxWidth = `${room - GAP - (hasTrays ? 2 * TRAY.rim : 0)}px`;
       for (const envelope of this.envelopes.values()) envelope.size = { width: envelope.element.offsetWidth, height: envelope.element.offsetHeight };
@@ -197,12 +199,12 @@
     /* Give each envelope a slot. If they don't fit, flatten the envelopes, and then make the network taller. */
     arrange(obstacle) {
       const { network, envelopes } = this;
-      if (this.width !== network.offsetWidth) this.loosen();
+      if (this.width !== network.offsetWidth || envelopes.size <= FEW) this.loosen();
       this.width = network.offsetWidth;
       network.classList.toggle("db-narrow", this.width < NARROW_PIXELS);
-      network.classList.toggle("db-sorted", this.hasTrays);
       network.style.minHeight = "";
       if (!envelopes.size || !network.offsetWidth) return this.wires.replaceChildren();
+      if (this.isGame && envelopes.size > MANY) network.classList.add("db-crowded");
       let slots = this.plan(obstacle);
       if (!slots) network.classList.add("db-crowded");
       for (let tries = 0; !slots && tries < 200; tries++) {
@@ -222,7 +224,7 @@
       this.wires.append(...trays.map((tray) => this.drawTray(tray)));
       for (const envelope of placed) {
         const others = [...placed.filter((other) => other !== envelope).map(({ slot }) => slot), ...trays.filter(({ to }) => to !== envelope.message.to)];
-        envelope.behind.classList.toggle("db-blocked", this.isBlocked(envelope, others));
+        envelope.behind.classList.toggle("db-blocked", (this.hasTrays && envelope.slot.columns > 1) || this.isBlocked(envelope, others));
       }
     }
 

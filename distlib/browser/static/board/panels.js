@@ -4,7 +4,6 @@
   const { el, icon, button, say, text } = dsBoard;
   const LESSONS = 2; // how many to-do lists come with an explanation
   const MOST_PIPS = 12;
-  const STEPS_WORTH_A_STAR = 5;
   const MOVES_BEFORE_HELP = 25; // then the Hint button draws attention to itself, or sooner in a tutorial's dead end
 
   /* Return a button that queues one of the game's actions. */
@@ -129,10 +128,8 @@
     ];
   };
 
-  /* Return whether the shortest win earns the third star. If it is only a few steps long, that takes the medals instead. */
-  const rewardsSpeed = ({ won, shortest, experiments }) => won && (shortest >= STEPS_WORTH_A_STAR || !experiments.list.length);
-
-  const lacksBonus = (game) => !game.experiments.areFinished && !(rewardsSpeed(game) && game.run.stepsToFlaw === game.shortest);
+  /* Return whether the third star is still to be earned, by the shortest win or by all the experiments. */
+  const lacksBonus = ({ won, run, shortest, experiments }) => !experiments.areFinished && !(won && run.stepsToFlaw === shortest);
 
   /* Return three stars, minus two for the gold ring, one for a wrong guess and one without the bonus, but at least one. */
   const stars = (game) => {
@@ -158,17 +155,17 @@
     const assumes = proof && run.keepsMessages && level.claims.some(({ isGoal }) => isGoal) && text("assumesDelivery");
     const isTold = level.goal && won?.harm; // the story has its own goal, and never mentions the claims
     const facts = won
-      ? [text(count === 1 ? "wonInOne" : "wonIn", { count }), count < run.length && text("afterFlaw"), ...(isTold ? [] : won.claims.map(failure))]
+      ? [text(count < run.length ? "wonEarlier" : count === 1 ? "wonInOne" : "wonIn", { count, last: run.length }), ...(isTold ? [] : won.claims.map(failure))]
       : [text("checked", { count: proof.states.toLocaleString("en") }), assumes];
     const remark = game.message ?? (options.isPuzzle && game.wasGuided && !options.run && !options.par && text("usedHint"));
     const isScored = options.isPuzzle && !options.run && (proof || shortest);
     const mayEarnStar = isScored && !game.wasGuided && lacksBonus(game) && game.experiments.list.length > 0;
-    const pace = isScored && won && text(count === shortest ? "shortest" : "shorter", { count: shortest });
-    const record = mayEarnStar && rewardsSpeed(game) ? [text("starEitherWay", { count: shortest })] : [pace, mayEarnStar && text("anotherStar")];
+    const shorter = mayEarnStar ? "starEitherWay" : "shorter";
+    const record = isScored && (won ? text(count === shortest ? "shortest" : shorter, { count: shortest }) : mayEarnStar && text("anotherStar"));
     return [
       el(".headline", {}, text(won ? "won" : "right"), isScored && stars(game)),
       level.why && el(".said", {}, level.why),
-      el(".facts", {}, [...facts, ...record, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
+      el(".facts", {}, [...facts, record, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
       remark && el(".remark", {}, remark),
       !game.workshop && dsBoard.exits(options), // otherwise the second round has them
     ];
@@ -260,7 +257,7 @@
       experiments: game.options.par ? race(game) : experiments.draw(run.now, () => game.draw()),
       badge: !hasEnded && !run.job && experiments.badge(run.now),
     });
-    if (isLively && !run.job) experiments.flash(run.now, view);
+    if (isLively && !run.job) experiments.flash(run.now, view.experiments);
 
     // With hints on, the focus follows the ring, so that pressing Enter repeatedly plays the shortest win.
     const pointed = view.point(!game.waiting && (finale ? "finale" : game.isGuided && advice?.action));

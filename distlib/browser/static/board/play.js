@@ -505,7 +505,7 @@
    * aside          a second such button
    * load           takes the number of a change, and returns a promise of its level; this enables the second round
    * round          the number of this round, if it isn't the first
-   * sequel         a button that replaces `onward` in the second round, once the change that holds has been played
+   * sequel         a button that replaces `onward` in the second round, once the change that holds has been found
    * isSolved       whether the second round is open from the start
    * par            the length of the shortest win, if the player is to be told that there is one
    * back           a button that leaves such a game at any time

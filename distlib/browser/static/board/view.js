@@ -3,8 +3,9 @@
 (() => {
   const { el, text, fill, Cast, Card, Padlock, Mail, drawStake, drawDiagram, isStill } = dsBoard;
 
-  const [NARROW_PIXELS, WIDE_PIXELS] = [640, 960]; // as in board.css
+  const NARROW_PIXELS = 640; // as in board.css
   const TALLEST_PIXELS = 760; // the most that a narrow board's table is stretched to
+  const TODO_PIXELS = 250; // the room that a to-do list needs beside a card
   const CONFETTI = 36;
   const VERDICT_MILLISECONDS = 1400;
   const [HEADER_PIXELS, FOOT_PIXELS] = [54, 6]; // the parts of the window that the board keeps clear of
@@ -183,15 +184,15 @@
       (this.control(this.wanted) ?? others[0])?.focus({ preventScroll: true });
     }
 
-    /* Put the to-do list beside its card if there is room. Otherwise it gets a row of the stage, or goes below the stage. */
+    /* Put the to-do list beside its card if there is room. Otherwise it goes with the commentary or, on a narrow
+     * board, gets a row of the stage. */
     placeTodo(id) {
-      const width = this.root.offsetWidth;
-      const isAlone = this.level.top.length === 1 && this.level.top[0] === id;
+      const { x, width } = this.mail.box(this.cards.get(id).element);
+      const hasRoom = this.level.top.length === 1 && this.level.top[0] === id && x - width / 2 > TODO_PIXELS;
       const inStage = this.level.top.includes(id) ? this.network : this.stage.lastElementChild;
-      const following = width < NARROW_PIXELS || (width >= WIDE_PIXELS && !isAlone) ? inStage : this.tools;
+      const following = this.root.offsetWidth < NARROW_PIXELS ? inStage : this.tools;
       if (this.todo.nextElementSibling !== following) following.before(this.todo);
-      const isOnTheLeft = this.mail.box(this.cards.get(id).element).x < this.stage.offsetWidth / 2 - 1;
-      Object.assign(this.todo.dataset, { hue: this.cast.hue(id), place: isAlone ? "top" : isOnTheLeft ? "left" : "right" });
+      Object.assign(this.todo.dataset, { hue: this.cast.hue(id), place: hasRoom ? "top" : "column" });
     }
 
     arrange() {

@@ -57,7 +57,7 @@
     /* The button that leads on from this round. */
     get onward() {
       const { sequel, onward } = this.game.options;
-      return (this.changes.some(({ level, isPlayed }) => level?.rematch && isPlayed) && sequel) || onward;
+      return (this.changes.some(({ level }) => level?.rematch) && sequel) || onward;
     }
 
     /* Show the three changes in place of the first round, or of a change's own board. */
