@@ -83,9 +83,17 @@ class _Frozen(Audit):
     goal = "Get the payment and the audit stuck forever."
 
     def status(self, name: str, world: World) -> Label:
-        node = world.nodes[name]
-        if isinstance(node, _FreezingShard) and node.is_frozen:
-            return Label("frozen, app waits" if node.held else "frozen", "wait")
+        """Return whom a node waits for, so that a deadlock reads as a cycle."""
+        node: Any = world.nodes[name]
+        if name in self.top:
+            banks: dict[str, Any] = {bank: world.nodes[bank] for bank in ("x", "y")}
+            blocking = [bank for bank, state in banks.items() if (state.held if name == "writer" else state.delayed)]
+            if len(blocking) == 1:
+                return Label("waits for Alice’s bank" if blocking == ["x"] else "waits for Bob’s bank", "wait")
+        elif node.is_frozen:
+            return Label("waits for auditor" if node.held else "frozen", "wait")
+        elif node.delayed:
+            return Label("waits for app", "wait")
         return super().status(name, world)
 
     def message(self, message: Any) -> Label:
@@ -123,10 +131,17 @@ class _Postdated(Audit):
 
     triumph = "The books balance"
 
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Return the old balance that a bank keeps after a postdated payment. A phone has room for only one box."""
+        node = world.nodes[name]
+        if isinstance(node, Shard) and max(node.versions) > _AUDIT_TIMESTAMP:
+            return [Entry(f"${OPENING}", "before audit", [*world.nodes].index(name))]
+        return super().entries(name, world)
+
     def message(self, message: Any) -> Label:
         label = super().message(message)
         if isinstance(message, PreparedAt | CommitAt) and message.timestamp > _AUDIT_TIMESTAMP:
-            return label._replace(detail="date: after audit")
+            return label._replace(detail="after audit")
         return label
 
     def stake(self, world: World) -> Stake:
@@ -227,12 +242,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Postdate the payment",
             symbol="timer",
             rule=(
-                "A bank that has answered asks to date the payment after the audit. “Commit” carries that date, so "
-                "both answers omit the $10."
+                "If a bank has already answered the auditor, it has the app stamp the payment “after audit”. The "
+                "auditor isn’t told."
             ),
             so_far="Bob’s bank is ready, but Alice’s bank hasn’t heard of the payment and has told the auditor $100.",
             why=(
-                "The payment has one date, or timestamp, so both banks put it on the same side of the audit. "
+                "The payment has one timestamp, so both banks put it on the same side of the audit. "
                 "Each keeps its old balance for the auditor. This is a snapshot read."
             ),
             display=_Postdated(),
@@ -242,11 +257,15 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("deliver y>writer"),
                 Move("deliver reader>x"),
                 Move("deliver x>reader"),
-                Move("deliver writer>x Prepare", "Having answered $100, the bank asks to postdate the payment."),
-                Move("deliver x>writer", "The app puts that date on both “Commit” messages."),
+                Move(
+                    "deliver writer>x Prepare", "It has already answered $100, so it asks for an “after audit” stamp."
+                ),
+                Move("deliver x>writer", "The app stamps both “Commit” messages “after audit”."),
                 Move("deliver writer>x Commit", "Alice is down to $90, so the auditor’s $100 is stale."),
                 Move("deliver writer>y Commit", "Bob now has $110. Will the auditor count the $10 twice?"),
-                Move("deliver reader>y", "The $10 is dated after the audit, so Bob’s bank answers with the old $100."),
+                Move(
+                    "deliver reader>y", "The $10 is stamped “after audit”, so it answers with the $100 it had before."
+                ),
                 Move(
                     "deliver y>reader", "The payment went through mid-audit, and the auditor still counts exactly $200."
                 ),
@@ -255,7 +274,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Double-check an answer",
             symbol="lens",
-            rule="Once both answers are in, the auditor double-checks the one that arrived first, as it may be stale.",
+            rule="Once both answers are in, the auditor goes back to the bank whose answer came first, and asks again.",
             so_far="Bob’s bank is ready and is making the auditor wait, while Alice’s bank has heard nothing yet.",
             why=(
                 "You delayed Alice’s stale $100, so the auditor trusted it, double-checked Bob’s $110 instead, and "

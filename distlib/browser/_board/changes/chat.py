@@ -102,7 +102,7 @@ class _Receipts(Chat):
     def status(self, name: str, world: World) -> Label:
         phone: Any = world.nodes[name]
         status = super().status(name, world)
-        return Label("needs a receipt", "wait") if phone.owed and not dinner_of(phone) else status
+        return Label("owes a “Got it”", "wait") if phone.owed and not dinner_of(phone) else status
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Receipt):
@@ -114,11 +114,11 @@ class _Receipts(Chat):
         new: Any = step.after.nodes[step.name]
         friend = step.name.title()
         if new.has_receipt and not old.has_receipt:
-            news = f"One receipt is enough, so {friend}’s phone is now free to say “Got it”."
+            news = f"{friend}’s own idea has been acknowledged, so {friend} may now send “Got it”."
         elif len(new.owed) > len(old.owed):
-            news = f"{friend}’s own idea has no receipt yet, so the phone holds back its “Got it”."
+            news = f"No friend has acknowledged {friend}’s own idea, so {friend} can’t send “Got it” yet."
         elif isinstance(step.subject, _Receipt) and not has_seen(new, step.subject.author) and not dinner_of(old):
-            news = f"The receipt mentions “{DISHES[step.subject.author]}”, but an idea counts only once it arrives."
+            news = f"It mentions “{DISHES[step.subject.author]}”, but an idea counts only once it arrives."
         else:
             return super().explain(step)
         if dinner_of(old) or not dinner_of(new):
@@ -140,6 +140,9 @@ class _Numbers(Chat):
     def message(self, message: Any) -> Label:
         label = super().message(message.content)
         return Label(f"#{message.number} {label.text}", label.tone)
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return super().is_redundant(target, message.content)
 
     def explain(self, step: Happening) -> str:
         phone: Any = step.after.nodes[step.name]
@@ -189,8 +192,8 @@ class _Votes(Chat):
         if not old.held:
             return f"It’s the only idea that {friend} has seen, so she texts “I’m in”."
         if step.subject.sender == "bob":
-            return f"Pizza wins the tie, so {friend} changes her mind and texts “I’m in”."
-        return f"Pizza wins the tie, so {friend} doesn’t vote for sushi."
+            return f"Pizza beats sushi, so {friend} changes her mind and texts “I’m in”."
+        return f"Pizza beats sushi, so {friend} doesn’t vote for sushi."
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
@@ -212,22 +215,19 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "everyone has acknowledged": (
         Change(
             title="Wait for a receipt",
-            symbol="check",
-            rule=(
-                "Each “Got it” is a receipt for one idea. Bob and Cat each hold theirs back until their own idea has a "
-                "receipt."
-            ),
+            symbol="ticket",
+            rule="Bob doesn’t send “Got it” until a friend has acknowledged “Pizza”. Cat does the same for “Sushi”.",
             hint="One friend has acknowledged “Pizza”. What does that tell Bob about the other friend?",
             why=(
                 "“Pizza” had reached one friend, but Bob’s “Got it” overtook it on the way to the other. A receipt "
-                "that mentions an idea doesn’t deliver it, so links must deliver in order."
+                "from one friend says nothing about what the other has received."
             ),
             display=_Receipts(),
             arguments={"nodes": group(_ReceiptMember, RACE)},
         ),
         Change(
             title="Number the texts",
-            symbol="ticket",
+            symbol="page",
             rule="Each phone numbers its own texts, and reads each friend’s texts in that order.",
             why=(
                 "Sequence numbers make each link a FIFO channel, so Bob’s “Got it” can’t count before his “Pizza”. The "
@@ -255,8 +255,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Let the majority decide",
             symbol="person",
             rule=(
-                "Friends text “I’m in” for the best idea so far. Voter plus author is a majority, so anyone who gets "
-                "that text leaves for dinner."
+                "Friends text “I’m in” for the best idea they’ve received. With its author, that’s two votes of three, "
+                "so whoever gets “I’m in” goes there."
             ),
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(

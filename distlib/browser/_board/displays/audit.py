@@ -124,8 +124,6 @@ class Audit(Story):
         node: Any = step.after.nodes[step.name]
         answers = given_answers(step.after)
         answer = answers.get(step.name)
-        if self.harm(step.before):
-            return f"The payment is complete: the banks hold $90 + $110, but the audit says ${_counted(step.after)}."
         if _new_answer(step) and sum(answers.values()) != _TOTAL and len(answers) == len(_OWNERS):
             other = next(bank for bank in _OWNERS if bank != step.name)
             action = "commits and answers" if isinstance(step.subject, snapshots.CommitAt) else "answers"
@@ -165,9 +163,7 @@ class Audit(Story):
         answers = given_answers(world)
         early = [_OWNERS[bank] for bank, answer in answers.items() if answer == _OPENING]
         late = [_OWNERS[bank] for bank, answer in answers.items() if answer != _OPENING]
-        if self.harm(world) and any(bank.prepared for bank in world.of(snapshots.Shard)):
-            return Stake("The audit is wrong. The last “Commit” will show the real balances.", "bad", figures, coins)
-        if self.harm(world):
+        if not snapshots.consistent_snapshot(world):
             return Stake(f"{early[0]} was counted before the payment, {late[0]} after it.", "bad", figures, coins)
         if early and late:
             return Stake("The answers don’t total $200. Now deliver both to the auditor.", "wait", figures, coins)
@@ -185,10 +181,6 @@ class Audit(Story):
             return ""
         gap = _TOTAL - _counted(world)
         return f"${gap} vanished" if gap > 0 else f"${-gap} out of thin air"
-
-    def brings_bad_news(self, target: str, message: Any) -> bool:
-        """Return whether this is a “Commit”, after which the real balances add up, unlike the auditor's."""
-        return isinstance(message, snapshots.CommitAt)
 
 
 def _counted(world: World) -> int:

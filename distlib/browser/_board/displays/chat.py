@@ -2,18 +2,41 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import Any, ClassVar
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, ClassVar, Self
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
+from distlib.consistency.broadcast import ordering
 from distlib.consistency.broadcast.protocol import Post
-from distlib.node import World
+from distlib.node import Send, Step, World
 
 DISHES = {"bob": "Pizza", "cat": "Sushi"}
 """What each friend suggests."""
 _PIZZA = "Post(sender bob, text X, vector {ann: 0, bob: 1, cat: 0}, past {}, time 1)"
 _SUSHI = "Post(sender cat, text Y, vector {ann: 0, bob: 0, cat: 1}, past {}, time 1)"
+
+
+@dataclass(frozen=True)
+class Ack(ordering.Ack):
+    """An acknowledgement with a ghost field. It prints as the original does, because links hash that text."""
+
+    author: str = field(repr=False)  # of the acknowledged post
+
+    def __str__(self) -> str:
+        return str(ordering.Ack(self.time))
+
+
+class _Phone(ordering.LamportMember):
+    """A member whose acknowledgements record which post they answer. Only the display reads that record."""
+
+    def on_message(self, source: str, message: Post | ordering.Ack) -> Step[Self]:
+        node, effects = super().on_message(source, message)
+        return node, tuple(
+            replace(effect, message=Ack(node.clock, source)) if isinstance(effect, Send) else effect
+            for effect in effects
+        )
 
 
 def _leaves_for(step: Happening) -> str:
@@ -42,25 +65,24 @@ class Chat(Story):
 
     title = "Everyone has acknowledged"
     story = (
-        "Ann, Bob and Cat are choosing dinner. Bob texts “Pizza”, Cat texts “Sushi”, and phones answer “Got it”. The "
-        "earliest idea wins, and Bob beats Cat in a tie. Each friend leaves for dinner after hearing "
-        "anything at all from both of the others."
+        "Bob texts “Pizza”, Cat texts “Sushi”, and phones reply “Got it”. The friends have agreed that pizza beats "
+        "sushi. After any text from each of the other two, a friend leaves for the best idea received."
     )
     goal = "Send the friends to different restaurants."
-    normal = "When texts arrive in the order in which they were sent, all three friends go for pizza."
+    normal = "Everyone gets “Pizza” before leaving, so all three friends meet at the pizzeria."
     normal_moves = (
         f"deliver bob>ann {_PIZZA}",
-        f"deliver bob>cat {_PIZZA}",
-        f"deliver cat>ann {_SUSHI}",
-        f"deliver cat>bob {_SUSHI}",
         "deliver ann>bob Ack(time 2)",
         "deliver ann>cat Ack(time 2)",
+        f"deliver cat>ann {_SUSHI}",
+        f"deliver bob>cat {_PIZZA}",
+        f"deliver cat>bob {_SUSHI}",
     )
     experiments = (
         Experiment(
             "Photo finish",
             "Get Ann to see “Sushi” first, and still leave for pizza.",
-            "Both were sent at 6:01. Bob wins the tie, whichever arrives first.",
+            "Pizza beats sushi even if it arrives second, as long as Ann is still at home.",
             _pizza_comes_from_behind,
         ),
         Experiment(
@@ -78,12 +100,18 @@ class Chat(Story):
     )
     hint = "Can Ann hear from Bob without hearing about pizza?"
     why = (
-        "Bob’s “Got it” overtook his “Pizza”, so it looked as if he had suggested nothing. Sorting by timestamp, "
-        "breaking ties by name and waiting to hear from everyone is Lamport’s total-order broadcast. It works only "
-        "if each sender’s messages arrive in order."
+        "Bob’s “Got it” overtook his “Pizza”, so it looked as if he had suggested nothing. The friends were "
+        "running Lamport’s total-order broadcast: rank the ideas by timestamp and sender, and wait to hear from "
+        "everyone."
     )
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "cat": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "phone")
+
+    def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
+        return {
+            name: _Phone(node.name, node.others, node.script) if type(node) is ordering.LamportMember else node
+            for name, node in nodes.items()
+        }
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -92,32 +120,41 @@ class Chat(Story):
         missing = _awaited(node)
         if not missing:
             return Label("no suggestion yet", "wait")
-        return Label(f"waiting for {missing[0] if len(missing) == 1 else 'both'}", "wait")
+        if len(missing) == 1:
+            return Label(f"waiting for {missing[0]}", "wait")
+        return Label(f"waiting for {missing[0]}, {missing[1]}", "wait")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
-        """Return a box for each friend, in that friend's colour, with what this phone has heard from them."""
+        """Return what this phone has heard from each of the others, and then where its owner would go."""
         node: Any = world.nodes[name]
+        shades = {friend: shade for shade, friend in enumerate(world.nodes)}
         boxes = []
-        for shade, friend in enumerate(world.nodes):
-            tag = "my idea" if friend == name else f"from {friend.title()}"
+        for friend in node.others:
+            tag, shade = f"from {friend.title()}", shades[friend]
             if friend == "bob" and dinner_of(node) == "Sushi" and has_seen(node, friend):
                 boxes.append(Entry("Pizza", "too late", shade, is_firm=False))
             elif has_seen(node, friend):
                 boxes.append(Entry(DISHES[friend], tag, shade))
             elif friend in node.heard:
                 boxes.append(Entry("Got it", tag, shade))
-            elif friend != name:
+            else:
                 boxes.append(Entry("?", tag, shade, is_firm=False))
+        if ideas := (*node.delivered, *node.held):
+            author = ideas[0].sender
+            boxes.append(Entry(DISHES[author], "my pick", shades[author], is_firm=bool(node.delivered)))
         return boxes
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
 
     def message(self, message: Any) -> Label:
-        sent = f"sent 6:0{message.time}"  # the Lamport timestamp
         if isinstance(message, Post):
-            return Label(DISHES[message.sender], "wait", sent)
-        return Label("Got it", detail=sent)
+            return Label(DISHES[message.sender], "wait")
+        return Label(f"Got it: {DISHES[message.author]}" if isinstance(message, Ack) else "Got it")
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Hide Ann's second acknowledgement, the only message later than time 2. Her first has the same effect."""
+        return isinstance(message, ordering.Ack) and message.time > 2
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
@@ -129,8 +166,8 @@ class Chat(Story):
             return f"{friend} has heard from both friends, but “Pizza” hasn’t arrived. Off to the sushi bar!"
         if dinner_of(new):
             if has_seen(new, "cat"):
-                return f"Both ideas were sent at 6:01, and Bob wins ties, so {friend} leaves for pizza."
-            return f"{friend} has heard from both friends but knows only about pizza. Off to the pizzeria!"
+                return f"{friend} has heard from both friends, and pizza beats sushi. Off to the pizzeria!"
+            return f"{friend} has heard from both friends but has only one idea to pick from. Off to the pizzeria!"
         if not _awaited(new):
             return f"{friend} has heard from both friends, and will go with the first suggestion that arrives."
         waiting = f"{friend} is still waiting for {_awaited(new)[0]}."
