@@ -242,7 +242,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Postdate the payment",
             symbol="timer",
             rule=(
-                "If a bank has already answered the auditor, it has the app stamp the payment “after audit”. The "
+                "A bank that has already answered the auditor asks the app to stamp the payment “after audit”. The "
                 "auditor isn’t told."
             ),
             so_far="Bob’s bank is ready, but Alice’s bank hasn’t heard of the payment and has told the auditor $100.",

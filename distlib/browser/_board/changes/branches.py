@@ -32,7 +32,7 @@ class _Reordered(Branches):
         if excess > 0:
             if self.is_fooled(world):
                 return "Leeds and York both counted the same $10."
-            return "The $10 will count twice! Now close all the books."
+            return "The $10 will be counted twice! Close all the books."
         if excess == 0 or york.recorded is None or self.is_open("b", world):
             return ""
         if self.is_fooled(world):
@@ -45,7 +45,7 @@ class _Reordered(Branches):
             case snapshot.Money() if is_mistaken and self.mistake(step.before):
                 return "Too late! York’s books are closed, so the $10 is in nobody’s count."
             case snapshot.Money() if is_mistaken:
-                return "The $10 overtook “Count now”! Leeds has counted it, and York will count it too."
+                return "The $10 overtook “Count now”! Leeds has counted it, and it ends up in York’s count too."
             case snapshot.Marker() if is_mistaken and not self.mistake(step.before):
                 return "“Count now” overtook the $10! York closes its books without the money."
         return super().explain(step)

@@ -255,8 +255,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Let the majority decide",
             symbol="person",
             rule=(
-                "Friends text “I’m in” for the best idea they’ve received. With its author, that’s two votes of three, "
-                "so whoever gets “I’m in” goes there."
+                "Friends text “I’m in” for the best idea they’ve received. Counting its author, that’s a majority, "
+                "so anyone who gets an “I’m in” heads out."
             ),
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(

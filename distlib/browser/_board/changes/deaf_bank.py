@@ -123,8 +123,8 @@ _DEAF_BANK = (
         so_far="The coordinator has a yes from Bob’s bank. The “Prepare” for Alice’s bank is still in flight.",
         hint="Suppose Alice’s bank tells Bob’s bank “Abort”. What stops it from voting yes afterwards?",
         why=(
-            "Bob’s bank cancelled on the word of Alice’s bank, which kept no record and then voted yes. A bank may "
-            "ignore an “Abort” that it hears, but never one that it has sent."
+            "Bob’s bank cancelled on the word of Alice’s bank, which kept no record and then voted yes. Before it "
+            "votes, a bank may ignore an “Abort” that it receives, but it must stand by one that it sends."
         ),
         display=_Offhand(),
         arguments={**voting(tpc.Coordinator, _OffhandBank, counted=["p2"]), "crashes": 0, "timers": {"p1": 0}},

@@ -156,7 +156,7 @@ class _Unfrozen(Essay):
     def outlook(self, world: World) -> tuple[str, str]:
         files = [message for *_, message in world.in_flight if isinstance(message, sharding.Take)]
         if disks_with_essay(world) == ("s1",) and not all(file.text for file in files):
-            return "The file left blank, and the essay stayed behind.", "wait"
+            return "The file was sent blank, without the essay.", "wait"
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:

@@ -258,8 +258,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "ties are possible."
             ),
             why=(
-                "Any two majorities now share two voters, so one liar can’t split them. Mal can still force "
-                "a tie and stall the vote, which is why real protocols add more rounds."
+                "Any two majorities now share at least two voters, so they always share an honest one. Mal can still "
+                "force a tie and stall the vote, which is why real protocols add more rounds."
             ),
             so_far="Ann and Bob have voted for themselves, and each is asking Cat for a vote.",
             display=_FourVoters(),

@@ -262,7 +262,7 @@ _SABOTAGE = (
         so_far="Ann has the lease and the database has answered her query, while Bob has been told to wait.",
         why=(
             "Every lease still expires, so Bob can always get a turn and fetch the score himself. Filling the cache "
-            "only protects the database, which now gets a query from every fan."
+            "served only to protect the database, which now gets a query from every fan."
         ),
         display=_Unfilled(),
         arguments=with_fans(Lease(), _SelfishReader, _SelfishStubbornReader),
@@ -288,12 +288,12 @@ _SABOTAGE = (
     Change(
         title="Trust a sign of life",
         symbol="timer",
-        rule="A second request shows that the lease holder is still there, so the cache lifts the time limit.",
+        rule="If the lease holder asks again, the cache takes that as a sign of life and lifts the time limit.",
         so_far=BOTH_HAVE_ASKED,
         hint="Ann asks only once. Could “Resend” make the cache hear her twice?",
         why=(
-            "The cache mistook a duplicate of Ann’s request for a sign of life, or heartbeat, so her lease never "
-            "expires. A heartbeat may extend a lease, but must never make it permanent."
+            "The cache mistook a duplicate of Ann’s request for a heartbeat, a sign that she was still there. "
+            "A heartbeat may extend a lease, but must never make it permanent."
         ),
         display=_Trusting(),
         arguments=_with_duplicates(_TrustingLease()),
@@ -306,7 +306,7 @@ _SABOTAGE = (
         hint="Any fan who isn’t banned can fill the cache for both. What if every query is just a little too slow?",
         why=(
             "Neither fan did anything wrong: you merely delayed their messages. A timeout can’t tell a slow "
-            "client from a dead one, so it must leave the client a way to try again."
+            "client from a dead one, so a client that misses a deadline must be allowed to retry."
         ),
         display=_Banning(),
         arguments=_with_bans(),

@@ -189,7 +189,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "The box office saves the latest “Is the seat free?” on disk. After a crash, it answers that question "
                 "again."
             ),
-            hint="Answering Bob again would renew the promise. Must his question be the latest?",
+            hint="Answering Bob again would renew the promise. But is his question always the last to arrive?",
             why=(
                 "Ann’s question arrived after Bob’s and replaced it on disk, so the restart didn’t bring back the "
                 "promise. The network decides which message is the latest."
@@ -202,8 +202,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="disk",
             rule="The box office saves each answer, promise and all, before sending it. It never saves a question.",
             why=(
-                "Any promise an app has received is already on disk, so no crash can take it back. Real servers "
-                "that must agree follow the same rule, in a protocol called Paxos: save, then send."
+                "Any promise an app has received is already on disk, so no crash can take it back. Paxos, which "
+                "real servers use to reach agreement, has the same rule: save, then send."
             ),
             display=_SavingSeat(),
             arguments={"nodes": synod(acceptors=1)},
@@ -229,10 +229,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
             hint="Bob always tells the truth. What does he know, and when does he learn it?",
             why=(
-                "Bob truthfully said “Nothing yet”, because his promise was still in flight. A message can outlive "
-                "its sender’s crash, and asking around won’t find it."
+                "Bob truthfully said “Nothing yet”, because the promise to him was still in flight. A message can "
+                "arrive after its sender has crashed, and asking around won’t find it."
             ),
-            so_far="The box office sent “Seat is free” to Ann, then Bob, and crashed. Now it is asking both apps.",
+            so_far="The box office sent “Seat is free” to Ann and Bob, and then crashed. Now it is asking both apps.",
             display=_AskingSeat(),
             arguments=_just_restarted(),
         ),

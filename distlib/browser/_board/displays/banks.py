@@ -174,7 +174,7 @@ class Banks(Display):
         third = ("Total", f"${alice + bob}")
         if harm := self.harm(world):
             note, tone = self._verdict(world) or harm, "bad"
-            third = ("Bob is short of", f"${PAYMENT}") if alice == bob == OPENING else third
+            third = ("Bob is short by", f"${PAYMENT}") if alice == bob == OPENING else third
         else:
             warning = self.warning(world)
             note, tone = (warning, "wait") if warning else ("Every dollar is there.", "good")

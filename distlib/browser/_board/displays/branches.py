@@ -59,7 +59,7 @@ def adds_up(world: World) -> bool:
 
 
 def _delivers_payment(step: Happening, *, is_counted: bool) -> bool:
-    """Return whether a step delivers money from a branch whose count includes it, or else left it out."""
+    """Return whether a step delivers money that its sender's count included (if `is_counted`) or left out."""
     if not isinstance(step.subject, snapshot.Money) or step.source in uncounted(step.before):
         return False
     return has_counted_payment(step.before.nodes[str(step.source)]) == is_counted
@@ -85,7 +85,7 @@ class Branches(Story):
     experiments = (
         Experiment(
             "Hide and seek",
-            "Sneak money out of a branch before it counts, and deliver it afterwards.",
+            "Make a branch pay and then count its till. Only then deliver the money.",
             "The money was ahead of “Count now”, so it arrived in time to be counted.",
             lambda step: _delivers_payment(step, is_counted=False),
         ),
@@ -98,15 +98,15 @@ class Branches(Story):
         Experiment(
             "The $30 heist",
             "Get all three branches to count, and to find only $270 between them.",
-            "You have the $30, but the “Count now” that you need is stuck behind it.",
+            "You’ve hidden $30, but the “Count now” that closes the books is stuck behind it.",
             lambda step: _are_both_payments_hidden(step.after) and not _are_both_payments_hidden(step.before),
         ),
     )
     hint = "To hide the $10, you must close York’s books before it arrives. Which envelope closes them?"
     why = (
-        "Mail arrives in order. Money sent before a count is ahead of “Count now”, so the receiver counts it. "
-        "Money sent afterwards is behind, so only the sender does. This is the Chandy–Lamport snapshot, "
-        "and “Count now” is its marker."
+        "Mail arrives in order. Money sent before a branch counts travels ahead of its “Count now”, so the receiver "
+        "counts it. Money sent later travels behind, so only the sender counts it. This is the Chandy–Lamport "
+        "snapshot, and “Count now” is its marker."
     )
     triumph = "Every dollar counted once"
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
@@ -242,7 +242,7 @@ class Branches(Story):
         return f"{self.name(name)}’s books are still open for {self.name(_PAYERS[name])}."
 
     def mistake(self, world: World) -> str:
-        """Describe a payment that has been missed for good or counted twice, which takes a sabotaged protocol."""
+        """Describe a payment that has been missed for good or counted twice. Only a sabotaged protocol does that."""
         return ""
 
     def harm(self, world: World) -> str:

@@ -66,7 +66,7 @@ class Chat(Story):
     title = "Everyone has acknowledged"
     story = (
         "Bob texts “Pizza”, Cat texts “Sushi”, and phones reply “Got it”. The friends have agreed that pizza beats "
-        "sushi. After any text from each of the other two, a friend leaves for the best idea received."
+        "sushi. Each friend waits for any text from both of the others, then heads out for the best idea so far."
     )
     goal = "Send the friends to different restaurants."
     normal = "Everyone gets “Pizza” before leaving, so all three friends meet at the pizzeria."
@@ -101,8 +101,8 @@ class Chat(Story):
     hint = "Can Ann hear from Bob without hearing about pizza?"
     why = (
         "Bob’s “Got it” overtook his “Pizza”, so it looked as if he had suggested nothing. The friends were "
-        "running Lamport’s total-order broadcast: rank the ideas by timestamp and sender, and wait to hear from "
-        "everyone."
+        "running Lamport’s total-order broadcast, which ranks ideas by timestamp and sender. It works only if each "
+        "sender’s texts arrive in order."
     )
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "cat": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "phone")
@@ -153,7 +153,7 @@ class Chat(Story):
         return Label(f"Got it: {DISHES[message.author]}" if isinstance(message, Ack) else "Got it")
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide Ann's second acknowledgement, the only message later than time 2. Her first has the same effect."""
+        """Hide Ann's second acknowledgement, the only one with a timestamp above 2. Her first does the same job."""
         return isinstance(message, ordering.Ack) and message.time > 2
 
     def explain(self, step: Happening) -> str:

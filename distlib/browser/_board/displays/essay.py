@@ -191,7 +191,7 @@ class Essay(Story):
         if holders == ("s1",) and was_sent(world, sharding.Give):
             return "The only copy is on a server that must give it up.", "wait"
         if holders == ("s2",) and _old_copy_state(world) == sharding.NONE:
-            return "The old disk is wiped, but the new one has it.", "good"
+            return "The essay now lives only on the new disk.", "good"
         return "Two disks have the essay, for now." if holders[1:] else "The essay is safe on one disk.", "good"
 
     def is_last_copy(self, message: Any) -> bool:
@@ -207,7 +207,7 @@ class _FullMove(Essay):
     """A game in which the laptop and the directory each have a button until their work is done."""
 
     def figure(self, name: str, world: World) -> str:
-        """Fill the row that a button leaves, so that its card doesn't collapse."""
+        """Fill the row left empty when a button disappears, so that the card doesn't collapse."""
         node: Any = world.nodes[name]
         is_done = (name == "client" and node.found is not None) or (name == "directory" and node.moved)
         return "Done" if is_done else ""
@@ -232,8 +232,8 @@ class _EagerMove(_FullMove):
         ),
         Experiment(
             "Old news",
-            "Have the essay reach the new server before Ann hears from the old one.",
-            "The sender’s disk is empty by now. A reply tells you only what used to be true.",
+            "Get the essay to the new server before Ann hears from the old one.",
+            "The old disk is empty by now. A reply tells you only what used to be true.",
             _is_old_news,
         ),
     )
@@ -262,7 +262,7 @@ class _SlowMove(_FullMove):
         ),
         Experiment(
             "The runaround",
-            "Once Ann’s laptop has switched to the new server, send it back.",
+            "Make Ann’s laptop switch to the new server, then back to the old one.",
             "One stale address, and Ann is knocking at the wrong door. You can do this all day.",
             _is_misdirected,
         ),
@@ -280,9 +280,9 @@ class _SlowMove(_FullMove):
             case sharding.Write() if _is_save_at_old_server(step, sharding.STOPPED):
                 return "Its copy froze when the file left, so it promises Ann nothing."
             case sharding.Take() if _brings_blank_file(step) and disks_with_essay(step.before):
-                return "It is about to overwrite the essay when it notices that it has had this file before. So close!"
+                return "It is about to overwrite the essay, but notices that this file is a duplicate. So close!"
             case sharding.Drop() if disks_with_essay(step.before)[1:] and not step.is_ignored:
-                return "There goes the essay! But that order was sent only once the new server had its own copy."
+                return "There goes the essay! But that order was sent only after the new server had its own copy."
         return super().explain(step)
 
     def outlook(self, world: World) -> tuple[str, str]:
@@ -293,13 +293,13 @@ class _SlowMove(_FullMove):
         if holders == ("s1",) and not was_sent(world, sharding.Give):
             return "The essay is saved, but the move is still to come.", "wait"
         if holders == ("s1",) and state == sharding.STOPPED:
-            return "Even if the file is lost, the old disk has it. For now.", "wait"
+            return "The old disk still has a copy, for now.", "wait"
         if holders[1:]:
             return "Two disks have it, but one is due to be wiped.", "wait"
         if was_blank and not holders and world.saved["s2"]:
             return "The file has arrived, but the essay hasn’t.", "wait"
         if was_blank and not holders:
-            return "The file was sent without the essay. Can you strand it?", "wait"
+            return "The file was sent blank. Can you strand the essay?", "wait"
         if was_blank and client.found is None:
             return "The essay is on one disk. Could you overwrite it?", "wait"
         return super().outlook(world)

@@ -66,13 +66,13 @@ class Liar(Story):
         Experiment(
             "Flip-flop",
             "Get one server to count two different votes from Mal.",
-            "Back the loser first, and the polls stay open for Mal’s second vote.",
+            "Mal’s first vote made it a tie, so the polls stayed open for his second.",
             _counts_mal_twice,
         ),
         Experiment(
             "Cliffhanger",
             "Get Mal’s vote counted by both servers while neither of them pays.",
-            "Each server has heard Mal vote for its rival, and knows only what it is told.",
+            "Each server heard Mal back the other side, so each is waiting for a tiebreaker.",
             _keeps_both_waiting,
         ),
     )

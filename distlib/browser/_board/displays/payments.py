@@ -23,8 +23,8 @@ from distlib.runtimes.trace import Kind
 
 _SETTING = "Alice is paying Bob $40. Both banks vote, and a coordinator tells them to commit (pay) or abort (cancel). "
 _SETTING_WITH_AMOUNT = (
-    "Alice is paying Bob $40. A coordinator sends each bank the amount, collects votes, and then says only commit "
-    "(pay) or abort (cancel). "
+    "Alice is paying Bob $40. A coordinator sends each bank the amount, collects votes, and then sends a one-word "
+    "decision: commit (pay) or abort (cancel). "
 )
 
 
@@ -93,7 +93,7 @@ class Payment(Banks):
         if step.name == "customer" and step.kind is Kind.START:
             return "It sends its request again."
         if step.name == "customer":
-            return "Its request has already left, so that won’t stop anything." if step.kind is Kind.CRASH else ""
+            return "Its request has already left, so a crash won’t stop it." if step.kind is Kind.CRASH else ""
         if twist := self.twist(step, *_change(step)):
             return twist
         if isinstance(step.subject, tpc.Begin) and not step.is_ignored and step.kind is Kind.DELIVER:
@@ -139,7 +139,7 @@ class _OneYes(Payment):
         Experiment(
             "Beginner’s luck",
             "Get the coordinator to commit on a single yes, and get away with it.",
-            "It didn’t wait for the second yes, but both banks happened to have promised.",
+            "The coordinator didn’t wait, but luckily the other bank had voted yes too.",
             lambda step: (
                 isinstance(step.subject, tpc.Vote)
                 and state_of("coordinator", step.after) == tpc.COMMITTED
@@ -236,8 +236,8 @@ class DeafPayment(Payment):
 
     title = "A deaf bank"
     story = _SETTING + (
-        "If one bank cancels while the other goes ahead, the money won’t add up. "
-        "A bank that gets “Abort” before it is asked to vote ignores it, and later votes yes anyway."
+        "The money won’t add up if one bank cancels while the other goes ahead. "
+        "If “Abort” arrives before a bank is asked to vote, the bank ignores it and later votes yes anyway."
     )
     experiments = (
         Experiment(
@@ -260,7 +260,7 @@ class DeafPayment(Payment):
         Experiment(
             "Frozen assets",
             "Keep Alice’s $40 on hold for an aborted payment, with nobody left to ask.",
-            "Alice can’t spend her $40, and the only machine that knows better is down.",
+            "Alice can’t spend her $40, and the only machine that knows the outcome is down.",
             lambda step: _is_frozen(step.after),
         ),
     )
@@ -288,7 +288,7 @@ class DeafPayment(Payment):
             case Kind.DELIVER, tpc.Vote(answer="yes"):
                 return "The yes is too late, because it stopped counting votes when it aborted."
             case Kind.DELIVER, tpc.Ask():
-                return "It reads “abort” from its disk and repeats it. A bank that has voted yes does listen."
+                return "It reads “abort” from its disk and repeats it. A bank that has voted yes won’t ignore it."
             case Kind.DELIVER, tpc.Begin():
                 return "A fresh vote would suit you nicely, but it finds “abort” on its disk and won’t call one."
             case Kind.CRASH, _:
@@ -381,7 +381,7 @@ class _AgreeingBanks(Payment):
         Experiment(
             "Peer pressure",
             "Get one waiting bank to talk the other into cancelling.",
-            "It broke its promise on the word of a bank that knew no more than it did.",
+            "One bank broke its promise on the word of another that knew no more than it did.",
             lambda step: isinstance(step.subject, tpc.Ask) and _change(step) == (tpc.IN_DOUBT, tpc.ABORTED),
         ),
         Experiment(
@@ -442,7 +442,7 @@ class _ShortLog(Payment):
     hint = "A commit needs two yes votes, yet one bank must abort. Could it vote yes first and hear “Abort” later?"
     why = (
         "The coordinator aborted, crashed and forgot. A duplicate of Alice’s request then looked new and started a "
-        "second vote, in which an old yes still counted, so the coordinator committed as well."
+        "second vote, in which an old yes still counted, so this time the coordinator committed."
     )
 
     def pauses(self, step: Happening) -> bool:

@@ -40,8 +40,8 @@ class Photo(Story):
     title = "Back from the dead"
     story = (
         "Ann is about to take a photo that she’ll regret. “Sync” sends what one device has to the other. Deleting the "
-        "photo leaves a note in its place, called a tombstone. A tombstone keeps a deleted photo out, but the phone’s "
-        "next “Sync” drops it to save space."
+        "photo leaves a note in its place, called a tombstone. A tombstone keeps a deleted photo out, but is dropped "
+        "at the phone’s next “Sync” to save space."
     )
     goal = "Bring the deleted photo back to Ann’s phone."
     normal = "As long as the phone has its tombstone, the laptop’s old copy can’t get back in."

@@ -25,7 +25,7 @@ FANS = {"r1": "Ann", "r2": "Bob"}
 
 
 def _told(world: World, answer: type) -> list[str]:
-    """Return the fans to whom the cache has sent this kind of answer, which stays in flight since it can be resent."""
+    """Return the fans who have ever been sent this kind of answer. Messages stay in flight, so they can be resent."""
     return sorted({FANS[target] for _, target, message in world.in_flight if isinstance(message, answer)})
 
 
@@ -174,7 +174,7 @@ class Scores(Story):
         return _STATES[node.state]
 
     def figure(self, name: str, world: World) -> str:
-        """Return the score as a node knows it, or the database's load. A figure steadies the height of its card."""
+        """Return the score as a node knows it, or the database's load. Never empty, so the card keeps its height."""
         node: Any = world.nodes[name]
         if name in FANS:
             return {"served": "2–1", "gone": "Tea break"}.get(node.state, "?–?")
@@ -204,7 +204,7 @@ class Scores(Story):
             case site.Get() if node.pages:
                 return f"It has the score, so {fan} needn’t bother the database."
             case site.Get() if step.source == node.holder:
-                return f"It says “Wait” to every request while it is locked, even though the lock is {fan}’s."
+                return f"While it is locked, it says “Wait” to everyone, even to {fan}, who has the lock."
             case site.Get() if _has_ann_walked_off(step.before):
                 return "It tells Bob to wait for Ann, who is busy choosing a biscuit."
             case site.Get() if node.leases:
@@ -212,7 +212,7 @@ class Scores(Story):
             case site.Get() if _has_ann_walked_off(step.after):
                 return "It can’t tell that Ann has left, so it gives her the lock."
             case site.Get():
-                return f"It has no score, so it reserves the lock for {fan} and sends word."
+                return f"It has no score, so it reserves the lock for {fan} and sends “Lock granted”."
             case site.Miss() | site.Wait() | site.Hit() if node.state != "waiting":
                 return f"{fan} is no longer waiting, so the message goes unread."
             case site.Miss():
@@ -281,7 +281,7 @@ class Scores(Story):
         if _has_ann_walked_off(world):
             return "The lock is Ann’s, but she has left. What happens to Bob?"
         if self.holder(world) == "Ann" and ann.state == "served":
-            return "Ann has sent the score, which can always be resent."
+            return "Ann has sent the score. If it’s lost, it can be resent."
         if self.holder(world) == "Ann":
             return "Ann has the lock. Bob needs her."
         if ann.state == "gone":
@@ -314,7 +314,7 @@ class Locked(Scores):
         Experiment(
             "Wasted effort",
             "Make the database start a query when the cache already has the score.",
-            "A duplicate query goes straight to the database, and no lock can stop it.",
+            "A duplicate query goes straight to the database, so the cache’s lock can’t stop it.",
             lambda step: _starts_query(step) and _node("cache", step.before).pages,
         ),
     )
@@ -375,7 +375,7 @@ class Leased(Scores):
         Experiment(
             "Stampede!",
             "There is only one lock. Make the database work for both fans anyway.",
-            "Both fans thought they had the lock. A lease can expire, but its query runs on.",
+            "Both fans thought they had the lock. A lease expired, but the query kept running.",
             lambda step: _starts_query(step) and _is_stampede(step.after),
         ),
     )

@@ -65,7 +65,7 @@ class Seat(Story):
             _recalls_promise,
         ),
     )
-    hint = "Suppose that both apps have heard “Seat is free”. What keeps Ann’s booking out, and how long will it last?"
+    hint = "Suppose that both apps have heard “Seat is free”. What keeps Ann’s booking out, and for how long?"
     why = (
         "The crash erased the promise to Bob, so Ann could book. Bob had already heard “Seat is free”, so he booked "
         "too. His booking replaced hers and put the promise on disk, too late to keep her out."
@@ -133,7 +133,7 @@ class Seat(Story):
             return f"The app prints {ASKERS[app.ballot]}’s ticket, and there are no refunds."
         if step.name == "p":
             return "Ann can’t believe her luck, and sends her booking."
-        return "Bob sends his booking. He isn’t worried about Ann, because he has a promise."
+        return "Bob sends his booking. He isn’t worried about Ann, because the box office gave him its word."
 
     def stake(self, world: World) -> Stake:
         owners = _booked(world)
@@ -205,7 +205,7 @@ def _explain_booking(step: Happening) -> str:
     office: Any = step.before.nodes["a1"]
     value = step.subject.value
     if step.subject.ballot > office.accepted[0] and value != _VALUES[step.subject.ballot]:
-        return "The seat stays Ann’s. It decides to save her booking again, along with the promise to Bob."
+        return "It decides to save Ann’s booking again, along with the promise to Bob. The seat stays hers."
     if office.accepted[1] == value:
         return f"The seat is already {_OWNERS[value]}’s, and it stays that way."
     if step.source == "p" and _is_forgotten(step.before):

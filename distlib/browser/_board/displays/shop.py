@@ -45,12 +45,12 @@ class BikeShop(Story):
         Experiment(
             "Same again!",
             "Get the same order to the shop twice.",
-            "A duplicate carries the same number, which is how the shop can tell.",
+            "The duplicate has the same order number, so the shop recognizes it.",
             lambda step: isinstance(step.subject, outbox.Order) and step.before.saved["shop"],
         ),
         Experiment(
             "Mia who?",
-            "Have the warehouse wake up from a crash after Mia’s bike has left.",
+            "Crash and restart the warehouse after it has shipped Mia’s bike.",
             "A crash wipes a machine’s memory, but not its disk.",
             lambda step: step.kind is Kind.START and step.name == "warehouse" and step.before.saved["warehouse"],
         ),
@@ -64,8 +64,8 @@ class BikeShop(Story):
     hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
     why = (
         "The shop records the payment before it sends “Ship #1”, and the warehouse’s disk remembers what has shipped. "
-        "That is safety: nothing bad ever happens. Liveness means that something good eventually does, and this shop "
-        "lacks it, because a crash can leave Mia with no bike at all."
+        "That is safety: nothing bad ever happens. Liveness means that something good eventually happens, and this "
+        "shop can’t promise that, because a crash can leave Mia with no bike at all."
     )
     triumph = "No free bikes"
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}
@@ -169,7 +169,7 @@ class BikeShop(Story):
         """Say how the heist is going, and return a tone to match."""
         orders, parcels = outbox.saved(world)
         if not orders:
-            return "Can a bike leave before she pays?", "good"
+            return "Can a bike leave before Mia pays?", "good"
         if not _is_on_its_way(world):
             return "Mia paid, but nothing is coming.", "wait"
         if world.nodes["shop"] is None:

@@ -41,7 +41,7 @@ class Tickets(Story):
         Experiment(
             "Mine! No, mine!",
             "Make Ann and Bob both believe that they have the lock.",
-            "A lease expires without warning, so its holder is the last to know.",
+            "This lease expires without warning, so its holder is the last to know.",
             lambda step: _both_have_tokens(step.after) and not _both_have_tokens(step.before),
         ),
         Experiment(
@@ -235,7 +235,7 @@ def _explain_tally(step: Happening) -> str:
     if request.token == tally.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= tally.count:
-        return f"The token is valid, but {clerk} read the tally before the last write, and so erases that sale."
+        return f"The token is valid, but {clerk}’s count is stale, so this write erases the previous sale."
     if _has_expired(str(step.source), step.before):
         return f"{clerk}’s lease has expired, but the write gets in, because no higher token has written yet."
     return f"The token is good, so {clerk}’s sale is counted."
