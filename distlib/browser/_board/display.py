@@ -255,7 +255,7 @@ class Display:
         return ""
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Return whether the board can hide a message, because it does nothing that matters or that a button can't."""
+        """Return whether the board can hide a message, because it doesn't matter or a button has its effect."""
         return False
 
     def is_last_copy(self, message: Any) -> bool:

@@ -66,7 +66,7 @@ def _plays_on(board: Board, state: int) -> bool:
 
 
 def _harmed(board: Board, state: int) -> tuple[str, ...]:
-    """Return the invariants if a game that has played on shows harm, which may outlast their violation."""
+    """Return the invariants to report as broken if a state shows harm, even if they hold again by now."""
     return (*board.always,) if board.display.plays_on and board.display.harm(board._world(state)) else ()
 
 

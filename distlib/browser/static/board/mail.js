@@ -8,7 +8,7 @@
   const GAP = 10; // between two envelopes
   const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
   const MOST_ABREAST = 3;
-  const [FEW, MANY] = [2, 5]; // envelopes are flattened if there are more than many, until only a few are left
+  const [FEW, MANY] = [2, 5]; // envelopes are flattened above MANY, and stay flat until only FEW remain
   const TRAY = { rim: 5, label: 17, spout: 13 }; // around the envelopes, and then on the receiver's side
   const NARROW_PIXELS = 600; // as in board.css
 
@@ -70,7 +70,7 @@
       if (wire) for (const element of [wire, this.cardOf(message.to)]) element.classList.add("db-traced");
     }
 
-    /* Whether envelopes wait in trays, which takes flat envelopes and every card to border on the network. */
+    /* Whether envelopes wait in trays. They must be flat, and every card must border the network. */
     get hasTrays() {
       const rows = new Set(this.cast.ids.map((id) => this.cardOf(id).offsetTop));
       return this.isGame && this.network.matches(".db-narrow, .db-crowded") && rows.size <= 2;

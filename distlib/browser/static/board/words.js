@@ -116,7 +116,7 @@ dsBoard.WORDS = {
   showClue: "Show a clue",
   tryAgain: "Start over first.",
   anotherStar: "Earn all three medals for another star.",
-  starEitherWay: "For another star, win in {count} or earn all three medals.",
+  starEitherWay: "For another star, win in {count} steps or earn all three medals.",
   untried: "Hunt for medals",
 
   // Hints and verdicts
@@ -164,10 +164,10 @@ dsBoard.WORDS = {
 
   // The model checker's search
   checker: "Model checker",
-  originalHolds: "Original: no attack",
+  originalHolds: "Original: holds",
   originalBreaks: "Original: broken",
   statesChecked: "States checked: {count}",
-  searchLegend: "A sketch of the states, step by step. A red line is an attack.",
+  searchLegend: "A sketch of the search, step by step. A red line is an attack.",
   noAttack: "No attack exists",
   attackFound: "Attack found",
   checkerWaits: "The model checker is a program that tries every possible move. *Pick a card*, and it will attack your version.",
