@@ -8,9 +8,10 @@ from pathlib import Path
 from random import Random
 
 from distlib.browser._board import changes, cover, displays, games
-from distlib.browser._board.board import Board, _steps_in
+from distlib.browser._board.board import Board
 from distlib.browser._board.changes.change import scripted_frames
 from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.browser._board.precomputed import steps_in
 from distlib.browser._board.replays import REPLAYS
 from distlib.browser._board.scene import Json, translated
 from distlib.browser.translation import FIELD, Pattern
@@ -58,7 +59,7 @@ def _played(board: Board) -> Iterator[Json]:
         run = ""
         for _ in range(MOVES):
             yield (scene := board.scene(run))
-            if not (steps := [*_steps_in(scene)]):
+            if not (steps := [*steps_in(scene)]):
                 break
             run += random.choice(steps)
 

@@ -44,7 +44,7 @@ def every_scene(board: Board, most: int) -> list[Json] | None:
             scene = _opened(board, state, scene)
         steps = {step.letters: step for step in board._available(state, is_opening)} if scene["moves"] else {}
         scene["next"] = []
-        for step in (steps[letters] for letters in _steps_in(scene)):
+        for step in (steps[letters] for letters in steps_in(scene)):
             before = state if compares_states and not (is_opening and step in board._boots) else None
             broken = violated(before, step.state) or _harmed(board, step.state)
             following = step.state, broken, () if broken else lost[step.state]
@@ -106,7 +106,7 @@ def _lost_goals(board: Board, states: Sequence[int]) -> dict[int, tuple[str, ...
     return lost
 
 
-def _steps_in(scene: Json) -> Iterator[str]:
+def steps_in(scene: Json) -> Iterator[str]:
     """Yield the steps of a scene in the order in which its moves mention them."""
     for move in scene["moves"]:
         for outcome in move["outcomes"]:
