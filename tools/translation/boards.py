@@ -4,21 +4,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from functools import cache
 from pathlib import Path
-from random import Random
 
 from distlib.browser._board import changes, cover, displays, games
-from distlib.browser._board.board import Board
-from distlib.browser._board.changes.change import scripted_frames
-from distlib.browser._board.changes.puzzles import CHANGES
-from distlib.browser._board.precomputed import steps_in
 from distlib.browser._board.replays import REPLAYS
-from distlib.browser._board.scene import Json, translated
+from distlib.browser._board.scene import translated
 from distlib.browser.translation import FIELD, Pattern
 from tools.translation.segments import Finder, hints
 
-GAMES, MOVES = 12, 14
-"""How much of each puzzle is played. Visiting every scene would take half a minute."""
 _MOVE_KEY = re.compile(r"deliver \w+>|\w+\(sender ")
 """Matches the key of a scripted move, or the message that such a key names."""
 
@@ -28,6 +22,7 @@ def missing(known: Iterable[str], puzzles: Iterable[str]) -> list[str]:
     finder = Finder({text: text for text in known})
     needed: list[str] = []
 
+    @cache
     def note(text: str) -> None:
         for part in finder.missing(text):
             finder.add(part)
@@ -35,10 +30,8 @@ def missing(known: Iterable[str], puzzles: Iterable[str]) -> list[str]:
 
     translated([replay.script().film() for replay in REPLAYS.values()], note)
     for name in (*cover.DISPLAYS, *puzzles):
-        translated([*_played(games.board(name))], note)
-        for change in CHANGES.get(name, ()):
-            board = change.board(games.arguments(name))
-            translated([*_played(board), *scripted_frames(board, change.rematch)], note)
+        for level in games.levels(name):
+            translated(level, note)
     for text in _in_displays():  # An edited cell can reach states that no replay or puzzle does.
         pattern = Pattern(text, text)
         if any(text in other or pattern.parts(other) for other in finder.table):  # such as one sentence of a story
@@ -49,19 +42,6 @@ def missing(known: Iterable[str], puzzles: Iterable[str]) -> list[str]:
         else:
             note(text)
     return [*dict.fromkeys(needed)]
-
-
-def _played(board: Board) -> Iterator[Json]:
-    """Yield a board's description, and the scenes of a few random games."""
-    yield board.level()
-    random = Random(0)
-    for _ in range(GAMES):
-        run = ""
-        for _ in range(MOVES):
-            yield (scene := board.scene(run))
-            if not (steps := [*steps_in(scene)]):
-                break
-            run += random.choice(steps)
 
 
 def _in_displays() -> Iterator[str]:

@@ -122,7 +122,8 @@ class Chat(Story):
             return Label("no suggestion yet", "wait")
         if len(missing) == 1:
             return Label(f"waiting for {missing[0]}", "wait")
-        return Label(f"waiting for {missing[0]}, {missing[1]}", "wait")
+        first, second = missing
+        return Label(f"waiting for {first}, {second}", "wait")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         """Return what this phone has heard from each of the others, and then where its owner would go."""
