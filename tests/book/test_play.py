@@ -177,6 +177,18 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")  # since no win is shorter
 
 
+def test_the_same_attack_earns_the_same_stars_in_either_order_and_leaves_the_second_round_open(page):
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-bank-times-out]")
+    board.scroll_into_view_if_needed()
+    press(board, "deliver customer", "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
+    press(board, "deliver coordinator>p1", "timer p2")  # the model checker times out first, and so is a step sooner
+    expect(board.locator(".db-facts")).to_contain_text("Broken in 7 steps")
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")
+    press(board, "reset")
+    expect(board.get_by_role("button", name="Round 2")).to_be_visible()
+
+
 def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_in_flight_then_arrive(
     page: Page,
 ) -> None:
@@ -349,7 +361,7 @@ def test_only_a_move_that_counts_as_a_step_is_numbered_but_every_vote_is_in_the_
     press(board, "send liar>a Vote(value x", "deliver liar>a")
     expect(board.locator(".db-step")).to_have_text("Step 1")
     press(board, "send liar>a Vote(value y")
-    expect(board.locator(".db-step")).to_have_count(0)
+    expect(board.locator(".db-step")).to_have_text("Free move")
     press(board, "deliver liar>b Vote(value y", "replay")
     board.get_by_role("slider").press("End")
     expect(board.get_by_role("button", name="Back to the result")).to_be_visible()

@@ -56,7 +56,6 @@ book.levels = {};
     const list = Object.assign(document.createElement("div"), { className: "board-levels" });
     namesOf(place).forEach((name, number) => {
       const button = Object.assign(document.createElement("button"), { textContent: ["Rounds 1–2", "Rounds 3–4"][number] });
-      button.classList.toggle("is-solved", Boolean(book.store.get(SOLVED + name)));
       button.ariaCurrent = name === current;
       button.onclick = async () => {
         (await show(place, name))?.view.bringIntoView();
@@ -139,10 +138,7 @@ book.levels = {};
     if (target.closest(".puzzle") && detail.isSolved) book.store.set(SOLVED + target.closest("section").id, true);
     // The board has just given its explanation, so the page's own waits until the next visit.
     target.closest(".puzzle")?.closest("section").querySelector(":scope:not(.solved) > .why")?.setAttribute("hidden", "");
-    if (target.closest(".cover")) {
-      book.store.set(SOLVED + target.dataset.shown, true);
-      target.querySelector(".board-levels [aria-current=true]")?.classList.add("is-solved");
-    }
+    if (target.closest(".cover")) book.store.set(SOLVED + target.dataset.shown, true);
     mark();
   });
   document.addEventListener("boardticked", ({ target, detail }) => {

@@ -112,7 +112,7 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Ask the other bank",
         symbol="bank",
-        rule="A bank that times out asks for news, and cancels if the other bank hasn’t voted yet.",
+        rule="A bank that times out asks for news. If the other bank hasn’t voted yet, they both cancel.",
         so_far="Alice’s bank has voted yes. Its vote is still in flight, and so is the “Prepare” for Bob’s bank.",
         why=(
             "A bank that hasn’t voted cancels when asked, so a commit becomes impossible. If both have voted, "

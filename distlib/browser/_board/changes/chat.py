@@ -255,8 +255,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Let the majority decide",
             symbol="person",
             rule=(
-                "Friends text “I’m in” for the best idea they’ve received. Counting its author, that’s a majority, "
-                "so anyone who gets an “I’m in” heads out."
+                "A friend who likes an idea texts “I’m in”. That makes two friends out of three, so anyone who "
+                "gets that text leaves straight away."
             ),
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(

@@ -180,6 +180,11 @@ class _Unfrozen(Essay):
 class _Overwriting(Essay):
     cause = "A duplicate of the blank file has overwritten the essay."
 
+    def outlook(self, world: World) -> tuple[str, str]:
+        if disks_with_essay(world):
+            return "The essay is on one disk. Could you overwrite it?", "wait"
+        return super().outlook(world)
+
     def explain(self, step: Happening) -> str:
         if not isinstance(step.subject, sharding.Take) or not step.before.saved["s2"]:
             return super().explain(step)

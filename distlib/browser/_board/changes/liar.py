@@ -243,8 +243,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="The servers tell each other what Mal last said. His vote counts only if the two stories match.",
             hint="Mal must tell both servers the same story. Must he stick to it?",
             why=(
-                "Mal’s stories matched for Ann and also for Bob, because each server vouched for whatever he said "
-                "last. Checking up on a liar takes at least four voters."
+                "Mal told both servers one story until one of them paid, and then told them both the opposite. "
+                "Checking up on a liar takes at least four voters."
             ),
             so_far="Ann and Bob have voted for themselves, and Mal has yet to speak.",
             display=_Comparing(),
@@ -285,7 +285,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="Mal’s vote matters only in a close race. Who decides which request Cat and Dan see first?",
             why=(
                 "You split the honest voters 2–2, so the two majorities shared only Mal. What counts is the overlap, "
-                "not the size of the crowd: five voters would need four votes."
+                "not the size of the crowd: with five voters, a winner would need four votes."
             ),
             so_far="Ann and Bob have voted for themselves, and each is asking Cat and Dan for a vote.",
             display=_FiveVoters(),

@@ -172,7 +172,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Keep the list in memory",
             symbol="memory",
-            rule="The warehouse remembers shipped orders in memory. Its disk records only how many bikes it has shipped.",
+            rule="The warehouse remembers shipped orders in memory. Its disk only counts the bikes it has shipped.",
             hint="What would make the warehouse forget order #1? And can “Ship #1” arrive again after that?",
             why=(
                 "The crash erased the warehouse’s list, so it took a duplicate of “Ship #1” for a new order and "

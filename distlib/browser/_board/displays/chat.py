@@ -66,7 +66,7 @@ class Chat(Story):
     title = "Everyone has acknowledged"
     story = (
         "Bob texts “Pizza”, Cat texts “Sushi”, and phones reply “Got it”. The friends have agreed that pizza beats "
-        "sushi. Each friend waits for any text from both of the others, then heads out for the best idea so far."
+        "sushi. Friends leave once they’ve heard from both others, even if all they heard was “Got it”."
     )
     goal = "Send the friends to different restaurants."
     normal = "Everyone gets “Pizza” before leaving, so all three friends meet at the pizzeria."
@@ -101,8 +101,8 @@ class Chat(Story):
     hint = "Can Ann hear from Bob without hearing about pizza?"
     why = (
         "Bob’s “Got it” overtook his “Pizza”, so it looked as if he had suggested nothing. The friends were "
-        "running Lamport’s total-order broadcast, which ranks ideas by timestamp and sender. It works only if each "
-        "sender’s texts arrive in order."
+        "running Lamport’s total-order broadcast, with “pizza beats sushi” in place of timestamps. It works only if "
+        "each sender’s texts arrive in order."
     )
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "cat": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "phone")

@@ -88,7 +88,7 @@ class Essay(Story):
         if name == "client":
             return Label("told “Saved”", "good") if node.written else Label("saving…", "wait")
         if name == "directory":
-            is_moving = was_sent(world, sharding.Give)
+            is_moving = was_sent(world, sharding.Give) or was_sent(world, sharding.Take)
             return Label("move complete" if node.moved else "moving…" if is_moving else "not moved yet")
         texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: "no file"}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])

@@ -100,7 +100,7 @@ class Liar(Story):
         return f"Pays {OWNERS[node.decided]}" if node.decided else "Pays …"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a slot for each voter, with ticks on the votes that made a majority and the others in outline."""
+        """Return a slot for each voter, with ticks on the votes that have made a majority."""
         node = world.nodes[name]
         if not isinstance(node, Voter):
             return None
@@ -112,8 +112,8 @@ class Liar(Story):
             elif values:
                 tick = "✓" if node.decided else ""
                 slots.append(Entry(tick + OWNERS[values[0]], tag, [*OWNERS].index(values[0])))
-            elif node.decided and (value := getattr(world.nodes[voter], "value", "")):
-                slots.append(Entry(OWNERS[value], tag, [*OWNERS].index(value), is_firm=False))
+            elif node.decided:  # the server has discarded its tally, so this vote may or may not have arrived
+                slots.append(Entry("–", tag, 2, is_firm=False))
             else:
                 slots.append(Entry("?", tag, 2, is_firm=False))
         return slots

@@ -139,12 +139,8 @@ class _OneYes(Payment):
         Experiment(
             "Beginner’s luck",
             "Get the coordinator to commit on a single yes, and get away with it.",
-            "The coordinator didn’t wait, but luckily the other bank had voted yes too.",
-            lambda step: (
-                isinstance(step.subject, tpc.Vote)
-                and state_of("coordinator", step.after) == tpc.COMMITTED
-                and _bank_states(step.after) == {tpc.IN_DOUBT}
-            ),
+            "It didn’t wait for the second yes, but the other bank happened to vote yes too.",
+            lambda step: state_of("coordinator", step.after) == tpc.COMMITTED and _is_unanimous(step.after),
         ),
         Experiment(
             "Out of office",
@@ -259,7 +255,7 @@ class DeafPayment(Payment):
         ),
         Experiment(
             "Frozen assets",
-            "Keep Alice’s $40 on hold for an aborted payment, with nobody left to ask.",
+            "Leave both banks in doubt about an aborted payment, with nobody to ask.",
             "Alice can’t spend her $40, and the only machine that knows the outcome is down.",
             lambda step: _is_frozen(step.after),
         ),

@@ -2,10 +2,11 @@
 "use strict";
 (() => {
   const { el, svg, text, least } = dsBoard;
-  const ROW = 42;
+  const [LEAST_ROW, MOST_ROW] = [42, 80];
   const LONGEST_LABEL = 24;
   const short = (words) => (words.length > LONGEST_LABEL ? `${words.slice(0, LONGEST_LABEL - 1)}…` : words);
   const LINE = 12;
+  const MOST_LABELLED = 3; // with more messages in flight, only those with a clear spot get a label
   const SPOTS = [[11, 4], [8, -8], [8, 17]]; // where a label may start, relative to its event: beside, above or below
   const ruler = document.createElement("canvas").getContext("2d");
 
@@ -47,10 +48,11 @@
   dsBoard.drawDiagram = (element, cast, frames, last) => {
     const width = element.clientWidth;
     if (!width) return;
+    const pitch = Math.max(LEAST_ROW, Math.min(MOST_ROW, (element.clientHeight - 110) / frames.length)); // of the rows
     const lane = width / cast.ids.length;
     const x = (id) => lane * (cast.ids.indexOf(id) + 0.5);
-    const y = (row) => 14 + ROW * row;
-    const height = Math.max(y(last) + ROW, element.clientHeight - 76);
+    const y = (row) => 14 + pitch * row;
+    const height = Math.max(y(last) + pitch, element.clientHeight - 76);
     const [lanes, arrows, marks, labels, lines] = [[], [], [], [], []];
     ruler.font = `700 11.5px ${getComputedStyle(element).fontFamily}`; // as in board.css
     const hue = (id) => ({ "data-hue": cast.hue(id) });
@@ -61,7 +63,7 @@
       const start = point(message.from, row);
       lines.push({ start, end });
       // An arrow that passes another lane bends, so that it can't be mistaken for one that is relayed there.
-      const bend = { x: (start.x + end.x) / 2, y: (start.y + end.y) / 2 - (Math.abs(end.x - start.x) > 1.5 * lane ? ROW / 2 : 0) };
+      const bend = { x: (start.x + end.x) / 2, y: (start.y + end.y) / 2 - (Math.abs(end.x - start.x) > 1.5 * lane ? pitch / 2 : 0) };
       const angle = (Math.atan2(end.y - bend.y, end.x - bend.x) * 180) / Math.PI;
       const tip = look === ".lost" ? "M-4,-4l8,8M-4,4l8,-8" : "M-12,-4l8,4l-8,4";
       const head = svg("path.head-of-arrow", { d: tip, transform: `translate(${end.x} ${end.y}) rotate(${angle})` });
@@ -109,12 +111,16 @@
       label(point(node, row + 0.35), text("crashed"), side, ".alarm");
     });
     for (const id of downSince.keys()) down(id, height);
-    for (const { message, row } of flying) arrow(message, row, partway(message, 0.45, y(last) + 0.6 * ROW), ".pending");
+    for (const { message, row } of flying.filter(({ message }) => !message.isRedundant)) {
+      const end = partway(message, 0.45, y(last) + 0.6 * pitch);
+      arrow(message, row, end, ".pending");
+      labels.push({ ...end, words: message.text, side: 1, look: ".saved", isOptional: flying.length > MOST_LABELLED });
+    }
 
     const picture = svg(
       "svg",
       { width, height, viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": text("spacetime") },
-      last > 0 && svg("rect.now", { y: y(last) - ROW / 2 + 4, width, height: ROW }),
+      last > 0 && svg("rect.now", { y: y(last) - pitch / 2 + 4, width, height: pitch }),
       cast.ids.map((id) => svg("path.lane", { d: `M${x(id)},0V${height}`, ...hue(id) })),
       [lanes, arrows, marks, placed(labels, lines, width)],
     );

@@ -129,7 +129,7 @@
   };
 
   /* Return whether the third star is still to be earned, by the shortest win or by all the experiments. */
-  const lacksBonus = ({ won, run, shortest, experiments }) => !experiments.areFinished && !(won && run.stepsToFlaw === shortest);
+  const lacksBonus = ({ isShortest, experiments }) => !experiments.areFinished && !isShortest;
 
   /* Return three stars, minus two for the gold ring, one for a wrong guess and one without the bonus, but at least one. */
   const stars = (game) => {
@@ -161,7 +161,7 @@
     const isScored = options.isPuzzle && !options.run && (proof || shortest);
     const mayEarnStar = isScored && !game.wasGuided && lacksBonus(game) && game.experiments.list.length > 0;
     const shorter = mayEarnStar ? "starEitherWay" : "shorter";
-    const record = isScored && (won ? text(count === shortest ? "shortest" : shorter, { count: shortest }) : mayEarnStar && text("anotherStar"));
+    const record = isScored && (won ? text(game.isShortest ? "shortest" : shorter, { count: shortest.toFlaw }) : mayEarnStar && text("anotherStar"));
     return [
       el(".headline", {}, text(won ? "won" : "right"), isScored && stars(game)),
       level.why && el(".said", {}, level.why),
@@ -181,9 +181,8 @@
   const guidance = (game) => {
     const { advice, isGuided, run } = game;
     if (advice?.verdict === "safe" && (isGuided || !run.job)) {
-      const isKnownBreakable = game.options.showsDeadEnds || game.options.par || game.hasGuessedWrongly;
-      const verdict = game.experiments.open.length ? "deadEndNext" : "deadEndVerdict";
-      if (!isGuided && !isKnownBreakable) return game.isPlayedOut && !game.message && el(".remark", {}, say(verdict));
+      const isKnownBreakable = game.options.showsDeadEnds || game.options.par || game.hasGuessedWrongly || Boolean(game.shortest);
+      if (!isGuided && !isKnownBreakable) return game.isPlayedOut && !game.message && el(".remark", {}, say("playedOut"));
       if (advice.isHopeless) return el(".remark", {}, text("noWay"));
       const rewind = offer(game, "rewind", () => game.rewind(), { look: "primary", symbol: "undo" }, text("rewind"));
       return el(".actions", {}, el(".remark", {}, el("b", {}, text("deadEnd")), " ", text("deadEndWhy")), rewind);
@@ -197,12 +196,12 @@
   const key = ({ run, experiments }) => {
     const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
     const item = (symbol, word) => el(`span.${word}`, {}, icon(symbol), text(word));
-    const mayLose = run.now.flying.length > 0 && (run.keepsMessages || has("lose"));
+    const mayLose = run.keepsMessages || has("lose");
     return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), experiments.open.length > 0 && item("medal", "keyMedal"));
   };
 
   const commentary = (game) => {
-    const { run, level, view, options } = game;
+    const { run, level, view } = game;
     const { now, job } = run;
     const copy = (part) => part?.cloneNode?.(true) ?? part; // a redraw would take the original out of the page
     if (game.message) return [el(".said", {}, [game.message].flat(Infinity).map(copy)), guidance(game)];
@@ -215,13 +214,13 @@
       const normal = level.normalRun.length > 0 && button("normal", () => game.showNormalRun().play(), { symbol: "play" }, text("normalRun"));
       const prompt = dsBoard.soFar(level) ?? el(".said", {}, el("b", {}, level.prompt || text(now.flying.length ? "begin" : "beginWithoutMail")));
       const guided = guidance(game);
-      const shortcut = options.isSolved && el(".actions", {}, secondRound(game));
+      const shortcut = game.isDecided && game.workshop && el(".actions", {}, secondRound(game));
       return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || key(game)];
     }
     if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale", { count: run.stepsToFlaw }))];
     const { effects, done } = now.event;
-    const isStep = !now.isAftermath && now.run !== run.frames.at(-2).run; // resending a message, for example, is free
-    const step = isStep && [el("span.step", {}, text("stepTaken", { count: run.length })), " "];
+    const isStep = now.run !== run.frames.at(-2).run; // resending a message, for example, is free
+    const step = !now.isAftermath && [el("span.step", {}, text(isStep ? "stepTaken" : "freeMove", { count: run.length })), " "];
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
     const hasButtons = now.scene.nodes.some((node) => cardButtons(game, node).flat().some(Boolean));
     const closing = el(".opening", {}, el(".remark", {}, text(game.proof ? "settling" : "aftermath")), skip);

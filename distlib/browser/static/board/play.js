@@ -27,8 +27,9 @@
       this.message = null; // shown in place of the narration, until the next move
       this.advice = null;
       this.proof = null; // the search's result, once the player has rightly said that nobody can break it
-      this.shortest = null; // the length of the shortest win, which is looked up after a puzzle's first win
+      this.shortest = null; // the lengths of the shortest win, which is looked up after a puzzle's first win
       this.isGuided = this.wasGuided = this.wasNudged = this.awaitsApplause = this.hasGuessedWrongly = this.hasFailed = false;
+      this.isDecided = Boolean(options.isSolved); // whether the player knows if the protocol can be broken
       this.movesMade = 0; // including those that have been undone
       this.workshop = options.load && level.changes?.length > 0 ? new dsBoard.Workshop(this) : null;
     }
@@ -104,12 +105,15 @@
         const pop = { scale: [1, 1.8, 1], rotate: ["0deg", "20deg", "0deg"] };
         if (!isStill()) star.animate(pop, { duration: 450, delay: 400 * (place + 1) }).onfinish = () => place === 2 && this.view.celebrate();
       }
-      while (this.options.isPuzzle && this.won && !this.shortest && !this.waiting) {
-        const { verdict, distance } = await this.run.source.advice("").catch(() => ({}));
-        this.shortest = distance;
-        if (verdict !== "looking") return this.draw();
-      }
-      return undefined;
+      if (!this.options.isPuzzle || !this.won || this.shortest) return;
+      this.shortest = await this.adviser.shortestWin();
+      this.draw();
+    }
+
+    /* Whether the run has broken the protocol, or done its harm, as soon as the model checker's shortest win does. */
+    get isShortest() {
+      const { run, won, shortest } = this;
+      return Boolean(won && shortest) && (run.stepsToFlaw === shortest.toFlaw || dsBoard.stepsToHarm(run.length, won) <= shortest.toHarm);
     }
 
     /* Whether to point out a dead end unasked. A puzzle waits until the player has had a fair try, and does so whether
@@ -251,7 +255,7 @@
     }
 
     report() {
-      this.awaitsApplause = true;
+      this.awaitsApplause = this.isDecided = true;
       const detail = { isSolved: !this.wasGuided, run: this.steps };
       this.place.dispatchEvent(new CustomEvent("boardwon", { bubbles: true, detail }));
     }

@@ -3,6 +3,7 @@
 (() => {
   const { el, button, say, text, fill, isStill, View } = dsBoard;
   const SHORTEST_PAUSE_MILLISECONDS = 1100;
+  const READING_MILLISECONDS = 2500; // before the first step of a run that starts by itself
   const MILLISECONDS_PER_LETTER = 22;
 
   const clock = (seconds) => (seconds < 1 ? `${Number((1000 * seconds).toPrecision(4))} ms` : `${Number(seconds.toPrecision(5))} s`);
@@ -63,7 +64,7 @@
       this.pause().isPlaying = true;
       if (this.isAtEnd) await this.show(0);
       else this.draw();
-      this.schedule(this.index ? 200 : 900);
+      this.schedule(this.index ? 200 : this.exit?.isOpening ? READING_MILLISECONDS : 900);
     }
 
     /* Show the next frame after a while, and then leave enough time to read its note. */

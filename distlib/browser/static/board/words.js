@@ -82,6 +82,7 @@ dsBoard.WORDS = {
 
   // Playing
   stepTaken: "Step {count}",
+  freeMove: "Free move",
   begin: "Tap an envelope to deliver it.",
   coach: "Tap to deliver",
   beginWithoutMail: "Nothing is in flight yet. Use the buttons on the cards.",
@@ -129,8 +130,7 @@ dsBoard.WORDS = {
   unknown: "The search gave up after {count} states, so the protocol may or may not be breakable.",
   deadEnd: "Dead end.",
   deadEndWhy: "Nothing can break it from here.",
-  deadEndNext: "Nothing can go wrong in this run any more. *Start over* to try for a medal, or press *Nobody can break it*.",
-  deadEndVerdict: "Nothing can go wrong in this run any more. *Start over*, or press *Nobody can break it*.",
+  playedOut: "This run is safe now. *Start over* and try another attack, or decide that nobody can break it.",
   rewind: "Back to your last chance",
   noWay: "There is no winning move to show you. What does that tell you?",
   wrong: "Not so: it can be broken.",
@@ -181,7 +181,7 @@ dsBoard.WORDS = {
   engineer: "Now you are the engineer.",
   saboteur: "Now you are the saboteur.",
   pickPatch: "Only one of these patches works. Which would you ship?",
-  pickRule: "Two of these changes are fatal, and one is harmless. Which will you exploit?",
+  pickRule: "Two of these changes are fatal, and an endless wait counts as fatal. Which will you exploit?",
   patches: "Patches",
   rules: "Changes",
   anotherPatch: "Try another patch",

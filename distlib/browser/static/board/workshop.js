@@ -176,7 +176,7 @@
       const { onward } = this;
       const { aside } = game.options;
       const goal = el(".goal", {}, el("b", {}, text(words.role)), " ", text(words.goal));
-      fill(this.briefPart, el(".title", {}, this.invitation), goal, dsBoard.storyOf(game.level));
+      fill(this.briefPart, el(".title", {}, this.invitation), goal, !game.options.round && dsBoard.storyOf(game.level));
       fill(this.changesPart, changes.map((change, place) => this.card(change, place)));
       fill(this.notePart, this.note());
       fill(
