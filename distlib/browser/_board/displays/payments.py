@@ -232,7 +232,7 @@ class DeafPayment(Payment):
 
     title = "A deaf bank"
     story = _SETTING + (
-        "The money won’t add up if one bank cancels while the other goes ahead. "
+        "A bank that is kept waiting can ask the coordinator or the other bank for news. "
         "If “Abort” arrives before a bank is asked to vote, the bank ignores it and later votes yes anyway."
     )
     experiments = (
