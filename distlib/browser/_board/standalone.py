@@ -15,7 +15,7 @@ from distlib.browser._board.precomputed import required_scenes
 from distlib.browser._board.scene import Json, pack
 
 SCRIPTS = (
-    *("words", "dom", "cast", "cards", "mail", "diagram", "view", "watch"),
+    *("words", "dom", "cast", "cards", "trays", "mail", "diagram", "view", "watch"),
     *("run", "adviser", "experiments", "panels", "play"),
     *("search", "rematch", "workshop"),
 )

@@ -3,20 +3,16 @@
  * On a narrow or crowded stage, a tray holds each receiver's envelopes and takes the place of their arrows. */
 "use strict";
 (() => {
-  const { el, svg, text, fill, isStill } = dsBoard;
+  const { el, svg, fill, isStill, within, Tray } = dsBoard;
   const FLIGHT_MILLISECONDS = 420;
   const GAP = 10; // between two envelopes
   const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
   const MOST_ABREAST = 3;
   const [FEW, MANY] = [2, 5]; // envelopes are flattened above MANY, and stay flat until only FEW remain
-  const TRAY = { rim: 5, label: 17, spout: 13 }; // around the envelopes, and then on the receiver's side
   const NARROW_PIXELS = 600; // as in board.css
 
   const overlap = (one, other, margin) =>
     Math.abs(one.x - other.x) < (one.width + other.width) / 2 + margin && Math.abs(one.y - other.y) < (one.height + other.height) / 2 + margin;
-
-  /* Return the x nearest to `wish` at which a wire may touch a card. */
-  const within = (card, wish) => card.x + Math.max(-0.4 * card.width, Math.min(0.4 * card.width, wish - card.x));
 
   dsBoard.Mail = class {
     /* `cardOf` returns the element of a node's card. If `mayReorder`, envelopes wait side by side rather than in a queue.
@@ -76,32 +72,10 @@
       return this.isGame && this.network.matches(".db-narrow, .db-crowded") && rows.size <= 2;
     }
 
-    /* Return the box of each receiver's tray, which surrounds its envelopes and reaches as far as its card. */
+    /* Return a tray for each receiver of the envelopes in `slots`, or none if they don't wait in trays. */
     trays(slots) {
-      return [...Map.groupBy(slots, ([{ message }]) => message.to)].map(([to, own]) => {
-        const card = this.box(this.cardOf(to));
-        const [[, { side }]] = own;
-        const xs = own.flatMap(([, { x, width }]) => [x - width / 2 - TRAY.rim, x + width / 2 + TRAY.rim]);
-        const ys = own.flatMap(([, { y, height }]) => [y - side * (height / 2 + TRAY.rim), y + side * (height / 2 + TRAY.label)]);
-        const spout = within(card, (Math.min(...xs) + Math.max(...xs)) / 2);
-        xs.push(spout - 2 * TRAY.spout, spout + 2 * TRAY.spout);
-        const [left, right, top, bottom] = [Math.min(...xs), Math.max(...xs), Math.min(...ys), Math.max(...ys)];
-        return { to, side, spout, card, x: (left + right) / 2, y: (top + bottom) / 2, width: right - left, height: bottom - top };
-      });
-    }
-
-    /* Return the picture of a tray, with its receiver's name and a spout that points at that card. */
-    drawTray({ to, side, spout, card, x, y, width, height }) {
-      const edge = y + (side * height) / 2;
-      const tip = card.y - side * (card.height / 2 + 2);
-      return svg(
-        "g.tray",
-        { "data-hue": this.cast.hue(to) },
-        svg("rect", { x: x - width / 2, y: y - height / 2, width, height, rx: 11 }),
-        svg("path.wire", { d: `M${spout},${edge}V${tip - 8 * side}` }),
-        svg("path.tip", { d: `M${spout},${tip}l-9,${-11 * side}h18z` }),
-        svg("text", { x, y: edge - (side * TRAY.label) / 2 }, text("addressee", { to: this.cast.name(to) })),
-      );
+      const groups = this.hasTrays && slots ? Map.groupBy(slots.keys(), ({ message }) => message.to) : [];
+      return [...groups].map(([to, own]) => new Tray(to, this.box(this.cardOf(to)), own.map((envelope) => slots.get(envelope))));
     }
 
     /* Return the lanes that hold envelopes. `side` is -1 for the upper row of cards, and 1 for the lower row. */
@@ -152,12 +126,12 @@
         const height = Math.max(...queue.map(({ size }) => size.height));
         const kept = Math.max(...queue.map(({ slot }) => (keeps && slot?.columns) || 1));
         const columns = Math.max(1, Math.min(Math.max(kept, Math.min(abreast, places.length)), Math.floor(room / (width + GAP))));
-        const half = (columns * (width + GAP)) / 2 + (this.hasTrays ? TRAY.rim : 0);
+        const half = (columns * (width + GAP)) / 2 + (this.hasTrays ? Tray.RIM : 0);
         if (this.hasTrays && columns > 1 && Math.ceil(places.length / columns) > Math.ceil(queue.length / columns)) places = queue; // no empty rows
         const centre = Math.max(left + half, Math.min(left + room - half, isCentred && side < 0 ? area.x : x));
         for (const envelope of queue) {
           const place = places.indexOf(envelope);
-          const depth = lead + Math.floor(place / columns) * (height + (this.hasTrays ? TRAY.rim : GAP)) + height / 2;
+          const depth = lead + Math.floor(place / columns) * (height + (this.hasTrays ? Tray.RIM : GAP)) + height / 2;
           const across = ((place % columns) - (columns - 1) / 2) * (width + GAP) * (isMirrored ? -1 : 1);
           const ahead = places.findLast((other, before) => other && before < place && (place - before) % columns === 0);
           const slot = { x: centre + across, y: area.y + side * (area.height / 2 - depth), ...envelope.size, place, columns, side, ahead, isMirrored };
@@ -165,7 +139,7 @@
           slots.set(envelope, slot);
         }
       }
-      const trays = this.hasTrays ? this.trays(slots) : [];
+      const trays = this.trays(slots);
       return trays.some((one) => trays.some((other) => one.side !== other.side && overlap(one, other, 4))) ? undefined : slots;
     }
 
@@ -175,8 +149,8 @@
       this.network.classList.toggle("db-sorted", hasTrays);
       const area = this.box(this.network);
       const lanes = this.lanes(area);
-      const [least, most] = hasTrays ? [TRAY.label + TRAY.spout, TRAY.label + TRAY.spout] : [LEAST_LEAD, MOST_LEAD];
-      for (const { room, queue } of lanes) for (const { element } of queue) element.style.maxWidth = `${room - GAP - (hasTrays ? 2 * TRAY.rim : 0)}px`;
+      const [least, most] = hasTrays ? [Tray.LEAD, Tray.LEAD] : [LEAST_LEAD, MOST_LEAD];
+      for (const { room, queue } of lanes) for (const { element } of queue) element.style.maxWidth = `${room - GAP - (hasTrays ? 2 * Tray.RIM : 0)}px`;
       for (const envelope of this.envelopes.values()) envelope.size = { width: envelope.element.offsetWidth, height: envelope.element.offsetHeight };
       const taken = obstacle.hidden ? [] : [this.box(obstacle)];
       for (const keeps of [true, false]) {
@@ -220,8 +194,8 @@
       }
       const placed = [...(slots?.keys() ?? [])];
       this.wires.replaceChildren(...placed.map((envelope) => this.wire(envelope, obstacle.hidden ? undefined : this.box(obstacle))));
-      const trays = slots && this.hasTrays ? this.trays(slots) : [];
-      this.wires.append(...trays.map((tray) => this.drawTray(tray)));
+      const trays = this.trays(slots);
+      this.wires.append(...trays.map((tray) => tray.draw(this.cast)));
       for (const envelope of placed) {
         const others = [...placed.filter((other) => other !== envelope).map(({ slot }) => slot), ...trays.filter(({ to }) => to !== envelope.message.to)];
         envelope.behind.classList.toggle("db-blocked", (this.hasTrays && envelope.slot.columns > 1) || this.isBlocked(envelope, others));
