@@ -242,8 +242,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Postdate the payment",
             symbol="timer",
             rule=(
-                "A bank that has already answered the auditor asks the app to stamp the payment “after audit”. The "
-                "auditor isn’t told."
+                "A bank that has already answered the auditor asks the app to stamp the payment “after audit”. Both "
+                "banks then give the auditor their old balances."
             ),
             so_far="Bob’s bank is ready, but Alice’s bank hasn’t heard of the payment and has told the auditor $100.",
             why=(

@@ -102,7 +102,7 @@ _DEAF_BANK = (
     Change(
         title="Stop asking for news",
         symbol="timer",
-        rule="A bank that has voted yes no longer asks for the decision. It just waits to be told.",
+        rule="A bank that has voted yes no longer asks for the decision. Leaving it waiting forever would be a win.",
         hint="These banks still ignore a decision that comes before “Prepare”. Who will tell them again?",
         why=(
             "The bank ignored an early “Abort”, then voted yes and waited for a decision that had already come and "

@@ -72,7 +72,7 @@ class _Counting(BikeShop):
             return "Order #1? Never heard of it. Out goes another bike."
         if parcels:
             return "It remembers shipping #1, so the second bike stays on the shelf."
-        return "It ships the bike, and makes a mental note that #1 is done."
+        return "It makes a mental note of #1. The bike leaves when the write to disk happens."
 
     def stake(self, world: World) -> Stake:
         stake, (_, parcels) = super().stake(world), outbox.saved(world)

@@ -68,7 +68,7 @@ class Audit(Story):
     hint = "Each bank answers either before the payment or after it. Must both banks do the same?"
     why = (
         "One bank answered before it heard of the payment, and the other after committing, so the auditor saw half a "
-        "payment. Each answer was true when it was given, but the two were never true at the same moment."
+        "payment. No money is lost or created, but the count is wrong."
     )
     top = ("writer", "reader")
     names: ClassVar = {"writer": "Alice’s app", "reader": "Auditor", "x": "Alice’s bank", "y": "Bob’s bank"}
@@ -166,7 +166,7 @@ class Audit(Story):
         if not snapshots.consistent_snapshot(world):
             return Stake(f"{early[0]} was counted before the payment, {late[0]} after it.", "bad", figures, coins)
         if early and late:
-            return Stake("The answers don’t total $200. Now deliver both to the auditor.", "wait", figures, coins)
+            return Stake("The answers don’t total $200. Will the auditor hear them both?", "wait", figures, coins)
         if len(answers) == len(_OWNERS):
             return Stake("These answers add up to $200. Try another order.", "good", figures, coins)
         if early:
@@ -176,11 +176,10 @@ class Audit(Story):
         return Stake("Neither bank has answered the auditor yet.", "good", figures, coins)
 
     def harm(self, world: World) -> str:
-        """Return a headline that gives the audit's error."""
+        """Return a headline that gives the audit's wrong total."""
         if snapshots.consistent_snapshot(world):
             return ""
-        gap = _TOTAL - _counted(world)
-        return f"${gap} vanished" if gap > 0 else f"${-gap} out of thin air"
+        return f"The auditor finds ${_counted(world)}"
 
 
 def _counted(world: World) -> int:

@@ -155,7 +155,7 @@ class Photo(Story):
         if not is_copied:
             return "The photo never left the phone. Try “Undo”.", "good"
         if not _has_photo("b", world):  # the player may have lost the only copy
-            return "The laptop has no copy. Deliver or resend “Photo”.", "wait"
+            return "The laptop has no copy yet.", "wait"
         if phone.data.time:
             return "Only the tombstone keeps the old copy out.", "wait"
         return "The tombstone is gone, but a copy got away.", "wait"

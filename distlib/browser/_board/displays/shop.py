@@ -64,8 +64,8 @@ class BikeShop(Story):
     hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
     why = (
         "The shop records the payment before it sends “Ship #1”, and the warehouse’s disk remembers what has shipped. "
-        "That is safety: nothing bad ever happens. Liveness means that something good eventually happens, and this "
-        "shop can’t promise that, because a crash can leave Mia with no bike at all."
+        "No bike ever ships unpaid, which is a safety property. The shop can’t promise that Mia eventually gets "
+        "her bike, which would be liveness."
     )
     triumph = "No free bikes"
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}

@@ -76,7 +76,7 @@ class Tickets(Story):
         if name == "lock":
             return Label(f"leased to {node.holder.title()}", "wait") if node.holder else Label("free")
         if name == "disk":
-            return Label(f"writes need token {node.newest}+" if node.newest > 1 else "takes any token")
+            return Label(f"writes need token {node.newest}+" if node.newest else "takes any token")
         if node.done:
             return Label("finished", "good")
         if not _has_token(node):
@@ -110,7 +110,7 @@ class Tickets(Story):
             case office.Read():
                 return Label(f"Read ({token})")
             case office.Write():
-                return Label(f"Write {message.count} ({token})", "wait")
+                return Label(f"Set to {message.count} ({token})", "wait")
             case office.Count():
                 return Label(f"Tally is {message.count}", detail=token)
             case office.Refused():

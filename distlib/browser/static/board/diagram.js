@@ -6,7 +6,7 @@
   const LONGEST_LABEL = 24;
   const short = (words) => (words.length > LONGEST_LABEL ? `${words.slice(0, LONGEST_LABEL - 1)}…` : words);
   const LINE = 12;
-  const MOST_LABELLED = 3; // with more messages in flight, only those with a clear spot get a label
+  const MOST_LABELLED = 4; // the labels of more messages in flight than this would be clutter
   const SPOTS = [[11, 4], [8, -8], [8, 17]]; // where a label may start, relative to its event: beside, above or below
   const ruler = document.createElement("canvas").getContext("2d");
 
@@ -111,10 +111,11 @@
       label(point(node, row + 0.35), text("crashed"), side, ".alarm");
     });
     for (const id of downSince.keys()) down(id, height);
-    for (const { message, row } of flying.filter(({ message }) => !message.isRedundant)) {
+    const pending = flying.filter(({ message }) => !message.isRedundant);
+    for (const { message, row } of pending) {
       const end = partway(message, 0.45, y(last) + 0.6 * pitch);
       arrow(message, row, end, ".pending");
-      labels.push({ ...end, words: message.text, side: 1, look: ".saved", isOptional: flying.length > MOST_LABELLED });
+      if (pending.length <= MOST_LABELLED) labels.push({ ...end, words: message.text, side: 1, look: ".saved", isOptional: true });
     }
 
     const picture = svg(

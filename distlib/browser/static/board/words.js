@@ -181,7 +181,7 @@ dsBoard.WORDS = {
   engineer: "Now you are the engineer.",
   saboteur: "Now you are the saboteur.",
   pickPatch: "Only one of these patches works. Which would you ship?",
-  pickRule: "Two of these changes are fatal, and an endless wait counts as fatal. Which will you exploit?",
+  pickRule: "Two of these changes are fatal, and one is harmless. Which will you exploit?",
   patches: "Patches",
   rules: "Changes",
   anotherPatch: "Try another patch",
