@@ -60,8 +60,10 @@ def test_every_step_of_the_game_is_offered_on_the_board():
 
 
 def test_precomputed_distances_agree_with_the_search():
-    assert cover.hasty().every_scene(1000)[0]["distance"] == advice_after(cover.hasty(), "")["distance"] == 9
-    assert cover.hasty().every_scene(100) is None
+    assert (
+        precomputed.every_scene(cover.hasty(), 1000)[0]["distance"] == advice_after(cover.hasty(), "")["distance"] == 9
+    )
+    assert precomputed.every_scene(cover.hasty(), 100) is None
 
 
 def test_a_win_is_continued_until_the_harm_is_visible():

@@ -9,7 +9,7 @@ from typing import NamedTuple
 import pytest
 
 from distlib import explore
-from distlib.browser._board import standalone
+from distlib.browser._board import precomputed, standalone
 from distlib.browser._board.board import Board
 from distlib.browser._board.cell_to_board import PUZZLE
 from distlib.browser._board.displays.puzzles import DISPLAYS
@@ -157,7 +157,7 @@ def test_a_link_can_play_on_after_a_conceded_win():
 
 
 def test_ann_holds_the_lock_and_the_database_never_answers_once_bob_is_locked_out():
-    wins = [scene for scene in tour("a page for two").board.every_scene(5_000) if scene["won"]]
+    wins = [scene for scene in precomputed.every_scene(tour("a page for two").board, 5_000) if scene["won"]]
     frames = [frame for scene in wins for frame in scene["won"]["aftermath"]]
     assert {frame["scene"]["nodes"][2]["status"]["text"] for frame in frames} == {"locked for Ann"}
     assert ("timer", "database") not in {(frame["event"]["kind"], frame["event"]["node"]) for frame in frames}

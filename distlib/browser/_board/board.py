@@ -26,7 +26,6 @@ from inspect import getdoc
 from itertools import pairwise
 from typing import Any, TypeAlias, TypeVar
 
-from distlib.browser._board import precomputed
 from distlib.browser._board.display import Display, Happening
 from distlib.browser._board.recovery import Recovery
 from distlib.browser._board.scene import Json, Painter
@@ -171,15 +170,6 @@ class Board(Game):
             ways |= new
             waiting += new
         return []
-
-    def every_scene(self, most: int) -> list[Json] | None:
-        """Return all reachable scenes, or None if there are more than `most`. With these, a page needs no Python.
-
-        Each scene gains `next`, which lists the number of the scene that each of its steps leads to, in the order in
-        which the steps appear in its moves. It also gains `distance`, the number of steps to a win, if there is one.
-        If nobody can break the protocol, it gains `recovery` as in :meth:`advice`.
-        """
-        return self._with_history(lambda: precomputed.every_scene(self, most))
 
     def _position(self, before: int | None, state: int) -> Position:
         broken = self._violated(before, state)

@@ -5,12 +5,9 @@ from __future__ import annotations
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache
-from typing import TYPE_CHECKING
 
+from distlib.browser._board.board import Board, Position
 from distlib.browser._board.scene import Json
-
-if TYPE_CHECKING:
-    from distlib.browser._board.board import Board, Position
 
 MOST_SCENES = 20_000
 """The most states that a game in the book may have. A larger one would slow down both the build and its page."""
@@ -18,7 +15,7 @@ MOST_SCENES = 20_000
 
 def required_scenes(board: Board) -> list[Json]:
     """Return every scene of a board, or raise a ValueError if it has too many states."""
-    if (scenes := board.every_scene(MOST_SCENES)) is None:
+    if (scenes := every_scene(board, MOST_SCENES)) is None:
         raise ValueError(
             f"“{board.display.title}” has more than {MOST_SCENES:,} states, which is too many to precompute. "
             "Allow it fewer faults or fewer timeouts"
@@ -27,7 +24,16 @@ def required_scenes(board: Board) -> list[Json]:
 
 
 def every_scene(board: Board, most: int) -> list[Json] | None:
-    """Return the result of `Board.every_scene`."""
+    """Return all reachable scenes, or None if there are more than `most`.
+
+    Each scene gains `next`, which lists the number of the scene that each of its steps leads to, in the order in which
+    the steps appear in its moves. It also gains `distance`, the number of steps to a win, if there is one. If nobody
+    can break the protocol, it gains `recovery` as in `Board.advice`.
+    """
+    return board._with_history(lambda: _scenes(board, most))
+
+
+def _scenes(board: Board, most: int) -> list[Json] | None:
     violated = cache(board._violated)
     if (states := _reachable(board, most, violated)) is None:
         return None

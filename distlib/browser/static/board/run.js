@@ -7,7 +7,7 @@
   const LETTERS = 3;
   const stepsOf = (run) => run.match(new RegExp(`.{${LETTERS}}`, "g")) ?? [];
 
-  /* Return a source that needs no Python, from the scenes that `Board.every_scene` has computed. */
+  /* Return a source that needs no Python, from the scenes that `precomputed.every_scene` has computed. */
   dsBoard.precomputed = (scenes) => {
     const exits = (scene) => {
       const steps = scene.moves.flatMap(({ outcomes }) => outcomes.flatMap(({ step, cuts }) => [step, ...cuts.map((cut) => cut.step)]));
