@@ -53,7 +53,7 @@
         this.open();
         if (game.view.root.isConnected) game.showNormalRun().play();
       };
-      const actions = [button("enter", play, { look: "primary", symbol: "play" }, text("play")), level.normalRun.length > 0 && button("preview", watch, {}, text("normalRun"))];
+      const actions = [button("enter", play, { look: "primary", symbol: "play" }, text("enter")), level.normalRun.length > 0 && button("preview", watch, {}, text("normalRun"))];
       const poster = el(".poster", {}, el(".actors", {}, nodes.map(actor)), dsBoard.storyOf(level), el(".goal", {}, dsBoard.goalOf(level)), el(".actions", {}, actions));
       this.place.prepend(el(".board", {}, poster));
       return play;

@@ -18,6 +18,7 @@ dsBoard.WORDS = {
 
   // Cards and envelopes
   board: "Game board",
+  enter: "Play it",
   close: "Close the game",
   messages: "Messages in flight",
   memory: "Memory",
