@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from distlib.browser._board.displays.puzzles import DISPLAYS
-from tests.book.playing import copied_link, press, win_by_keyboard
+from tests.book.playing import copied_link, press, replay_to_the_end, win_by_keyboard
 from tests.book.reader import barriers
 
 pytestmark = pytest.mark.browser
@@ -87,10 +87,7 @@ def test_a_shared_run_opens_full_screen(phone):
     phone.goto("/book/puzzles.html")
     board = enter(phone, "one-yes")
     win_by_keyboard(board)
-    link = copied_link(board)
-    phone.goto("about:blank")
-    phone.goto(link)
-    board.get_by_role("slider").press("End")
+    replay_to_the_end(board, copied_link(board))
     expect(phone.locator("dialog:modal .db-verdict")).to_have_text("$40 vanished")
 
 

@@ -13,7 +13,7 @@ from distlib.browser._board.cell_to_board import PUZZLE
 from distlib.browser._board.displays.puzzles import DISPLAYS
 from distlib.puzzles import puzzle
 from tests.book.firefox import PATIENCE_SECONDS
-from tests.book.playing import copied_link, make_an_attempt, press, win_by_keyboard
+from tests.book.playing import copied_link, make_an_attempt, press, replay_to_the_end, win_by_keyboard
 from tests.repository import ROOT
 
 pytestmark = pytest.mark.browser
@@ -49,10 +49,7 @@ def test_the_cover_is_played_and_shared_from_a_file_in_under_a_megabyte(page: Pa
     files = [Path(url.removeprefix("file://")) for url in loaded if url.startswith("file:")]
     assert sum(file.stat().st_size for file in files) < 1_000_000
 
-    link = copied_link(board)
-    page.goto("about:blank")
-    page.goto(link)
-    board.get_by_role("slider").press("End")
+    replay_to_the_end(board, copied_link(board))
     assert board.locator(".db-verdict").text_content() == "$40 vanished"
     assert board.get_by_role("img", name="Space-time diagram").is_visible()
 
@@ -270,11 +267,26 @@ def test_the_essay_is_gone_only_once_the_player_has_lost_its_envelope(page: Page
     press(board, "lose s1>s2")
     expect(board.locator(".db-verdict")).to_have_text("Ann’s essay is gone")
     expect(board.locator(".db-stake")).to_have_attribute("data-tone", "bad")
-    link = copied_link(board)
-    page.goto("about:blank")
-    page.goto(link)
-    board.get_by_role("slider").press("End")
+    replay_to_the_end(board, copied_link(board))
     expect(board.locator(".db-verdict")).to_have_text("Ann’s essay is gone")
+
+
+@pytest.mark.parametrize(
+    ("name", "run", "harm"),
+    [
+        ("one-yes", "Pj0ed6pOx", "$40 vanished"),
+        ("a-file-moves", "iF_sykTY05mL", "Ann’s essay is gone"),
+        ("a-page-for-two", "TOnS7MiVD", "Bob is locked out"),
+        ("vote-then-save", "Pj0ed6pOxgXVPeU", "$40 vanished"),
+        ("everyone-has-acknowledged", "MJT6YiSlqDnc", "The friends split up"),
+    ],
+)
+def test_a_stored_link_that_stops_at_the_violation_still_plays_out_its_harm(page, name, run, harm):
+    page.goto("/book/puzzles.html")
+    link = page.evaluate("(sent) => book.link.write('d', sent)", {"board": name, "run": run})
+    board = page.locator(f"[data-boards={name}]")
+    replay_to_the_end(board, link)
+    expect(board.locator(".db-verdict")).to_have_text(harm)
 
 
 def test_the_only_copy_of_the_essay_cannot_be_resent_once_it_is_lost(page):
