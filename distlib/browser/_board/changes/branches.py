@@ -8,7 +8,15 @@ from typing import Any
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Happening
-from distlib.browser._board.displays.branches import TOTAL, Branches, adds_up, has_counted_payment, snapshot, uncounted
+from distlib.browser._board.displays.branches import (
+    OPENING,
+    TOTAL,
+    Branches,
+    adds_up,
+    has_counted_payment,
+    snapshot,
+    uncounted,
+)
 from distlib.node import World
 
 checkpointing: Any = import_module("distlib.fault_tolerance.checkpointing")
@@ -28,7 +36,7 @@ class _Reordered(Branches):
         if leeds.recorded is None:
             return ""
         share = york.balance if york.recorded is None else york.recorded + york.in_flight
-        excess = leeds.recorded + share - 200
+        excess = leeds.recorded + share - 2 * OPENING
         if excess > 0:
             if self.is_fooled(world):
                 return "Leeds and York both counted the same $10."

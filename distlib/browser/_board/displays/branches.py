@@ -13,7 +13,7 @@ from distlib.node import World
 snapshot: Any = import_module("distlib.fault_tolerance.checkpointing.protocol")
 
 TOTAL = 300
-_OPENING = 100
+OPENING = 100
 _BOTH_PAYMENTS = 30
 _PAYERS = {"b": "a", "c": "b"}
 """Each payee's only payer. Only that payer's marker stops the payee from recording in-flight payments."""
@@ -37,7 +37,7 @@ def _payments(world: World) -> list[_Payment]:
 
 def has_counted_payment(payer: Any) -> bool:
     """Return whether a branch counted its till before it paid. Paying always takes it below its opening balance."""
-    return payer.recorded is not None and payer.recorded >= _OPENING
+    return payer.recorded is not None and payer.recorded >= OPENING
 
 
 def _payer(name: str, world: World) -> str:
