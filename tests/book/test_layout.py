@@ -80,3 +80,16 @@ def test_a_printed_page_has_the_text_without_the_navigation(reader: Reader) -> N
     assert page.locator(".bd-sidebar-primary").is_hidden()
     assert page.locator("article h1").is_visible()
     assert page.evaluate("getComputedStyle(document.querySelector('article')).color") == "rgb(0, 0, 0)"
+
+
+def test_the_puzzles_stay_in_place_when_the_list_beside_them_arrives_late(reader: Reader) -> None:
+    # A slow machine paints a long page before it has parsed the sidebar, which comes last.
+    page = reader.open("book/puzzles.html", whole=False)
+    article = page.locator("article.bd-article")
+    for width in (1280, 1920):
+        page.set_viewport_size({"width": width, "height": 900})
+        boxes = []
+        for display in ("none", ""):
+            page.locator(".bd-sidebar-secondary").evaluate("(bar, value) => bar.style.display = value", display)
+            boxes.append({side: article.bounding_box()[side] for side in ("x", "width")})
+        assert boxes[0] == boxes[1]
