@@ -84,6 +84,7 @@ class _Withdrawal(Request):
 
 
 class _AskAround(Payment):
+    asked = OWNERS
     triumph = "Not a dollar lost"
 
     def warning(self, world: World) -> str:

@@ -23,6 +23,7 @@ class _OffhandBank(mistakes.CarelessBank, mistakes.DeafBank):  # type: ignore[mi
 
 
 class _Offhand(Payment):
+    asked = OWNERS
     verdict = "{moved} told {idle} “Abort”, and then voted yes."
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -119,7 +120,7 @@ _DEAF_BANK = (
     Change(
         title="Answer off the record",
         symbol="send",
-        rule="A bank that is asked for news before it has voted still answers “Abort”, but no longer writes that down.",
+        rule="Banks also ask each other for news. One that hasn’t voted answers “Abort”, but no longer saves that.",
         so_far="The coordinator has a yes from Bob’s bank. The “Prepare” for Alice’s bank is still in flight.",
         hint="Suppose Alice’s bank tells Bob’s bank “Abort”. What stops it from voting yes afterwards?",
         why=(

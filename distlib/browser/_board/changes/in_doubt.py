@@ -9,12 +9,10 @@ from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.changes.payments import BOTH_VOTE, VOTES_IN_FLIGHT, voting
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, tpc
-from distlib.browser._board.displays.payments import Payment
+from distlib.browser._board.displays.payments import ALSO_IN_DOUBT, Payment
 from distlib.node import Send
 from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
-
-_ASK_PEER = "Ask the other bank"
 
 
 class _ReportingCoordinator(RequestedCoordinator):
@@ -56,56 +54,58 @@ class _OptimisticBank(_PeerAskingBank):
         return self.settle(transfer, tpc.COMMITTED) if transfer in self.in_doubt() else super().on_ask(bank, transfer)
 
 
-def _peer_question(step: Happening) -> str:
-    """Explain the timeout of a `_PeerAskingBank`."""
-    is_timeout = step.name in OWNERS and step.kind is Kind.TIMER
-    return "It has heard no decision, so it asks the other bank for news." if is_timeout else ""
+class _Doubting(Payment):
+    """Shows banks that tell each other that they are in doubt."""
+
+    asked = OWNERS
+    question = ALSO_IN_DOUBT
 
 
-class _StatusCheck(Request):
+class _AbortRequest(_Doubting, Request):
+    """Shows banks that turn to the coordinator when both of them are in doubt."""
+
+
+class _StatusCheck(_AbortRequest):
     request, reply = Label("Decided?"), Label("Not yet")
-    bank_timer = _ASK_PEER
     verdict = "{idle} trusted a stale “Not yet”, but {moved} heard “Commit”."
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.kind is Kind.DELIVER:
             match step.subject:
                 case tpc.Ask() if before == tpc.IN_DOUBT:
-                    return "Both banks are waiting, so it checks whether the coordinator has decided."
+                    return "Both banks are in doubt, so it checks whether the coordinator has decided."
                 case MayICancel() if not before:
                     return "It truthfully answers “Not yet”, and carries on counting votes."
                 case GoAhead() if before == tpc.IN_DOUBT:
                     return "The coordinator itself says that nothing is decided, so the bank cancels its half."
-        return _peer_question(step) or super().twist(step, before, after)
+        return super().twist(step, before, after)
 
 
-class _Optimism(Payment):
-    bank_timer = _ASK_PEER
+class _Optimism(_Doubting):
     verdict = "{moved} guessed “Commit”, but {idle} heard “Abort”."
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Ask) and (before, after) == (tpc.IN_DOUBT, tpc.COMMITTED):
             return "Both banks have voted yes, so it does the coordinator’s arithmetic and commits."
-        return _peer_question(step)
+        return ""
 
 
 _EVERYBODY_IN_DOUBT = (
     Change(
         title="Request an abort",
         symbol="send",
-        rule="When both banks are waiting, they ask the coordinator to abort, and then do whatever it says.",
-        so_far="Both banks have voted yes, but Bob’s vote is late, and Alice’s bank has asked for news.",
+        rule="When both banks are in doubt, they ask the coordinator to abort, and then do whatever it says.",
+        so_far="Both banks have voted yes, but Bob’s vote is late, and Alice’s bank has sent “I’m in doubt”.",
         why=(
             "Only the coordinator decides, so the request either beats the last yes or changes nothing. The price is "
             "that while the coordinator is down, both banks are blocked."
         ),
-        display=Request(),
+        display=_AbortRequest(),
         arguments={"nodes": chapter.banks(2, coordinator=RequestedCoordinator, bank=_RequestingBank)},
         rematch=(
             *BOTH_VOTE,
             Move("deliver p1>coordinator Vote"),
             Move("timer p1"),
-            Move("lose p1>coordinator Ask"),
             Move("deliver p1>p2 Ask", "Your old trick! It used to cancel here, but now it only asks for an abort."),
             Move("deliver p2>coordinator Vote", "The second yes wins the race, so it commits."),
             Move("deliver p2>coordinator May", "Abort? Too late. It repeats its decision."),
@@ -119,7 +119,7 @@ _EVERYBODY_IN_DOUBT = (
     Change(
         title="Commit instead",
         symbol="bolt",
-        rule="If both banks are waiting, both must have voted yes. A bank that learns this now commits.",
+        rule="If both banks are in doubt, both must have voted yes. A bank that learns this now commits.",
         so_far=VOTES_IN_FLIGHT,
         why=(
             "A bank committed, but the coordinator timed out and aborted. Two yes votes allow a commit without "
@@ -132,7 +132,7 @@ _EVERYBODY_IN_DOUBT = (
     Change(
         title="Check before cancelling",
         symbol="lens",
-        rule="When both banks are waiting, they check with the coordinator, and cancel only if it hasn’t decided yet.",
+        rule="When both banks are in doubt, they check with the coordinator, and cancel only if it hasn’t decided yet.",
         so_far=VOTES_IN_FLIGHT,
         why=(
             "“Not yet” was true when it was sent, but the coordinator went on to commit. An answer describes the past, "

@@ -70,6 +70,7 @@ class _EagerAmountCoordinator(AmountCoordinator, mistakes.EagerCoordinator):  # 
 
 
 class _EagerWithAmount(WithAmount):
+    asked = OWNERS
     verdict = "{idle} promised nothing and cancelled, but one yes made {moved} commit."
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -121,7 +122,7 @@ _ONE_YES = (
         title="Put the amount in “Commit”",
         symbol="send",
         rule="One yes is still enough, but “Commit” now carries the amount, in case a bank has missed “Prepare”.",
-        hint="A bank that times out asks the other bank for news. What if that bank has never heard of the payment?",
+        hint="One bank can ask the other for news. What if the other has never heard of the payment?",
         why=(
             "One bank hadn’t voted, so it was free to cancel, and did. “Prepare” does more than deliver the "
             "amount: it asks for a promise, and a commit needs one from every bank."

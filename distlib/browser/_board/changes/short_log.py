@@ -110,6 +110,8 @@ class _Numbered(_AfterAbort):
     verdict = "{idle} obeyed the old “Abort”, and {moved} obeyed the new “Commit”."
 
     def message(self, message: Any) -> Label:
+        if isinstance(message, _NumberedVote) and message.attempt == 1:
+            return Label("Stale yes", detail="attempt 1")
         label = super().message(message)
         is_numbered = isinstance(message, _NumberedPrepare | _NumberedVote)
         return label._replace(detail=f"attempt {message.attempt}") if is_numbered else label
@@ -180,7 +182,7 @@ class _Tidy(_AfterAbort):
     def message(self, message: Any) -> Label:
         if isinstance(message, _Acknowledgement):
             return Label("Got it", detail="I’ve cancelled")
-        return super().message(message)
+        return Label("Old yes") if message == tpc.Vote(TRANSFER, "yes") else super().message(message)
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name == "coordinator" and node.acknowledged:

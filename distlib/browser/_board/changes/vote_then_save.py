@@ -131,6 +131,7 @@ class _Ping(_Forgetful):
 
 
 class _Reminder(_Forgetful, WithAmount):
+    asked = OWNERS
     verdict = "{idle} forgot its yes and cancelled, but {moved} committed."
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -192,7 +193,7 @@ _VOTE_THEN_SAVE = (
             "Bob’s bank asked for news before “Commit” arrived. With no record of its yes, Alice’s bank felt free to "
             "cancel. It needed to remember its promise, not just the amount."
         ),
-        hint="A bank that times out also asks the other bank for news. What will a bank with an empty disk say?",
+        hint="One bank can ask the other for news. What will a bank with an empty disk say?",
         display=_Reminder(),
         arguments={
             **voting(AmountCoordinator, _RemindedBank, counted=["p2"]),

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Collection, Hashable, Sequence
 from itertools import permutations
 from typing import Any
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label
+from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.banks import (
     NO_AMOUNT,
     OWNERS,
@@ -26,11 +26,17 @@ _SETTING_WITH_AMOUNT = (
     "Alice is paying Bob $40. A coordinator sends each bank the amount, collects votes, and then sends a one-word "
     "decision: commit (pay) or abort (cancel). "
 )
+ALSO_IN_DOUBT = Label("I’m in doubt", detail="are you?")
+"""A bank's question, worded for the games in which it matters that only a bank in doubt would ask."""
 
 
 def has_sent_yes(bank: str, world: World) -> bool:
     """Return whether a bank has ever sent a yes, in a game in which any message can be resent."""
     return (bank, "coordinator", tpc.Vote(TRANSFER, "yes")) in world.in_flight
+
+
+def _other_owner(bank: str) -> str:
+    return next(owner for other, owner in OWNERS.items() if other != bank)
 
 
 def _is_unanimous(world: World) -> bool:
@@ -77,17 +83,29 @@ class Payment(Banks):
     goal = "Make money vanish, or appear out of thin air."
     normal = HastyBanks.normal
     triumph = "Every dollar is safe"
-    bank_timer = "Time out: ask"
+    asked: Collection[str] = ()
+    """The nodes to which a bank's question about the decision is shown. Any other question is hidden."""
+    question = Label("Any news?")
+    bank_timer = ""
+    """The label of a bank's timeout, if it does more than ask for the decision."""
     shows_bank_memory = False
     """Whether the puzzle turns on a difference between a bank's memory and its disk."""
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         return super().memory(name, node, changing) if self.shows_bank_memory or name not in OWNERS else None
 
+    def status(self, name: str, world: World) -> Label:
+        return Label("request sent") if name == "customer" else super().status(name, world)  # it never gets a reply
+
+    def message(self, message: Any) -> Label:
+        return self.question if isinstance(message, tpc.Ask) else super().message(message)
+
     def timer(self, name: str, timer: Hashable) -> str:
-        if name == "customer":
-            return "Time out: retry"
-        return self.bank_timer if name in OWNERS else "Time out: abort"
+        if name not in OWNERS:
+            return "Time out: retry" if name == "customer" else "Time out: abort"
+        if self.bank_timer or not self.asked:
+            return self.bank_timer
+        return "Ask for news" if "coordinator" in self.asked else f"Ask {_other_owner(name)}’s bank"
 
     def explain(self, step: Happening) -> str:
         if step.name == "customer" and step.kind is Kind.START:
@@ -98,12 +116,29 @@ class Payment(Banks):
             return twist
         if isinstance(step.subject, tpc.Begin) and not step.is_ignored and step.kind is Kind.DELIVER:
             return "It sends each bank the amount, and asks for its vote."
-        return super().explain(step)
+        return self._explain_waiting(step) or super().explain(step)
+
+    def _explain_waiting(self, step: Happening) -> str:
+        """Explain a timeout or a restart without mentioning the questions that are hidden."""
+        state, asks_coordinator = state_of(step.name, step.after), "coordinator" in self.asked
+        if step.name == "coordinator" and step.kind is Kind.START and not state and not asks_coordinator:
+            return "It finds no decision, so it would take a resent “Pay Bob” for a new payment."
+        if state != tpc.IN_DOUBT or step.kind not in (Kind.START, Kind.TIMER):
+            return ""
+        if step.kind is Kind.START:
+            if self.asked:
+                return "It finds its promise there, and asks for news."
+            return "It finds its promise there, and goes back to waiting for the decision."
+        if asks_coordinator:
+            return "It has voted yes and heard nothing since, so it asks what was decided."
+        return "It is tired of being in doubt, so it asks whether the other bank has heard the decision."
 
     def pauses(self, step: Happening) -> bool:
         return False  # most of these puzzles don't turn on the order of a handler's effects
 
     def is_redundant(self, target: str, message: Any) -> bool:
+        if isinstance(message, tpc.Ask):
+            return target not in self.asked
         return isinstance(message, tpc.Recover)  # it only makes a bank ask, as the bank's timeout does
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -124,6 +159,7 @@ class Payment(Banks):
 class _TellThenWrite(Payment):
     title, story, hint, why = HastyBanks.title, HastyBanks.story, HastyBanks.hint, HastyBanks.why
     verdict = HastyBanks.verdict
+    asked = ("coordinator", *OWNERS)
 
     def pauses(self, step: Happening) -> bool:
         return is_decision(step)
@@ -131,6 +167,7 @@ class _TellThenWrite(Payment):
 
 class _OneYes(Payment):
     title = "One yes"
+    asked = OWNERS
     plays_on = True
     story = _SETTING_WITH_AMOUNT + "This coordinator is an optimist: it commits after a single yes."
     commit_detail = NO_AMOUNT
@@ -180,6 +217,7 @@ class _OneYes(Payment):
 
 class _VoteThenSave(Payment):
     title = "Vote, then save"
+    asked = OWNERS
     plays_on = True
     story = _SETTING_WITH_AMOUNT + "These banks send their yes first, and write to disk afterwards."
     commit_detail = NO_AMOUNT
@@ -232,9 +270,9 @@ class DeafPayment(Payment):
 
     title = "A deaf bank"
     story = _SETTING + (
-        "A bank that is kept waiting can ask the coordinator or the other bank for news. "
         "If “Abort” arrives before a bank is asked to vote, the bank ignores it and later votes yes anyway."
     )
+    asked = ("coordinator",)
     experiments = (
         Experiment(
             "La la la",
@@ -262,11 +300,13 @@ class DeafPayment(Payment):
     )
     hint = "A yes moves no money: only “Commit” does. What would make the coordinator send that after an “Abort”?"
     why = (
-        "A bank that missed the abort may vote yes, but a vote moves no money. The coordinator has the abort on disk "
-        "and never changes it, so the bank hears the same answer when it asks."
+        "A yes moves no money: only the coordinator’s “Commit” does. Once the coordinator has aborted, it never "
+        "changes its mind, so a deaf bank just hears “Abort” again when it asks."
     )
 
     def status(self, name: str, world: World) -> Label:
+        if name == "coordinator" and state_of(name, world) == tpc.ABORTED:
+            return Label("aborted for good", "bad")
         is_deaf = name in OWNERS and not state_of(name, world)
         return Label("not asked yet") if is_deaf else super().status(name, world)
 
@@ -276,8 +316,10 @@ class DeafPayment(Payment):
         if state_of("coordinator", step.before) != tpc.ABORTED:
             return ""
         if step.name in OWNERS:
-            is_vote = (before, after) == ("", tpc.IN_DOUBT)
-            return "It solemnly votes yes to a payment that has already been aborted." if is_vote else ""
+            return {
+                ("", tpc.IN_DOUBT): "It solemnly votes yes to an aborted payment, but only “Commit” moves money.",
+                (tpc.IN_DOUBT, tpc.ABORTED): "Having voted, it listens and cancels. Its yes never moved a cent.",
+            }.get((before, after), "")
         match step.kind, step.subject:
             case Kind.DELIVER, tpc.Vote(answer="yes") if _is_unanimous(step.before):
                 return "So close! Both banks have voted yes, but “abort” is on its disk, and that is set in stone."
@@ -305,19 +347,26 @@ class DeafPayment(Payment):
                 case tpc.IN_DOUBT, "":
                     return "That’s one yes for an aborted payment. Can you get two?"
                 case tpc.IN_DOUBT, tpc.IN_DOUBT:
-                    return "That’s two yes votes for an aborted payment!"
+                    return "Two yes votes! Now you need the coordinator to take back its “Abort”."
                 case tpc.ABORTED, "":
                     return f"One bank has cancelled, but {OWNERS[other]}’s bank could still vote yes."
                 case tpc.ABORTED, tpc.IN_DOUBT:
                     return f"One bank has cancelled. Could {OWNERS[other]}’s bank still get a “Commit”?"
         return ""
 
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        if _bank_states(world) == {tpc.ABORTED} and state_of("coordinator", world) == tpc.ABORTED:
+            return stake._replace(note="No money moved, because the coordinator never takes back an “Abort”.")
+        return stake
+
 
 class _ImpatientBank(Payment):
     title = "A bank times out"
-    story = _SETTING + "These banks won’t wait forever: if the decision is late, they cancel their half."
+    plays_on = True
+    story = _SETTING + "A bank that hears no decision times out, and assumes that the payment is off."
     verdict = "{idle} cancelled, but its yes made {moved} commit."
-    bank_timer = "Time out: cancel"
+    bank_timer = "Keep it waiting"
     experiments = (
         Experiment(
             "Cold feet",
@@ -354,16 +403,28 @@ class _ImpatientBank(Payment):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name in OWNERS and step.kind is Kind.TIMER:
-            return "It cancels its half, but it can’t unsend its yes."
+            return "It times out, takes the silence for an “Abort”, cancels its half and goes to lunch."
+        has_quitter = tpc.ABORTED in _bank_states(step.before)
+        if step.name == "coordinator" and has_quitter and (before, after) == ("", tpc.COMMITTED):
+            return "It proudly commits with two yes votes, unaware that a voter has gone to lunch."
+        if step.subject == tpc.Decision(TRANSFER, tpc.COMMITTED) and before == tpc.ABORTED:
+            return "Too late! It has cancelled its half for good, and it’s still at lunch."
         return ""
 
     def warning(self, world: World) -> str:
-        return _broken_promise(world) or super().warning(world)
+        if _broken_promise(world):
+            return "A bank has guessed “Abort”. If it has guessed right, no harm is done."
+        return super().warning(world)
 
 
 class _AgreeingBanks(Payment):
     title = "Everybody in doubt"
-    story = _SETTING + "A waiting bank cancels if it hears that the other bank is waiting too."
+    story = _SETTING + (
+        "After voting yes, a bank is “in doubt” until it hears the decision. "
+        "A bank in doubt cancels if it learns that the other bank is in doubt too."
+    )
+    asked = OWNERS
+    question = ALSO_IN_DOUBT
     verdict = "{idle} guessed “Abort”, but {moved} heard “Commit”."
     experiments = (
         Experiment(
@@ -376,7 +437,7 @@ class _AgreeingBanks(Payment):
         ),
         Experiment(
             "Peer pressure",
-            "Get one waiting bank to talk the other into cancelling.",
+            "Get one bank in doubt to talk the other into breaking its promise.",
             "One bank broke its promise on the word of another that knew no more than it did.",
             lambda step: isinstance(step.subject, tpc.Ask) and _change(step) == (tpc.IN_DOUBT, tpc.ABORTED),
         ),
@@ -393,13 +454,13 @@ class _AgreeingBanks(Payment):
     )
     hint = "Suppose neither bank has heard a decision. Does that mean that the coordinator hasn’t made one?"
     why = (
-        "A bank cancelled because the other was waiting too. But neither of them could know what the coordinator "
+        "A bank cancelled because the other was in doubt too. But neither of them could know what the coordinator "
         "would do, and with two yes votes it committed."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Ask) and (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
-            return "It learns that both banks are waiting, concludes that nothing was committed, and cancels its half."
+            return "“So am I! Then surely nothing was committed.” It cancels its half."
         return ""
 
     def warning(self, world: World) -> str:
