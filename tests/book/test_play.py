@@ -169,9 +169,27 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # the flaw did no harm, so the game isn't won
     expect(board.locator(".db-verdict")).to_have_count(0)
     press(board, "undo", "undo", "undo", "deliver coordinator>p2 Decision", "deliver coordinator>p1")
-    expect(board.locator(".db-facts")).to_contain_text("Broken in 3 steps, although the damage showed only at step 5")
+    expect(board.locator(".db-facts")).to_contain_text("Broken in 3 steps.")
     expect(board.locator(".db-verdict")).to_have_text("$40 vanished")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")  # since no win is shorter
+
+
+def test_the_step_count_stops_at_the_flaw_and_the_diagram_marks_it(page):
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=one-yes]")
+    board.scroll_into_view_if_needed()
+    press(board, "deliver customer", "deliver coordinator>p1", "deliver p1")
+    expect(board.locator(".db-step")).to_have_text("Flaw found at step 3")
+    press(board, "deliver coordinator>p2 Decision")
+    expect(board.locator(".db-step")).to_have_text("Free move")
+    press(board, "deliver coordinator>p1")
+    expect(board.locator(".db-bubble")).to_be_visible()
+    press(board, "replay")
+    board.get_by_role("slider").fill("2")
+    expect(board.locator(".db-position")).to_have_text("Step 2 of 3")
+    expect(board.locator(".db-diagram")).not_to_contain_text("Broken here")
+    board.get_by_role("slider").fill("3")
+    expect(board.locator(".db-diagram")).to_contain_text("Broken here")
 
 
 def test_the_same_attack_earns_the_same_stars_in_either_order_and_leaves_the_second_round_open(page):
@@ -230,7 +248,7 @@ def test_a_message_that_must_wait_for_an_earlier_one_says_so(page: Page) -> None
     board = page.locator("[data-boards=money-in-flight]")
     board.scroll_into_view_if_needed()
     press(board, "timer a b", "timer a look")
-    waiting = board.locator(".db-envelope", has_text="Waits its turn")
+    waiting = board.locator(".db-envelope", has_text="Behind “$10”")
     expect(waiting.locator(".db-letter")).to_have_attribute("data-do", re.compile("^deliver a>b Marker"))
 
 

@@ -106,13 +106,18 @@ def test_a_win_in_the_second_round_neither_solves_the_first_nor_disturbs_it(page
     expect(board.locator(".db-facts")).to_contain_text(verdict)
 
 
-def test_the_flaw_in_a_change_is_explained_on_request(page):
+def test_the_attack_on_a_change_is_shown_and_explained_on_request_but_not_credited_to_the_player(page):
     open_solved_puzzles(page)
     board = board_of(page, LIAR)
     press(board, "round 2")
     board.locator("[data-do='change 0']").click()
-    board.get_by_role("button", name="Just tell me").click()
+    board.get_by_role("button", name="Show me the attack").click()
+    board.get_by_role("slider").press("End")
+    board.get_by_role("button", name="What went wrong?").click()
     expect(board.locator(".db-said")).to_have_text(CHANGES[LIAR][0].why)
+    expect(board.locator(".db-headline")).to_contain_text("That’s how it breaks.")
+    press(board, "back")
+    expect(board.locator("[data-do='change 0'] .db-pill")).to_have_text("Can be broken")
 
 
 def test_a_change_that_fails_to_load_says_so_and_can_be_picked_again(page):

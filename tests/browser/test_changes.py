@@ -11,6 +11,7 @@ from distlib import explore
 from distlib.browser._board import cover, games, standalone
 from distlib.browser._board.changes.change import search
 from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.browser._board.displays.reactions import headlines, with_reactions
 from distlib.browser.game import Ahead
 from distlib.consistency.leader_election.protocol import all_done
 from distlib.fault_tolerance.checkpointing import protocol as snapshots
@@ -36,6 +37,12 @@ def holds(level):
 @every_game
 def test_one_of_three_patches_works_and_two_of_three_safeguards_are_needed(name):
     assert sorted(map(holds, levels(name))) == [False, False, True]
+
+
+@every_game
+def test_a_character_reacts_to_every_ending(name):
+    for level in levels(name):
+        assert {reaction["title"] for reaction in with_reactions(level)["reactions"]} == headlines(level)
 
 
 @every_game

@@ -10,6 +10,7 @@ from distlib.browser._board.board import Board
 from distlib.browser._board.changes.change import search
 from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.browser._board.displays.puzzles import for_puzzle
+from distlib.browser._board.displays.reactions import with_reactions
 from distlib.browser._board.precomputed import required_scenes
 from distlib.browser._board.scene import Json
 from distlib.puzzles import puzzle
@@ -32,5 +33,5 @@ def levels(name: str) -> Iterator[Json]:
     """
     first, changes = board(name), CHANGES.get(name, ())
     level = {**first.level(), "scenes": required_scenes(first), "search": search(first)}
-    yield {**level, "changes": [each.card() for each in changes]}
-    yield from (each.level(arguments(name)) for each in changes)
+    yield with_reactions({**level, "changes": [each.card() for each in changes]})
+    yield from (with_reactions(each.level(arguments(name))) for each in changes)

@@ -69,7 +69,8 @@
       const head = svg("path.head-of-arrow", { d: tip, transform: `translate(${end.x} ${end.y}) rotate(${angle})` });
       arrows.push(svg(`g.arrow${look}`, hue(message.from), svg("path", { d: `M${start.x},${start.y}Q${bend.x},${bend.y} ${end.x},${end.y}` }), head));
     };
-    const partway = (message, share, top) => ({ x: x(message.from) + share * (x(message.to) - x(message.from)), y: top });
+    /* Return a point that is a share of a lane short of a message's receiver, so that it is never beside another node. */
+    const shortOf = ({ from, to }, share, top) => ({ x: x(to) - share * lane * Math.sign(x(to) - x(from)), y: top });
 
     const flying = (frames[0].flying ?? frames[0].scene.flying).map((message) => ({ message, row: 0 }));
     const lastSent = new Map(flying.map(({ message }) => [message.id, 0]));
@@ -83,9 +84,9 @@
       if (kind === "deliver" || kind === "lose") {
         const found = flying.findIndex(({ message }) => message.id === envelope.id);
         const sent = found < 0 ? (lastSent.get(envelope.id) ?? row) : flying.splice(found, 1)[0].row;
-        const end = partway(envelope, kind === "lose" ? 0.85 : 1, y(row));
+        const end = shortOf(envelope, kind === "lose" ? 0.15 : 0, y(row));
         arrow(envelope, sent, end, kind === "lose" ? ".lost" : "");
-        label(end, envelope.text, -side); // away from the arrow that brings it
+        label(end, event.isIgnored ? text("ignoredLabel", { message: envelope.text }) : envelope.text, -side); // away from the arrow that brings it
       }
       if (kind === "duplicate") flying.push({ message: envelope, row: lastSent.get(envelope.id) ?? row });
       if (kind === "timer") label(point(node, row), event.timer.text, 1);
@@ -113,15 +114,18 @@
     for (const id of downSince.keys()) down(id, height);
     const pending = flying.filter(({ message }) => !message.isRedundant);
     for (const { message, row } of pending) {
-      const end = partway(message, 0.45, y(last) + 0.6 * pitch);
+      const end = shortOf(message, 0.3, y(last) + 0.6 * pitch);
       arrow(message, row, end, ".pending");
       if (pending.length <= MOST_LABELLED) labels.push({ ...end, words: message.text, side: 1, look: ".saved", isOptional: true });
     }
 
+    const flaw = frames.slice(0, last + 1).findIndex(({ isFlaw }) => isFlaw);
+    if (flaw > 0) labels.unshift({ x: 0, y: y(flaw) - pitch / 2 + 12, words: text("theFlaw"), side: 1, look: ".alarm" });
+    const band = (look, row) => row > 0 && svg(`rect${look}`, { y: y(row) - pitch / 2 + 4, width, height: pitch });
     const picture = svg(
       "svg",
       { width, height, viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": text("spacetime") },
-      last > 0 && svg("rect.now", { y: y(last) - pitch / 2 + 4, width, height: pitch }),
+      [band(".now", last), band(".flawed", flaw)],
       cast.ids.map((id) => svg("path.lane", { d: `M${x(id)},0V${height}`, ...hue(id) })),
       [lanes, arrows, marks, placed(labels, lines, width)],
     );

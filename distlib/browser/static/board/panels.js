@@ -54,10 +54,11 @@
     const attributes = { type: "button", "data-do": `deliver ${id}`, "aria-label": text("deliver", about), "aria-disabled": isOff ? true : null };
     const looks = { look: "lose", symbol: "cross", label: text("lose", about) };
     const isCoached = run.frames.length === 1 && !run.job && !isOff && run.now.flying[0].id === id && !game.options.par && (run.now.flying.length === 1 || !game.experiments.list.length);
+    const ahead = run.isOrdered && run.picture.flying.find(({ from, to }) => from === message.from && to === message.to);
     return [
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
       mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
-      isOff && !run.isMidway && run.isOrdered && el("span.queued", { "aria-hidden": true }, text("inLine")),
+      isOff && !run.isMidway && ahead && ahead.id !== id && el("span.queued", { "aria-hidden": true }, text("inLine", view.cast.about(ahead))),
       run.isDuplicate(message) && el("span.queued", { "aria-hidden": true }, text("duplicateTag")),
       isCoached && el("span.coach", { "aria-hidden": true }, text("coach")),
     ];
@@ -138,11 +139,11 @@
     return el("span.stars", { role: "img", "aria-label": text("stars", { count }) }, [0, 1, 2].map(star));
   };
 
-  /* Return the verdict on the stage, and the invitation to the second round. */
+  /* Return the verdict on the stage, a character's reaction to it, and the invitation to the second round. */
   const stamp = (game) => {
     const { won, level } = game;
-    const verdict = won ? el(".verdict", {}, won.harm || text("broken")) : el(".verdict.held", {}, level.triumph || text("held"));
-    return [verdict, secondRound(game, "invitation")];
+    const headline = won ? won.harm || text("broken") : level.triumph || text("held");
+    return [el(won ? ".verdict" : ".verdict.held", {}, headline), dsBoard.reactionTo(headline, level), secondRound(game, "invitation")];
   };
 
   const ending = (game) => {
@@ -155,7 +156,7 @@
     const assumes = proof && run.keepsMessages && level.claims.some(({ isGoal }) => isGoal) && text("assumesDelivery");
     const isTold = level.goal && won?.harm; // the story has its own goal, and never mentions the claims
     const facts = won
-      ? [text(count < run.length ? "wonEarlier" : count === 1 ? "wonInOne" : "wonIn", { count, last: run.length }), ...(isTold ? [] : won.claims.map(failure))]
+      ? [text(count === 1 ? "wonInOne" : "wonIn", { count }), ...(isTold ? [] : won.claims.map(failure))]
       : [text("checked", { count: proof.states.toLocaleString("en") }), assumes];
     const remark = game.message ?? (options.isPuzzle && game.wasGuided && !options.run && !options.par && text("usedHint"));
     const isScored = options.isPuzzle && !options.run && (proof || shortest);
@@ -163,7 +164,7 @@
     const shorter = mayEarnStar ? "starEitherWay" : "shorter";
     const record = isScored && (won ? text(game.isShortest ? "shortest" : shorter, { count: shortest.toFlaw }) : mayEarnStar && text("anotherStar"));
     return [
-      el(".headline", {}, text(won ? "won" : "right"), isScored && stars(game)),
+      el(".headline", {}, text(!won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && stars(game)),
       level.why && el(".said", {}, level.why),
       el(".facts", {}, [...facts, record, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
       remark && el(".remark", {}, remark),
@@ -200,6 +201,13 @@
     return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), experiments.open.length > 0 && item("medal", "keyMedal"));
   };
 
+  /* Return the step counter, which stops at the flaw because a win is measured up to there. */
+  const counter = (run) => {
+    if (run.flawedFrame === run.now) return el("span.step.flawed", {}, text("flawFound", { count: run.length }));
+    const isStep = !run.flawedFrame && run.now.run !== run.frames.at(-2).run; // resending a message, for example, is free
+    return el("span.step", {}, text(isStep ? "stepTaken" : "freeMove", { count: run.length }));
+  };
+
   const commentary = (game) => {
     const { run, level, view } = game;
     const { now, job } = run;
@@ -219,8 +227,7 @@
     }
     if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale", { count: run.stepsToFlaw }))];
     const { effects, done } = now.event;
-    const isStep = now.run !== run.frames.at(-2).run; // resending a message, for example, is free
-    const step = !now.isAftermath && [el("span.step", {}, text(isStep ? "stepTaken" : "freeMove", { count: run.length })), " "];
+    const step = !now.isAftermath && [counter(run), " "];
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
     const hasButtons = now.scene.nodes.some((node) => cardButtons(game, node).flat().some(Boolean));
     const closing = el(".opening", {}, el(".remark", {}, text(game.proof ? "settling" : "aftermath")), skip);
@@ -228,7 +235,7 @@
     return [
       el(".said", {}, step, view.cast.narrate(now, !now.isAftermath)),
       effects.length > 0 && view.cast.list(effects, done ?? Infinity),
-      game.isInAftermath ? closing : guidance(game) || (!now.flying.length && el(hasButtons ? ".facts" : ".remark", {}, say(hasButtons ? "quiet" : "exhausted"))),
+      game.isInAftermath ? closing : guidance(game) || (run.flawedFrame === now && el(".remark", {}, text("exploitIt"))) || (!now.flying.length && el(hasButtons ? ".facts" : ".remark", {}, say(hasButtons ? "quiet" : "exhausted"))),
     ];
   };
 

@@ -29,6 +29,7 @@
       this.proof = null; // the search's result, once the player has rightly said that nobody can break it
       this.shortest = null; // the lengths of the shortest win, which is looked up after a puzzle's first win
       this.isGuided = this.wasGuided = this.wasNudged = this.awaitsApplause = this.hasGuessedWrongly = this.hasFailed = false;
+      this.isBorrowed = false; // whether the run on the board is somebody else's
       this.isDecided = Boolean(options.isSolved); // whether the player knows if the protocol can be broken
       this.movesMade = 0; // including those that have been undone
       this.workshop = options.load && level.changes?.length > 0 ? new dsBoard.Workshop(this) : null;
@@ -207,6 +208,7 @@
     /* Record the move that the player has just made. */
     count() {
       this.movesMade++;
+      this.isBorrowed = false;
       if (!this.experiments.credit(this.run.now)) return;
       this.place.dispatchEvent(new CustomEvent("boardticked", { bubbles: true, detail: [...this.experiments.done] }));
     }
@@ -342,7 +344,7 @@
       if (this.won || this.proof) this.hasGuessedWrongly = false;
       this.run.truncate(0);
       this.proof = null;
-      this.isGuided = this.wasGuided = false;
+      this.isGuided = this.wasGuided = this.isBorrowed = false;
     }
 
     /* Undo moves until a win is possible again. */
@@ -464,7 +466,8 @@
       this.view.holdFocus();
       const frames = this.run.numbered;
       if (this.proof) Object.assign(frames.at(-1), { stamp: this.level.triumph || text("held"), isHeld: true });
-      return playFrames(this.view, frames, { index, isDiagramInFront, exit: { label: text("takeOver"), lastLabel: text("backToResult"), go } });
+      const exit = { label: text("takeOver"), lastLabel: text(this.isBorrowed ? "seeResult" : "backToResult"), go };
+      return playFrames(this.view, frames, { index, isDiagramInFront, exit });
     }
 
     /* Show what the protocol does when nothing goes wrong. */
@@ -482,6 +485,12 @@
       return playFrames(this.view, run.frames, { hasDiagram: false, caption: level.normal, exit, goal: dsBoard.goalOf(level), pace: 0.8 });
     }
 
+    /* Replay the model checker's shortest win. */
+    async demonstrate() {
+      const { steps } = await this.adviser.shortestWin();
+      await this.restore(`.${steps}`);
+    }
+
     /* Restore a run from a link. Steps after a dot haven't been taken yet, so they are offered as a replay. */
     async restore(steps) {
       const [taken, later] = String(steps).split(".");
@@ -491,7 +500,7 @@
       const { scene } = this.run.now;
       if (scene.flaw) this.run.now.scene = { ...scene, stake: scene.flaw.stake, won: { ...scene.flaw, isOpen: false }, flaw: null };
       await this.playAftermath(0);
-      this.wasGuided = true; // somebody else's win doesn't solve a puzzle
+      this.isBorrowed = this.wasGuided = true; // somebody else's win doesn't solve a puzzle
       if (later) this.replay(index).playWhenSeen();
     }
   }

@@ -110,7 +110,7 @@
         buttons: isOver ? undefined : (node) => this.cardButtons(node),
         envelope: isOver || job ? undefined : (message) => dsBoard.scriptedEnvelope(view, message, rest[0].event, () => this.advance()),
         goal: [el("b.role", {}, text("role")), " ", text("rematchGoal")],
-        stamp: isOver && el(".verdict.held", {}, level.triumph),
+        stamp: isOver && [el(".verdict.held", {}, level.triumph), dsBoard.reactionTo(level.triumph, level)],
         note: isOver ? ending() : [told ?? dsBoard.soFar(level), this.prompt()],
         todo: job && this.todo(),
         tools: [

@@ -65,9 +65,10 @@
       return this.now.run.length / LETTERS;
     }
 
-    /* Return the frames for a replay, each with the number of steps taken so far. */
+    /* Return the frames for a replay, each with the number of steps taken so far and whether it `isFlaw`. */
     get numbered() {
-      return this.frames.map((frame) => ({ ...frame, step: frame.run.length / LETTERS }));
+      const { flawedFrame } = this;
+      return this.frames.map((frame) => ({ ...frame, step: frame.run.length / LETTERS, isFlaw: frame === flawedFrame }));
     }
 
     move(key) {
@@ -131,9 +132,14 @@
       return scene.flaw?.aftermath.map(({ event }) => event).filter(({ kind, envelope }) => kind !== "lose" || !old.includes(envelope.id));
     }
 
+    /* The first frame in which the protocol is broken, or undefined. */
+    get flawedFrame() {
+      return this.frames.find(({ scene }) => scene.won || scene.flaw);
+    }
+
     /* The number of steps that it took to break the protocol, without those that only showed the harm. */
     get stepsToFlaw() {
-      return (this.frames.find(({ scene }) => scene.won || scene.flaw) ?? this.now).run.length / LETTERS;
+      return (this.flawedFrame ?? this.now).run.length / LETTERS;
     }
 
     /* Add a frame. Without a `scene`, the event changes only which envelopes are shown. */

@@ -11,7 +11,7 @@
   const columnsOf = (layers, height) => {
     const columns = [];
     for (const [depth, states] of layers.entries()) {
-      const count = Math.min(states, Math.ceil(MOST_DOTS * Math.sqrt(states / Math.max(...layers))));
+      const count = depth ? Math.min(states, Math.ceil(MOST_DOTS * Math.sqrt(states / Math.max(...layers)))) : 1;
       const x = MARGIN + ((WIDTH - 2 * MARGIN) * depth) / Math.max(1, layers.length - 1);
       const before = columns.at(-1);
       const dot = (_, place) => {

@@ -35,6 +35,12 @@
     return el(".story", {}, sentences.map((sentence) => el(sentence === key ? "span.rule" : "span.context", {}, sentence)));
   };
 
+  /* Return what a character says when a level ends with this headline, or nothing. */
+  dsBoard.reactionTo = (headline, { reactions = [] }) => {
+    const reaction = reactions.find(({ title }) => title === headline);
+    return reaction && el(".reaction", {}, el("span.speaker", {}, dsBoard.icon("person"), reaction.name), el("span.bubble", {}, reaction.text));
+  };
+
   dsBoard.View = class {
     /* Build an empty board in `place`. `level` has the texts and the upper row, and `scene` names the nodes. */
     constructor(place, level, scene) {

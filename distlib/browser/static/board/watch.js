@@ -40,8 +40,10 @@
     get position() {
       const { frames, index } = this;
       const stepOf = (frame) => frame.step ?? frames.indexOf(frame);
-      if (frames[index].isAftermath) return text(frames.at(-1).isHeld ? "recovery" : "afterwards");
-      return text("stepOf", { step: stepOf(frames[index]), count: stepOf(frames.findLast(({ isAftermath }) => !isAftermath)) });
+      const flaw = frames.findIndex(({ isFlaw }) => isFlaw);
+      const last = flaw < 0 ? frames.findLastIndex(({ isAftermath }) => !isAftermath) : flaw;
+      if (index > last) return text(frames.at(-1).isHeld ? "recovery" : "afterwards");
+      return text("stepOf", { step: stepOf(frames[index]), count: stepOf(frames[last]) });
     }
 
     flipDiagram() {

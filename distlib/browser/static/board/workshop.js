@@ -37,7 +37,7 @@
     constructor(game) {
       this.game = game;
       this.words = game.level.search.distance === null ? SABOTAGING : PATCHING;
-      this.changes = game.level.changes.map((change) => ({ ...change, level: null, isPlayed: false }));
+      this.changes = game.level.changes.map((change) => ({ ...change, level: null, isPlayed: false, isBroken: false }));
       this.chosen = null;
       this.number = (game.options.round ?? 1) + 1;
       this.host = el("");
@@ -115,34 +115,35 @@
       if (change.level?.rematch && this.words === PATCHING) dsBoard.confetti(this.benchPart.firstChild);
     }
 
-    /* Open the chosen change on a board of its own. */
-    begin() {
+    /* Open the chosen change on a board of its own. If it `isShown`, the model checker plays instead of the player. */
+    begin({ isShown = false } = {}) {
       const { chosen, words } = this;
       const place = el("");
       place.addEventListener("boardwon", (event) => {
         event.stopPropagation(); // the page keeps track of first rounds only
-        chosen.isPlayed = true;
+        chosen.isPlayed = chosen.isBroken = true;
       });
       this.host.replaceChildren(place);
       const back = { label: text(words.back), go: () => this.show() };
       const isLast = this.open.every((other) => other === chosen);
       const { level } = chosen;
-      chosen.isPlayed ||= Boolean(level.rematch);
+      chosen.isPlayed ||= Boolean(level.rematch) || isShown;
       const another = level.rematch ? words.others : words.another;
       const again = { ...back, label: text(isLast ? "finishRound" : another, this) };
       const { sequel } = this.game.options;
       const exits = sequel && level.rematch && !isLast ? { onward: sequel, aside: again } : { onward: again, aside: this.onward };
-      const { view } = level.rematch
+      const game = level.rematch
         ? dsBoard.rematch(place, level, { ...exits, back, headline: words.headline })
         : dsBoard.play(place, level, { ...exits, back, isPuzzle: true, par: level.search.distance });
-      view.bringIntoView();
+      if (isShown) game.act(() => game.demonstrate()).then(() => place.querySelector("[data-do=play]").focus({ preventScroll: true }));
+      game.view.bringIntoView();
       place.querySelector(".db-pointed, button.db-letter, .db-card button")?.focus({ preventScroll: true });
     }
 
     card(change, place) {
-      const { title, text: rule, symbol, level, isPlayed } = change;
+      const { title, text: rule, symbol, level, isBroken } = change;
       const tone = level && (level.rematch ? "good" : "bad");
-      const result = level && (level.rematch ? text("holds") : text(isPlayed ? "youBrokeIt" : "breakable"));
+      const result = level && (level.rematch ? text("holds") : text(isBroken ? "youBrokeIt" : "breakable"));
       const attributes = { type: "button", "data-do": `change ${place}`, "data-hue": place, "aria-pressed": change === this.chosen };
       return el(
         "button.change",
@@ -158,17 +159,12 @@
       const { chosen, words } = this;
       if (!chosen) return this.open.length > 0 && el(".said", {}, say("checkerWaits"));
       if (!chosen.level) return el(".said", {}, this.message);
-      const { search, rematch, why } = chosen.level;
+      const { search, rematch } = chosen.level;
       const praise = rematch && words === PATCHING && chosen.isFirstChoice && [el("b", {}, text("firstTry")), " "];
       const verdict = rematch ? say(words.holds, { count: statesIn(search).toLocaleString("en") }) : say(words.breaks, { count: search.distance });
       const begin = button("begin", () => this.begin(), { look: "primary", symbol: "next" }, text(rematch ? words.rematch : "breakItYourself"));
-      const tell = () => {
-        chosen.isTold = true;
-        this.draw();
-        this.focus("[data-do=begin]");
-      };
-      const spoiler = !rematch && !chosen.isTold && button("tell", tell, {}, text("tellMe"));
-      return [el(".said", {}, chosen.isTold ? why : [praise, verdict]), el(".actions", {}, begin, spoiler)];
+      const spoiler = !rematch && button("show", () => this.begin({ isShown: true }), {}, text("showAttack"));
+      return [el(".said", {}, praise, verdict), el(".actions", {}, begin, spoiler)];
     }
 
     draw() {

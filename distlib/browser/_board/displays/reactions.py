@@ -1,0 +1,97 @@
+"""What the characters say when a game ends. The board shows the remark under the game's headline."""
+
+from __future__ import annotations
+
+from zlib import crc32
+
+from distlib.browser._board.scene import Json
+
+REACTIONS: dict[str, list[tuple[str, str]]] = {
+    "$40 vanished": [
+        ("Bob", "Alice says that she paid me. My bank has never heard of it."),
+        ("Alice", "I’m $40 poorer, and Bob is no richer. Who do I shout at?"),
+        ("Alice", "It left my account. It has to be somewhere. Doesn’t it?"),
+    ],
+    "$40 out of thin air": [
+        ("Alice", "Bob has his $40, and so do I. Shall we do that again?"),
+        ("Bank manager", "We appear to have printed some money."),
+        ("Bob", "I won’t mention it if Alice doesn’t."),
+    ],
+    "Bob’s $40 never comes": [
+        ("Bob", "You keep saying that it’s on its way."),
+        ("Bob", "I’ve refreshed my balance eleven times."),
+    ],
+    "Every dollar is safe": [
+        ("Alice", "Was something going on? I didn’t notice."),
+        ("Bank manager", "Another dull day, just as I like them."),
+        ("Bob", "All that sabotage, and I’m not a cent better off."),
+    ],
+    "Not a dollar lost": [("Alice", "It took its time, but the sums add up.")],
+    "Save, then send": [("Bank manager", "From now on, we write it down before we promise it.")],
+    "Alice paid twice": [("Alice", "I like Bob, but not that much.")],
+    "Bob was paid twice": [("Bob", "Feel free to send that message a third time.")],
+    "“Cancelled”, but Alice paid": [("Alice", "If it was cancelled, why is Bob thanking me?")],
+    "Alice’s bank waits forever": [("Alice", "I’ve been on hold since Tuesday.")],
+    "Bob’s bank waits forever": [("Bob", "My bank says that it’s expecting a call any minute.")],
+    "Ann’s essay is gone": [
+        ("Ann", "It said “Saved”. I have a screenshot!"),
+        ("Ann", "My tutor will never believe that the network ate it."),
+        ("Ann", "Three thousand words, and some of them were good."),
+    ],
+    "The essay survives": [
+        ("Ann", "Every word is still there, including the typos."),
+        ("Ann", "It moved? Nobody told me."),
+    ],
+    "Lost update: a sale vanished": [("Stage manager", "We have more people than tickets sold. Again.")],
+    "No accepted sale is lost": [("Stage manager", "I’ve counted the heads twice, and the tally is right.")],
+    "One coin, spent twice": [("Mal", "A pleasure doing business with you both.")],
+    "No coin is spent twice": [("Mal", "I preferred the old rules.")],
+    "One seat, sold twice": [("Ann", "Excuse me, I think you’re sitting on me.")],
+    "One seat, one ticket": [("Usher", "One seat with one person in it. I could get used to this.")],
+    "Bob is locked out": [("Bob", "I could have walked to the stadium by now.")],
+    "Bob waits forever": [("Bob", "Never mind the score. Who won the league?")],
+    "Bob gets his score": [("Bob", "2–1! And the season isn’t even over.")],
+    "Saved by the lease": [("Bob", "Enjoy your tea, Ann. I managed without you.")],
+    "Saved by the lease again": [("Bob", "Slow, but I’ve had worse from the radio.")],
+    "An endless tea break": [("Bob", "How big is that teapot?")],
+    "Everybody is banned": [("Bob", "It’s a very safe cache, now that it has no users.")],
+    "A free bike": [("Mia", "Five stars. Would not pay again.")],
+    "No free bikes": [("Mia", "Fine. I’ll pay for it like everybody else.")],
+    "Still no free bikes": [("Mia", "I really thought that one would work.")],
+    "Deadlock": [("Auditor", "After you. No, no, after you.")],
+    "The books balance": [("Auditor", "It all adds up. How disappointing.")],
+    "The auditor finds $190": [("Auditor", "Ten dollars are missing. Nobody leaves this room.")],
+    "The auditor finds $210": [("Auditor", "Ten dollars too many. That’s even more suspicious.")],
+    "The photo is back": [
+        ("Ann", "I deleted that. I watched myself delete that."),
+        ("Ann", "Why is this the only photo that never gets lost?"),
+    ],
+    "Deleted for good": [("Ann", "What party?")],
+    "Ann eats alone": [("Ann", "A table for three, please. They’ll be here any minute.")],
+    "Bob eats alone": [("Bob", "I’ve ordered for everyone. Where is everyone?")],
+    "Cat eats alone": [("Cat", "I’m at the restaurant. Which restaurant are you at?")],
+    "The friends split up": [("Cat", "We all read the same chat, didn’t we?")],
+    "Nobody eats alone": [("Cat", "Same restaurant! Now for the bill.")],
+    "Every dollar counted once": [("Head office", "$300 again. We hardly know why we ask.")],
+    "$10 vanished": [("Head office", "Has anyone looked behind the sofa?")],
+    "$10 out of thin air": [("Head office", "A record quarter, and we didn’t sell a thing.")],
+    "$20 out of thin air": [("Head office", "Count it again. We may make even more.")],
+}
+"""The (speaker, words) pairs for each headline. Games that share a headline each get one of its remarks."""
+
+
+def headlines(level: Json) -> set[str]:
+    """Return the headlines with which a level of the book can end."""
+    if level["search"]["distance"] is None:
+        return {level["triumph"]}
+    return {scene["won"]["harm"] for scene in level["scenes"] if scene["won"]}
+
+
+def with_reactions(level: Json) -> Json:
+    """Return a level with a remark for each of its headlines."""
+    reactions = []
+    for headline in sorted(headlines(level) & REACTIONS.keys()):
+        remarks = REACTIONS[headline]
+        speaker, words = remarks[crc32(level["title"].encode()) % len(remarks)]
+        reactions.append({"title": headline, "name": speaker, "text": words})
+    return {**level, "reactions": reactions}
