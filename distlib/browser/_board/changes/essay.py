@@ -7,14 +7,14 @@ from importlib import import_module
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.essay import Essay, disks_with_essay, sharding, was_sent
-from distlib.node import Save, Send, SetTimer, Step, World
+from distlib.browser._board.display import Happening, Label
+from distlib.browser._board.displays.essay import Essay, TrustedSave, disks_with_essay, sharding, was_sent
+from distlib.node import CancelTimer, Save, Send, SetTimer, Step, World
 
 runs: Any = import_module("distlib.file_systems.sharding.runs")
 mistakes: Any = import_module("distlib.file_systems.sharding.mistakes")
 
-_DAY = (86_400.0, 86_400.0)  # seconds
+_PATIENCE = (10.0, 10.0)  # seconds
 _NO_CLIENT_RETRIES = {"client": 0}
 
 
@@ -45,15 +45,34 @@ class _AcknowledgingServer(sharding.Server):  # type: ignore[misc]
         return self.on_drop(server, move)
 
 
-class _ExpiringServer(sharding.Server):  # type: ignore[misc]
-    """A server that deletes its frozen copy a day after it first sent the chunk."""
+class _ImpatientServer(_AcknowledgingServer):
+    """A server that resumes serving a chunk it has sent if the acknowledgement is slow to arrive."""
 
-    def on_give(self, directory: str, move: int, target: str) -> Step[Self]:
+    def on_give(self, directory: str, move: int, target: str) -> Any:
         node, effects = super().on_give(directory, move, target)
-        return node, effects if node == self else (*effects, SetTimer("expire", _DAY))
+        return node, effects if node == self else (*effects, SetTimer("unfreeze", _PATIENCE))
 
-    def on_timer(self, expire: str) -> Any:
-        return self.save(sharding.NOTHING)
+    def on_timer(self, unfreeze: str) -> Any:
+        return self.save(self.copy._replace(state=sharding.SERVES))
+
+    def on_taken(self, server: str, move: int) -> Any:
+        node, effects = super().on_taken(server, move)
+        return node, (*effects, CancelTimer("unfreeze")) if effects else ()
+
+
+class _SilentServer(mistakes.EagerServer):  # type: ignore[misc]
+    """A server that saves writes, but leaves it to the other server to acknowledge them."""
+
+    def on_write(self, client: str, word: str) -> Step[Self]:
+        node, effects = super().on_write(client, word)
+        return node, tuple(effect for effect in effects if isinstance(effect, Save))
+
+
+class _DualWriter(sharding.Client):  # type: ignore[misc]
+    """A client that also sends its write to the old server."""
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, (Send("s1", sharding.Write(self.word)), *self.ask())
 
 
 @dataclass(frozen=True)
@@ -70,13 +89,13 @@ class _EarlyDirectory(sharding.Directory):  # type: ignore[misc]
         return self, (Send(client, sharding.At(self.places[1 if self.has_started else 0])),)
 
 
-def _saving_to_new_server() -> dict[str, Any]:
-    """Return a game in which the client writes to the new server from the start."""
-    nodes = runs.chunk(server=mistakes.EagerServer)
-    server = nodes["s1"]
+def _saving_to_both_servers() -> dict[str, Any]:
+    """Return a game in which the client writes to both servers, and only the new one replies."""
+    nodes = runs.chunk(server=_SilentServer)
+    old = nodes["s1"]
     return {
-        "nodes": nodes | {"s2": server, "client": sharding.Client(place="s2")},
-        "start": {"s1": server.save(server.copy)},  # so that the board shows the blank file on the old disk
+        "nodes": nodes | {"s2": mistakes.EagerServer(old.copy), "client": _DualWriter(place="s2")},
+        "start": {"s1": old.save(old.copy)},  # so that the board shows the blank file on the old disk
         "timers": _NO_CLIENT_RETRIES,
     }
 
@@ -94,57 +113,75 @@ def _blank_file_in_flight(server: Any) -> dict[str, Any]:
 # Their displays -------------------------------------------------------------------------------------------------------
 
 
-class _QuietMove(Essay):
-    """A move in which the directory never orders a deletion."""
+class _AcknowledgedMove(TrustedSave):
+    """A move in which the old server deletes its copy when it gets the new server's receipt."""
 
-    def explain(self, step: Happening) -> str:
-        if isinstance(step.subject, sharding.Taken) and step.name == "directory" and not step.is_ignored:
-            return "It records the file’s new address."
-        return super().explain(step)
-
-
-class _AcknowledgedMove(_QuietMove):
     triumph = "The essay survives"
 
     def message(self, message: Any) -> Label:
         return Label("Receipt") if isinstance(message, sharding.Taken) else super().message(message)
 
+    def outlook(self, world: World) -> tuple[str, str]:
+        if disks_with_essay(world) == ("s1",):
+            return "The essay is on the old disk, for now.", "wait"
+        return super().outlook(world)
 
-class _ExpiringMove(_QuietMove):
-    cause = "The day ended before the file arrived, and the old server wiped its disk anyway."
-    timers: ClassVar = {**Essay.timers, "expire": "A day passes"}
+
+class _ImpatientMove(_AcknowledgedMove):
+    cause = "The receipt was for the blank file, but the old server wiped the essay."
+    timers: ClassVar = {**Essay.timers, "unfreeze": "Stop waiting"}
 
     def explain(self, step: Happening) -> str:
+        holders = disks_with_essay(step.before)
+        node: Any = step.before.nodes[step.name]
         match step.subject:
-            case sharding.Give() if not step.is_ignored:
-                return "It sends the file, and keeps a frozen copy until the day is over."
-            case "expire" if step.before.saved["s2"]:
-                return "The old server wipes its disk. Luckily, the file has arrived."
-            case "expire":
-                return "Surely the file has arrived by now? The old server wipes its disk without asking."
+            case "unfreeze":
+                return "No receipt yet, and Ann has a deadline. It unfreezes its copy and accepts saves again."
+            case sharding.Write() if step.is_ignored and node.copy.state == sharding.STOPPED:
+                return "Its copy is frozen, so it refuses the save. You can resend it later."
+            case sharding.Write() if step.is_ignored:
+                return "It no longer has the file, so it promises Ann nothing."
+            case sharding.Give() if node.copy.state == sharding.NONE:
+                return "It no longer has the file, so it passes on the receipt."
+            case sharding.Take() if not step.before.saved["s2"]:
+                return "It saves the file, takes charge of it and sends out its receipts."
+            case sharding.Taken() if step.name == "s1" and not step.is_ignored:
+                if holders == ("s1",):
+                    return "A receipt at last! It wipes its disk, without asking which version the receipt is for."
+                return "It wipes its disk. The new server has the same version, so nothing is lost."
         return super().explain(step)
 
+    def is_last_copy(self, message: Any) -> bool:
+        return False  # the new server would ignore a second file anyway
 
-class _SavingAhead(Essay):
+
+class _SavingTwice(TrustedSave):
     cause = "The blank file arrived after the essay, and took its place."
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
+        if name == "client":
+            return Label("uses both servers")
         if name == "s2" and not node.copy.move:
             return Label("expects the file", "wait")
         return super().status(name, world)
 
-    def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
+    def outlook(self, world: World) -> tuple[str, str]:
         new_server: Any = world.nodes["s2"]
-        if disks_with_essay(world) and not new_server.copy.move:
-            return stake._replace(note="The essay is saved, but the move is still to come.", tone="wait")
-        return stake
+        if disks_with_essay(world) == ("s2",) and not new_server.copy.move:
+            return "The new server has the essay, but not yet the file.", "wait"
+        return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
         match step.subject:
             case sharding.Take() if disks_with_essay(step.before) and not disks_with_essay(step.after):
                 return "Here is the file at last! It writes the blank file to disk, right over Ann’s essay."
+            case sharding.Take() if disks_with_essay(step.before) and not step.before.saved["s2"].move:
+                return "It writes the file over what it had. Luckily, the essay is in the file too."
+            case sharding.Write() if step.name == "s1" and "s1" in disks_with_essay(step.after):
+                return "It saves the essay into the file, and leaves the reply to the new server."
+            case sharding.Write() if step.name == "s1":
+                return "The file has already left, so it ignores the save."
             case sharding.Write() if not step.after.saved["s2"].move:
                 return "It doesn’t wait for the file. It saves the essay, and tells Ann that her work is safe."
         return super().explain(step)
@@ -207,9 +244,12 @@ class _EarlyAddress(Essay):
 
 _PATCHES = (
     Change(
-        title="Wait for a receipt",
+        title="Freeze until the receipt",
         symbol="ticket",
-        rule="The old server keeps a frozen, read-only copy, but wipes it as soon as the new one sends a receipt.",
+        rule=(
+            "The old server freezes its copy and refuses all saves until the new server’s receipt arrives. "
+            "Then it wipes the copy."
+        ),
         so_far="The old server has saved Ann’s essay and replied, and the directory has started the move.",
         why=(
             "The receipt proves that the file is on the new disk, and a frozen copy can’t change in the meantime. "
@@ -230,29 +270,38 @@ _PATCHES = (
         ),
     ),
     Change(
-        title="Keep it for a day",
-        symbol="timer",
-        rule="The old server keeps a frozen, read-only copy for a whole day, and resends it if the directory asks.",
-        why=(
-            "The old server wiped the essay because a day had passed, not because the file had arrived. However long "
-            "it waits, the network can be down for longer."
+        title="Save on both servers",
+        symbol="server",
+        rule=(
+            "The file moves as before, but Ann saves to both servers, "
+            "and sees “Saved” only once the new one has her essay."
         ),
-        hint="Suppose a day passes. What does the old server really know about the new one?",
-        display=_ExpiringMove(),
-        arguments={"nodes": runs.chunk(server=_ExpiringServer) | {"directory": _QuietDirectory()}},
+        so_far="Ann has sent her essay to both servers. Her blank file is still on the old server.",
+        why=(
+            "Losing the file does no harm now, but delivering it can. The old server missed the save, so it sent a "
+            "blank file, which the new server installed over the essay."
+        ),
+        hint="Suppose the file isn’t lost this time. Does it have to contain the essay?",
+        display=_SavingTwice(),
+        arguments=_saving_to_both_servers(),
     ),
     Change(
-        title="Save to the new server",
-        symbol="server",
-        rule="Ann saves straight to the new server, even before the file gets there, so her essay never has to move.",
-        so_far="Ann has sent her essay to the new server, while her blank file is still on the old server.",
-        why=(
-            "Losing the envelope does no harm now, but delivering it late does. The file was older than Ann’s save, "
-            "and the new server installed it over her essay."
+        title="Freeze, but not for long",
+        symbol="timer",
+        rule=(
+            "The old server freezes its copy, and wipes it only when the new server’s receipt arrives. "
+            "If that takes too long, it unfreezes."
         ),
-        hint="Suppose the file isn’t lost this time. What is in it, and where will it land?",
-        display=_SavingAhead(),
-        arguments=_saving_to_new_server(),
+        why=(
+            "The old server stopped waiting and accepted the essay, but the blank file had already left. "
+            "Its receipt came late, and vouched for a version without the essay."
+        ),
+        hint="A receipt proves that a file has arrived. Does it prove that Ann’s essay was in it?",
+        display=_ImpatientMove(),
+        arguments={
+            "nodes": runs.chunk(server=_ImpatientServer) | {"directory": _QuietDirectory()},
+            "timers": _NO_CLIENT_RETRIES,
+        },
     ),
 )
 

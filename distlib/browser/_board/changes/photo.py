@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import replace
+from collections.abc import Hashable, Sequence
+from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change, Move
@@ -11,11 +11,8 @@ from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.photo import Photo
 from distlib.file_systems.gossip import deletion
 from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
-from distlib.file_systems.gossip.mistakes import PurgingReplica
-from distlib.file_systems.gossip.protocol import Replica
+from distlib.file_systems.gossip.protocol import UPDATE_INTERVAL, Replica, State
 from distlib.node import Map, SetTimer, Step, World
-
-_THIRTY_DAYS = (2_592_000.0, 2_592_000.0)  # seconds
 
 
 def _is_tombstone(data: Any) -> bool:
@@ -25,14 +22,17 @@ def _is_tombstone(data: Any) -> bool:
 # The changed protocols ------------------------------------------------------------------------------------------------
 
 
-class _VersionedReplica(PurgingReplica):
-    """A replica that still discards its tombstone, but orders states by their version vectors.
+class _VersionedReplica(Replica):
+    """A replica that keeps no tombstone, but orders states by their version vectors.
 
     Only one replica makes updates in this puzzle, so no two states are concurrent.
     """
 
     def on_state(self, peer: str, data: Crdt, seen: Map) -> Step[Self]:
         return (self, ()) if self.covers(seen) else self.store(data, seen)
+
+    def store(self, data: Crdt, seen: Any) -> Step[Self]:
+        return super().store(LwwRegister() if _is_tombstone(data) else data, seen)
 
 
 class _AcknowledgedReplica(Replica):
@@ -42,16 +42,21 @@ class _AcknowledgedReplica(Replica):
         return self.store(LwwRegister(), self.seen) if _is_tombstone(data) else super().on_state(peer, data, seen)
 
 
-class _ExpiringReplica(Replica):
-    """A replica that discards a tombstone 30 days after storing it."""
+@dataclass(frozen=True)
+class _OneTombstoneReplica(Replica):
+    """A replica with room for one tombstone, and with a second photo that its user may delete."""
 
-    def store(self, data: Crdt, seen: Any) -> Step[Self]:
-        node, effects = super().store(data, seen)
-        is_new_tombstone = _is_tombstone(data) and data != self.data
-        return node, (*effects, SetTimer("expire", _THIRTY_DAYS)) if is_new_tombstone else effects
+    has_cat: bool = True
+
+    def on_start(self, saved: State | None) -> Step[Self]:
+        node, effects = super().on_start(saved)
+        return node, (*effects, SetTimer("cat", UPDATE_INTERVAL))
 
     def on_timer(self, name: str) -> Step[Self]:
-        return self.store(LwwRegister(), self.seen) if name == "expire" else super().on_timer(name)
+        if name != "cat":
+            return super().on_timer(name)
+        data = LwwRegister() if _is_tombstone(self.data) else self.data
+        return replace(self, has_cat=False).store(data, self.seen)
 
 
 def _photo_on_both(phone: type[Replica]) -> dict[str, Replica]:
@@ -66,14 +71,15 @@ def _photo_on_both(phone: type[Replica]) -> dict[str, Replica]:
 class _Versions(Photo):
     triumph = "Deleted for good"
 
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        return Label("refuses older versions", "good") if node.covers(Map(a=2)) else super().status(name, world)
+
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
         (picture,) = super().entries(name, world)
         version = node.seen.get("a", 0)
-        if node.data.value:
-            text = f"Photo, version {version}"
-        else:
-            text = f"Tombstone, version {version}" if node.data.time else f"No photo, version {version}"
+        text = f"Photo, version {version}" if node.data.value else f"No photo, version {version}"
         return [picture._replace(text=text)]
 
     def message(self, message: Any) -> Label:
@@ -105,7 +111,7 @@ class _SharedTombstone(Photo):
             return super().explain(step)
         if old.data.value:
             return "It deletes its copy of the photo, and keeps the tombstone instead."
-        return "It already has this tombstone." if old.data.time else "It gets its tombstone back, for another 30 days."
+        return "It already has this tombstone." if old.data.time else "It gets its tombstone back from the laptop."
 
     def outlook(self, world: World) -> tuple[str, str]:
         phone: Any = world.nodes["a"]
@@ -116,8 +122,8 @@ class _SharedTombstone(Photo):
         if not laptop.data.value and not is_in_flight:
             return "No copy is left that could reach the phone. Try “Undo”.", "good"
         if phone.data.time:
-            return "Only the tombstone keeps the old copy out.", "wait"
-        return "The phone’s tombstone is gone, but a copy got away.", "wait"
+            return "The tombstone is standing guard.", "good"
+        return "The phone has forgotten all about the photo.", "wait"
 
 
 class _Acknowledgement(_SharedTombstone):
@@ -131,13 +137,55 @@ class _Acknowledgement(_SharedTombstone):
         return "The laptop has the tombstone too, so the phone drops its own. What could go wrong?"
 
 
-class _GracePeriod(_SharedTombstone):
-    cause = "An old copy outlasted the tombstone."
-    timers: ClassVar = {**Photo.timers, "expire": "Skip 30 days"}
+class _LastTombstone(_SharedTombstone):
+    cause = "The cat took the party’s tombstone, and the party came back."
+    timers: ClassVar = {**Photo.timers, "cat": "Delete the cat"}
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        return "Delete the party" if timer == "update" else super().action(name, timer, world)
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if node.data.value:
+            return Label("has party.jpg", "wait")
+        return Label("keeps party.jpg out", "good") if node.data.time else Label("keeps cat.jpg out")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        node: Any = world.nodes[name]
+        party = Entry("RIP party", symbol="tombstone") if _is_tombstone(node.data) else super().entries(name, world)[0]
+        if name == "b" or (_is_tombstone(node.data) and not node.has_cat):
+            return [party]
+        cat = Entry("cat.jpg", shade=2, symbol="photo") if node.has_cat else Entry("RIP cat", symbol="tombstone")
+        return [party, cat] if node.data.time else [cat]
+
+    def message(self, message: Any) -> Label:
+        if message.data.value:
+            return Label("party.jpg", "wait")
+        return Label("RIP party", "good") if message.data.time else Label("RIP cat")
+
+    def outlook(self, world: World) -> tuple[str, str]:
+        phone: Any = world.nodes["a"]
+        if phone.data.value:
+            return "Ann wants party.jpg gone.", "good"
+        if _is_tombstone(phone.data) and not phone.has_cat:
+            return "Nothing is left to delete. Try “Undo”.", "good"
+        return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
-        if step.subject == "expire":
-            return "Surely every device has synced by now? The phone drops its tombstone."
+        old: Any = step.before.nodes[step.name]
+        match step.subject:
+            case "cat" if _is_tombstone(old.data):
+                return "It was blurry anyway. The cat gets the phone’s only tombstone, and the party is forgotten."
+            case "cat":
+                return "It was blurry anyway. The cat is now the last photo deleted, so it gets the tombstone."
+            case "update" if not old.has_cat:
+                return "The party gets the phone’s only tombstone, and the cat is forgotten."
+            case "gossip" if not old.data.time:
+                return "It sends the only tombstone that it has, which is the cat’s."
+            case State(data=LwwRegister(time=0)):
+                return "It never had the cat photo, so there is nothing to delete."
+            case State(data=LwwRegister(value=str())) if not old.data.time:
+                return "It checks the tombstone. This is clearly not a cat, so in it goes."
         return super().explain(step)
 
 
@@ -147,13 +195,16 @@ _SYNCED = "Ann has taken the photo and synced it, so her phone and her laptop ea
 
 _PATCHES = (
     Change(
-        title="Number the changes",
+        title="Keep a version number",
         symbol="ticket",
-        rule="The phone still drops the tombstone, but gives each change a version number. The higher version wins.",
+        rule=(
+            "Instead of a tombstone, each device keeps a version number for good. "
+            "Every change raises it, and older versions are refused."
+        ),
         so_far=_SYNCED,
         why=(
-            "The phone forgets the photo but remembers that it is at version 2, so a copy from version 1 is always "
-            "stale. A single number is enough only because the laptop never edits the photo."
+            "A version number never goes down, so it outlasts every old copy, however many photos Ann deletes. "
+            "One number is enough because only the phone makes changes."
         ),
         display=_Versions(),
         arguments={"nodes": deletion(_VersionedReplica)},
@@ -162,27 +213,29 @@ _PATCHES = (
             Move("timer a gossip"),
             Move("deliver a>b"),
             Move("timer a update", "Taking the photo was version 1, so deleting it is version 2."),
-            Move("timer a gossip", "The phone drops its tombstone, just as before. All it keeps is the number."),
+            Move(
+                "timer a gossip", "The phone syncs, as it did last time. It has no tombstone, but it keeps its number."
+            ),
             Move("timer b gossip", "Here comes the laptop’s old copy, as helpful as ever."),
             Move("deliver b>a", "Version 1 is no match for version 2."),
             Move(
-                "deliver a>b State(data LwwRegister(value nothing",
-                "The laptop sees version 2, and deletes its copy as well. The party never happened.",
+                "deliver a>b State(data LwwRegister(value nothing", "The laptop sees version 2, and deletes its copy."
             ),
+            Move("deliver b>a", "Resend the old copy next year, and it’s still version 1. The party never happened."),
         ),
     ),
     Change(
-        title="Wait for 30 days",
-        symbol="timer",
-        rule="The phone keeps the tombstone for 30 days, and sends it with every sync until then.",
-        so_far=_SYNCED,
+        title="Keep the last tombstone",
+        symbol="tombstone",
+        rule="The phone always keeps the tombstone of the last photo that Ann deleted, however often it syncs.",
+        so_far="Both devices have party.jpg, the photo that Ann regrets. Her phone also has a photo of her cat.",
         why=(
-            "An old copy turned up after the tombstone had expired, so the phone took it for a new photo. Whatever the "
-            "time limit, a laptop in a drawer or a delayed sync can outlast it."
+            "Deleting the cat pushed out the party’s tombstone while an old copy was still around. Room for a "
+            "thousand tombstones would only mean a thousand cat photos."
         ),
-        hint="What if the laptop spends the whole month in a drawer?",
-        display=_GracePeriod(),
-        arguments={"nodes": _photo_on_both(_ExpiringReplica)},
+        hint="The phone has room for one tombstone. Whose name should be on it when the old copy arrives?",
+        display=_LastTombstone(),
+        arguments={"nodes": _photo_on_both(_OneTombstoneReplica)},
     ),
     Change(
         title="Wait for the laptop",

@@ -57,10 +57,12 @@ def _is_misdirected(step: Happening) -> bool:
     return (before.place, after.place) == ("s2", "s1") and after.found is None
 
 
-def _is_old_news(step: Happening) -> bool:
-    """Return whether Ann has first seen “Saved” from the old server, when only the new one has her essay."""
-    is_news = _has_heard(step.after) and not _has_heard(step.before)
-    return is_news and step.source == "s1" and disks_with_essay(step.after) == ("s2",)
+def _is_second_promise(step: Happening) -> bool:
+    """Return whether the new server acknowledges a save that the old server has acknowledged too."""
+    has_promised = any(
+        source == "s1" and isinstance(message, sharding.Answer) for source, _, message in step.before.in_flight
+    )
+    return has_promised and step.name == "s2" and isinstance(step.subject, sharding.Write) and not step.is_ignored
 
 
 class Essay(Story):
@@ -83,10 +85,10 @@ class Essay(Story):
         return "Time out: retry" if timer == "move" and was_sent(world, sharding.Give) else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
-        """Return what Ann has been told, how far the move has got, or what a server may do with the file."""
+        """Return which server Ann uses, how far the move has got, or what a server may do with the file."""
         node: Any = world.nodes[name]
         if name == "client":
-            return Label("told “Saved”", "good") if node.written else Label("saving…", "wait")
+            return Label("uses old server" if node.place == "s1" else "uses new server")
         if name == "directory":
             is_moving = was_sent(world, sharding.Give) or was_sent(world, sharding.Take)
             return Label("move complete" if node.moved else "moving…" if is_moving else "not moved yet")
@@ -213,15 +215,52 @@ class _FullMove(Essay):
         return "Done" if is_done else ""
 
 
-class _EagerMove(_FullMove):
+class TrustedSave(_FullMove):
+    """A game that ends the laptop's part at “Saved”, and in which the old server needs no order to delete."""
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Hide the laptop's read and the order to delete, neither of which can affect the outcome."""
+        return isinstance(message, sharding.Read | sharding.Drop)
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Hide the laptop's button once it could only retry the read."""
+        return "" if name == "client" and _has_heard(world) else super().action(name, timer, world)
+
+    def figure(self, name: str, world: World) -> str:
+        """Show “Saved” in place of the laptop's button."""
+        return "“Saved”" if name == "client" and _has_heard(world) else super().figure(name, world)
+
+    def explain(self, step: Happening) -> str:
+        """Explain a step without mentioning the hidden messages."""
+        if isinstance(step.subject, sharding.Taken) and step.name == "directory" and not step.is_ignored:
+            return "It records the file’s new address."
+        if not isinstance(step.subject, sharding.Answer):
+            return super().explain(step)
+        if _has_heard(step.before):
+            return "Ann has already seen “Saved”, so this is old news."
+        return "The laptop shows “Saved”. Ann throws away her notes and goes to bed."
+
+
+class _EagerMove(TrustedSave):
     title = "A file moves"
     plays_on = True
-    story = _SETTING + "The old server sends the file, and deletes its own copy straight away."
+    story = _SETTING + (
+        "The move is quick and tidy, and leaves no clutter behind. "
+        "Ann sees “Saved” only after a server has written her essay to its disk."
+    )
+    normal_moves = (
+        "deliver client>s1 Write(word x)",
+        "deliver s1>client Answer(text (client, x))",
+        "timer directory move",
+        "deliver directory>s1 Give(move 1, target s2)",
+        "deliver s1>s2 Take(move 1, text (client, x))",
+        "deliver s2>directory Taken(move 1)",
+    )
     experiments = (
         Experiment(
             "In the post",
             "Get the old server to send the file with the essay in it.",
-            "The essay travels inside the file, and you are the postman.",
+            "The essay travels inside the file, so Ann never notices the move.",
             lambda step: disks_with_essay(step.before) and not disks_with_essay(step.after),
         ),
         Experiment(
@@ -231,10 +270,10 @@ class _EagerMove(_FullMove):
             lambda step: _is_save_at_old_server(step, sharding.NONE),
         ),
         Experiment(
-            "Old news",
-            "Get the essay to the new server before Ann hears from the old one.",
-            "The old disk is empty by now. A reply tells you only what used to be true.",
-            _is_old_news,
+            "Double promise",
+            "Get both servers to send Ann “Essay saved”.",
+            "Ann retried before the first reply arrived. Two promises, but still only one essay.",
+            _is_second_promise,
         ),
     )
     hint = "Watch both disks during a move. Is the file always on one of them?"

@@ -27,6 +27,11 @@ def _reaches_laptop(step: Happening) -> bool:
     return _has_photo("b", step.after) and not _has_photo("b", step.before)
 
 
+def _appears_from_nowhere(step: Happening) -> bool:
+    """Return whether the laptop gets the photo when the phone has neither the photo nor its tombstone."""
+    return _reaches_laptop(step) and not _has_photo("a", step.before) and not _has_tombstone(step.before)
+
+
 def _bounces(step: Happening) -> bool:
     """Return whether the photo reaches a phone that still has its tombstone."""
     return (
@@ -39,12 +44,12 @@ class Photo(Story):
 
     title = "Back from the dead"
     story = (
-        "Ann is about to take a photo that she’ll regret. “Sync” sends what one device has to the other. Deleting the "
-        "photo leaves a note in its place, called a tombstone. A tombstone keeps a deleted photo out, but is dropped "
-        "at the phone’s next “Sync” to save space."
+        "Ann is about to take a photo that she’ll regret. “Sync” sends what one device has to the other, and the "
+        "phone even tidies up as it goes, so it never runs out of space. "
+        "Deleting a photo leaves a note called a tombstone, and no old copy can get past a tombstone."
     )
     goal = "Bring the deleted photo back to Ann’s phone."
-    normal = "As long as the phone has its tombstone, the laptop’s old copy can’t get back in."
+    normal = "Ann deletes the photo, and the tombstone turns the laptop’s old copy away."
     normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
     experiments = (
         Experiment(
@@ -60,15 +65,15 @@ class Photo(Story):
             _bounces,
         ),
         Experiment(
-            "Ghost delivery",
-            "Get the laptop to save a photo that Ann has already deleted.",
+            "Hey presto!",
+            "Leave both devices with no trace of the photo, then make it appear.",
             "Ann can delete what is on her phone, but not what is already in flight.",
-            lambda step: _reaches_laptop(step) and not _has_photo("a", step.before),
+            _appears_from_nowhere,
         ),
     )
-    hint = "Without its tombstone, how would the phone tell a deleted photo from a new one?"
+    hint = "No copy gets past the tombstone. But does the tombstone stay forever?"
     why = (
-        "The phone dropped its tombstone without telling the laptop. When the laptop sent its old copy, the phone "
+        "The phone tidied its tombstone away without telling the laptop. When the laptop sent its old copy, the phone "
         "took it for a new photo. Nothing was left to say that Ann had deleted it."
     )
     cause = "The laptop helpfully restored what Ann deleted."
@@ -120,11 +125,9 @@ class Photo(Story):
             case "update":
                 return "A tombstone takes the photo’s place, and keeps old copies off the phone."
             case "gossip" if old.data != new.data:
-                return (
-                    "It drops the tombstone first, so the sync is empty. Now neither device knows about the deletion."
-                )
+                return "It tidies up first: who needs a tombstone for a photo that’s gone? Then it has nothing to send."
             case "gossip" if new.data.value:
-                return "A copy of the photo is now in flight, beyond the reach of any Delete button."
+                return "A copy of the photo is now in flight."
             case "gossip":
                 return "It has nothing to send, and dutifully sends that."
         if old.data != new.data:
@@ -154,11 +157,11 @@ class Photo(Story):
             return ("A copy has left the phone.", "wait") if is_copied else ("Only the phone has the photo.", "good")
         if not is_copied:
             return "The photo never left the phone. Try “Undo”.", "good"
-        if not _has_photo("b", world):  # the player may have lost the only copy
-            return "The laptop has no copy yet.", "wait"
         if phone.data.time:
-            return "Only the tombstone keeps the old copy out.", "wait"
-        return "The tombstone is gone, but a copy got away.", "wait"
+            return "The tombstone is standing guard.", "good"
+        if not _has_photo("b", world):  # the player may have lost the only copy
+            return "Neither device has any trace of the photo.", "good"
+        return "The phone has forgotten all about the photo.", "wait"
 
     def harm(self, world: World) -> str:
         """Return a headline if the deleted photo is on the phone again."""
