@@ -58,7 +58,7 @@ class _Plea(Message):
 
 @dataclass(frozen=True)
 class _Candidate(Voter):
-    """A voter that asks each newcomer for a vote, and keeps its quorum's votes so that the board can show them."""
+    """A voter that asks each newcomer for a vote, and keeps its votes after deciding, for the board to show."""
 
     newcomers: tuple[str, ...] = ()
 
@@ -69,7 +69,7 @@ class _Candidate(Voter):
     def on_vote(self, source: str, value: str) -> Step[Self]:
         node, _ = super().on_vote(source, value)
         if node.decided and not self.decided:
-            node = replace(node, votes=frozenset(vote for vote in {*self.votes, (source, value)} if vote[1] == value))
+            node = replace(node, votes=self.votes | {(source, value)})
         return node, ()
 
 
@@ -115,6 +115,11 @@ def _five_voters() -> dict[str, Any]:
     return {"a": a, "b": b, "liar": _Flatterer(), "c": _Supporter(), "d": _Supporter()}
 
 
+def _slot(caption: str, value: str) -> Entry:
+    """Return a box that shows a vote, or a question mark if the vote is missing."""
+    return Entry(OWNERS[value], caption, [*OWNERS].index(value)) if value else Entry("?", caption, 2, is_firm=False)
+
+
 class _Comparing(Liar):
     """Shows what each server has heard from the liar, beside what the other server has reported."""
 
@@ -126,11 +131,12 @@ class _Comparing(Liar):
             return Label("stories matched", "good")
         return Label("smells a rat", "bad") if node.heard and node.reported else Label("needs both stories", "wait")
 
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        node = world.nodes[name]
         if not isinstance(node, _ComparingVoter):
             return None
-        stories = {"Mal told me:": node.heard, f"Mal told {VOTERS[node.peers[0]]}:": node.reported}
-        return [(caption, OWNERS.get(node.decided or value, "?")) for caption, value in stories.items()]
+        stories = {"Mal told me": node.heard, f"Mal told {VOTERS[node.peers[0]]}": node.reported}
+        return [_slot(caption, node.decided or value) for caption, value in stories.items()]
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Report):
@@ -220,7 +226,21 @@ class _FiveVoters(_Crowd):
     """Shows how the honest voters are split, and names the two majorities of three."""
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        return None  # five cards leave no room for the votes, and the status already counts them
+        """Return a slot for each of the three votes that a server needs."""
+        node = world.nodes[name]
+        if not isinstance(node, Voter):
+            return None
+        slots = [_slot(f"{VOTERS[voter]} says", str(value)) for voter, value in sorted(node.votes)]
+        return [*slots, *[_slot("needed", "")] * (node.quorum - len(slots))]
+
+    def figure(self, name: str, world: World) -> str:
+        return ""  # five cards leave room for only one row, so the status names the payee
+
+    def status(self, name: str, world: World) -> Label:
+        node = world.nodes[name]
+        if isinstance(node, Voter) and node.decided:
+            return Label(f"pays {OWNERS[node.decided]}", "good")
+        return super().status(name, world)
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)

@@ -7,7 +7,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.seat import PROMISES, Seat
+from distlib.browser._board.displays.seat import Seat
 from distlib.consistency.paxos.mistakes import UnsavedPromiseAcceptor
 from distlib.consistency.paxos.protocol import Prepare, Promise, Proposer
 from distlib.consistency.paxos.runs import synod
@@ -16,23 +16,40 @@ from distlib.runtimes.trace import Kind
 
 _PEOPLE = {"p": "Ann", "q": "Bob"}
 _FREE = (0, "")
+_VIP_BALLOT = 2
 
 
 @dataclass(frozen=True)
 class _ResumingOffice(UnsavedPromiseAcceptor):
-    """An acceptor that saves the latest prepare request in place of its promise, and handles it again on restart."""
+    """An acceptor that saves the latest prepare request until it accepts a value, and handles it again on restart."""
 
     latest: tuple[str, int] | None = None
 
     def on_start(self, saved: Any) -> Step[Any]:
-        if saved is None:
-            return self, ()
+        if saved is None or saved.accepted[0]:
+            return saved or self, ()
         return UnsavedPromiseAcceptor.on_prepare(saved, *saved.latest)
 
     def on_prepare(self, proposer: str, ballot: int) -> Step[Self]:
         node, reply = super().on_prepare(proposer, ballot)
+        if node.accepted[0]:
+            return node, reply
         node = replace(node, latest=(proposer, ballot))
-        return node, (Save(replace(node, promised=node.accepted[0])), *reply)
+        return node, (Save(replace(node, promised=0)), *reply)
+
+
+class _WaryOffice(UnsavedPromiseAcceptor):
+    """An acceptor that restarts as if it had promised the highest ballot that any proposer uses."""
+
+    def on_start(self, saved: Any) -> Step[Any]:
+        if saved is None:
+            return self, (Save(self),)  # so that it can tell a restart from its first start
+        return replace(saved, promised=_VIP_BALLOT), ()
+
+    def on_prepare(self, proposer: str, ballot: int) -> Step[Self]:
+        if ballot == self.promised:  # it may only have assumed this promise, and never sent it
+            return self, (Send(proposer, Promise(ballot, self.accepted)),)
+        return super().on_prepare(proposer, ballot)
 
 
 @dataclass(frozen=True)
@@ -89,10 +106,9 @@ class _ResumingSeat(Seat):
     """Shows the request on the box office's disk, and how it is replayed on restart."""
 
     def disk(self, name: str, saved: Any) -> str:
-        if name != "a1" or not saved:
-            return ""
-        last = f"{_PEOPLE[saved.latest[0]]} asked last"
-        return f"{super().disk(name, saved)}; {last}" if saved.accepted[0] else last
+        if name == "a1" and saved and not saved.accepted[0]:
+            return f"{_PEOPLE[saved.latest[0]]}’s question"
+        return super().disk(name, saved)
 
     def warning(self, world: World) -> str:
         saved: Any = world.saved["a1"]
@@ -103,11 +119,11 @@ class _ResumingSeat(Seat):
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes["a1"]
         saved: Any = step.after.saved["a1"]
+        if saved and saved.accepted[0]:
+            return super().explain(step)
         if step.kind is Kind.CRASH and saved:
             return f"{_PEOPLE[saved.latest[0]]}’s question is safe on disk."
         if step.kind is Kind.START and saved:
-            if saved.latest[1] <= saved.promised:
-                return "The booking on its disk shows that it has already dealt with the last question."
             if saved.latest[0] == "p":
                 return "The last question on its disk is Ann’s, so it tells her that the seat is free."
             return "The last question on its disk is Bob’s, so it promises him again that it will ignore Ann."
@@ -117,27 +133,15 @@ class _ResumingSeat(Seat):
             return "It keeps its promise and doesn’t answer Ann, but it decides to save her question."
         if step.subject.ballot == old.promised:
             return f"It has already answered {_PEOPLE[str(step.source)]}, but it decides to save the question again."
-        if old.accepted[0]:
-            return "It decides to save Bob’s question, and then to tell him that the seat is taken."
         if step.source == "p":
             return "It decides to save Ann’s question, and then to tell her that the seat is free."
         return "It decides to save Bob’s question, and then to promise him that it will ignore Ann."
 
 
-class _SavingSeat(Seat):
-    """Shows the promise on the box office's disk."""
+class _WarySeat(Seat):
+    """Shows a box office that will assume the promise when it restarts."""
 
     triumph = "One seat, one ticket"
-
-    def disk(self, name: str, saved: Any) -> str:
-        if name == "a1" and saved and not saved.accepted[0]:
-            return PROMISES[int(saved.promised)]
-        return super().disk(name, saved)
-
-    def explain(self, step: Happening) -> str:
-        if isinstance(step.subject, Prepare) and not step.is_ignored:
-            return "It decides to save its answer on disk, and only then to send it."
-        return super().explain(step)
 
 
 class _AskingSeat(Seat):
@@ -198,24 +202,24 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             arguments={"nodes": synod(acceptors=1, acceptor=_ResumingOffice)},
         ),
         Change(
-            title="Save the promise",
-            symbol="disk",
-            rule="The box office saves each answer, promise and all, before sending it. It never saves a question.",
+            title="Just guess",
+            symbol="bolt",
+            rule="After a crash, the box office simply guesses that it promised Bob, even if he never asked.",
             why=(
-                "Any promise an app has received is already on disk, so no crash can take it back. Paxos, which "
-                "real servers use to reach agreement, has the same rule: save, then send."
+                "Keeping a promise that you never made is safe, although a wrong guess shuts Ann out for nothing. "
+                "Paxos, the real protocol, avoids guessing: it saves each promise before sending it."
             ),
-            display=_SavingSeat(),
-            arguments={"nodes": synod(acceptors=1)},
+            display=_WarySeat(),
+            arguments={"nodes": synod(acceptors=1, acceptor=_WaryOffice)},
             so_far="Ann has heard “Seat is free”, and her booking is in flight. So is Bob’s question.",
             rematch=(
                 Move("deliver p>a1 Prepare"),
                 Move("deliver a1>p Promise"),
-                Move("deliver q>a1 Prepare", "The VIP pushes in, and this time the promise to him goes on disk."),
+                Move("deliver q>a1 Prepare", "The VIP pushes in, and the promise to him is still only in memory."),
                 Move("deliver a1>q Promise", "Both have now heard “Seat is free”, just as before."),
-                Move("crash a1", "Last time, this crash erased the promise."),
-                Move("start a1", "The box office reads its promise back from the disk."),
-                Move("deliver p>a1 Accept", "Ann’s booking bounces off the promise that you tried to erase."),
+                Move("crash a1", "The crash erases the promise, just as it did last time."),
+                Move("start a1", "It remembers nothing, but Bob is the sort of person it would have promised."),
+                Move("deliver p>a1 Accept", "Ann’s booking bounces off a guess."),
                 Move("deliver q>a1 Accept", "Bob was told that the seat is free, and it still is."),
                 Move("deliver a1>q Accepted", "Bob gets the only ticket, and has the seat all to himself."),
             ),

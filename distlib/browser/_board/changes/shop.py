@@ -58,7 +58,11 @@ class _Counting(BikeShop):
         return f"bikes out: {len(saved)}" if name == "warehouse" and saved else super().disk(name, saved)
 
     def pauses(self, step: Happening) -> bool:
-        return True  # the shortest win crashes the warehouse partway through its list
+        """Open the warehouse's list for the first bike only, because the shortest win crashes it partway through."""
+        return step.name != "warehouse" or not step.before.saved["warehouse"]
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return False  # the acknowledgement is a line of that list
 
     def explain(self, step: Happening) -> str:
         _, parcels = outbox.saved(step.before)
@@ -72,7 +76,7 @@ class _Counting(BikeShop):
             return "Order #1? Never heard of it. Out goes another bike."
         if parcels:
             return "It remembers shipping #1, so the second bike stays on the shelf."
-        return "It makes a mental note of #1. The bike leaves when the write to disk happens."
+        return "It notes #1 in memory only. The bike leaves as soon as the disk counts it."
 
     def stake(self, world: World) -> Stake:
         stake, (_, parcels) = super().stake(world), outbox.saved(world)
@@ -83,8 +87,11 @@ class _Counting(BikeShop):
         return stake
 
 
+@dataclass(frozen=True)
 class _RefundingShop(shops.DirectShop):  # type: ignore[misc]
     """A shop that deletes an order if the warehouse doesn't acknowledge it in time."""
+
+    is_answered: bool = False
 
     def on_order(self, customer: str, number: int) -> Any:
         node, effects = super().on_order(customer, number)
@@ -93,11 +100,12 @@ class _RefundingShop(shops.DirectShop):  # type: ignore[misc]
     def on_timer(self, timer: str) -> Any:
         if timer != "refund":
             return super().on_timer(timer)
-        node = replace(self, orders=frozenset())
+        shop: Any = self
+        node = replace(shop, orders=frozenset())
         return node, (Save((node.orders, node.outbox)),)
 
     def on_delivered(self, warehouse: str, order: str) -> Any:
-        return self, (CancelTimer("refund"),)
+        return replace(self, is_answered=True), (CancelTimer("refund"),)
 
 
 def _is_refunded(world: World) -> bool:
@@ -119,14 +127,17 @@ class _Refunding(BikeShop):
     def pauses(self, step: Happening) -> bool:
         return False
 
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return False
+
     def explain(self, step: Happening) -> str:
         match step.subject:
             case "refund":
-                return "The shop has heard nothing, so it assumes that nothing will ship, and refunds Mia."
+                return "The shop hasn’t heard from the warehouse, so it gives up and refunds Mia."
             case outbox.Order() if _is_refunded(step.before):
                 return "It has deleted order #1, so it takes this one as new and charges Mia again."
             case outbox.Order() if not step.before.saved["shop"]:
-                return "It saves the order, tells the warehouse and starts the clock."
+                return "It charges Mia, tells the warehouse and starts the clock."
             case outbox.Deliver() if _is_refunded(step.before):
                 return "It knows nothing about the refund, so it ships the bike."
             case outbox.Taken() if _is_refunded(step.before):
@@ -141,6 +152,8 @@ class _Refunding(BikeShop):
             return stake._replace(note="Mia has the bike and her money.")
         if _is_refunded(world):
             return stake._replace(note="Mia has her money back, and no bike. So far.", tone="wait")
+        if getattr(world.nodes["shop"], "is_answered", False):
+            return stake._replace(note="No refund now. Undo, and try again.")
         if parcels:
             return stake._replace(note="One bike, paid for. So far.")
         return stake._replace(note="Mia has paid. The clock is ticking.") if world.saved["shop"] else stake
@@ -151,7 +164,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Pass on every order",
             symbol="shop",
-            rule="The shop stops checking for duplicates. Whenever an order arrives, it tells the warehouse to ship.",
+            rule="The shop still charges Mia only once, but it sends “Ship #1” for every duplicate of her order.",
             why=(
                 "Every duplicate still says #1, and the warehouse ships each number only once. The shop’s check saves "
                 "work, but the warehouse’s check saves bikes."

@@ -151,10 +151,9 @@ class _CheckedTickets(_OneShotTickets):
         return stake
 
     def message(self, message: Any) -> Label:
-        token = f"token\N{NO-BREAK SPACE}{getattr(message, 'token', '')}"
         if isinstance(message, _Verdict):
-            return Label("Still yours", "good", token) if message.is_valid else Label("Expired", "bad", token)
-        return Label("Still mine?", detail=token) if isinstance(message, _Check) else super().message(message)
+            return Label("Still yours", "good") if message.is_valid else Label("Expired", "bad")
+        return Label("Still mine?") if isinstance(message, _Check) else super().message(message)
 
     def explain(self, step: Happening) -> str:
         lock: Any = step.before.nodes["lock"]
@@ -221,14 +220,6 @@ class _FencedTickets(Tickets):
 
     triumph = "No accepted sale is lost"
 
-    def explain(self, step: Happening) -> str:
-        tally: Any = step.before.nodes["disk"]
-        if isinstance(step.subject, office.Read | office.Write) and step.subject.token < tally.newest:
-            return f"It has seen a higher token, so token {step.subject.token} is fenced off."
-        if isinstance(step.subject, office.Read):
-            return f"It answers {tally.count}, and notes the token."
-        return super().explain(step)
-
 
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a lock with fencing tokens": (
@@ -265,7 +256,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Note the reader’s token",
             symbol="shield",
             rule="The tally notes the token on each read, and refuses lower tokens from then on.",
-            so_far="Ann read 0, and then her lease expired. Bob now has token 2 and has asked to read the tally.",
+            so_far="Ann’s lease expired, and both read 0 and sent a write. But Bob’s read showed the tally token 2.",
             why=(
                 "Bob’s read fences off Ann’s token, so she can’t change the tally behind his back. That prevents lost "
                 "updates, although a retry can still count a sale twice."
@@ -280,13 +271,21 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("timer lock"),
                 Move("deliver bob>lock Acquire"),
                 Move("deliver lock>bob Granted"),
-                Move("deliver bob>disk Read", "The tally answers 0, as it did for Ann, but notes Bob’s token."),
-                Move("timer ann 0", "Ann has no idea that her lease has expired."),
-                Move("deliver ann>disk Write", "Last time, this write slipped in. Now it bounces off."),
+                Move("deliver bob>disk Read"),
+                Move("deliver disk>bob Count"),
+                Move("timer ann 0"),
+                Move("timer bob 0"),
+                Move("deliver ann>disk Write", "Last time, this write slipped in. Now Bob’s read has shut it out."),
+                Move("deliver bob>disk Write", "Bob’s write erases nothing. That’s one sale counted."),
                 Move("deliver disk>ann Refused", "Ann’s sale isn’t lost: she knows that she must try again."),
-                Move("deliver disk>bob Count", "That’s still true, because Ann’s write was refused."),
-                Move("timer bob 0", "Here comes the write that erased a sale last time."),
-                Move("deliver bob>disk Write", "Bob’s write erases nothing: one sale accepted, one on the tally."),
+                Move("deliver disk>bob Written"),
+                Move("deliver bob>lock Release"),
+                Move("deliver ann>lock Acquire"),
+                Move("deliver lock>ann Granted(token 3"),
+                Move("deliver ann>disk Read(token 3", "This time, Ann’s read includes Bob’s sale."),
+                Move("deliver disk>ann Count(token 3", "Ann works out that 1 + 1 = 2."),
+                Move("timer ann 1", "This write has the newest token."),
+                Move("deliver ann>disk Write(token 3", "Two tickets sold, and two on the tally. The books balance."),
             ),
         ),
     ),

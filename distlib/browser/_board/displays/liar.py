@@ -110,7 +110,7 @@ class Liar(Story):
             if len(values) > 1:
                 slots.append(Entry("Both", tag, 2))
             elif values:
-                tick = "✓" if node.decided else ""
+                tick = "✓" if node.decided == values[0] else ""
                 slots.append(Entry(tick + OWNERS[values[0]], tag, [*OWNERS].index(values[0])))
             elif node.decided:  # the server has discarded its tally, so this vote may or may not have arrived
                 slots.append(Entry("–", tag, 2, is_firm=False))

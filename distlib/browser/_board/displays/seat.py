@@ -14,13 +14,11 @@ from distlib.runtimes.trace import Kind
 _OWNERS = {"x": "Ann", "y": "Bob"}
 ASKERS = {1: "Ann", 2: "Bob"}
 """The person who uses each ballot number. The story has no numbers: the higher ballot makes Bob a VIP."""
-PROMISES = ("no promise", "has answered Ann", "promise to Bob: ignore Ann")
-"""What it means to have promised each ballot. A promise to Ann shuts nobody out, so the story doesn't call it one."""
 _VALUES = {1: "x", 2: "y"}
 
 
 def _keeps_ann_out(step: Happening) -> bool:
-    """Return whether Ann's booking is rejected because the box office still remembers its promise to Bob."""
+    """Return whether Ann's booking is rejected because of the promise to Bob, or because he has booked."""
     office: Any = step.before.nodes["a1"]
     return bool(step.subject == paxos.Accept(1, "x") and office.promised > 1 and office.accepted[1] != "x")
 
@@ -29,8 +27,10 @@ def _backs_off(step: Happening) -> bool:
     return isinstance(step.subject, paxos.Promise) and bool(step.subject.accepted[0]) and not step.is_ignored
 
 
-def _recalls_promise(step: Happening) -> bool:
-    return step.kind is Kind.START and step.name == "a1" and getattr(step.before.saved["a1"], "promised", 0) > 1
+def _books_unprotected(step: Happening) -> bool:
+    """Return whether Bob's booking is the first to arrive after a crash has erased the promise to him."""
+    office: Any = step.before.nodes["a1"]
+    return step.subject == paxos.Accept(2, "y") and _is_forgotten(step.before) and not office.accepted[0]
 
 
 class Seat(Story):
@@ -38,10 +38,10 @@ class Seat(Story):
 
     title = "A promise in memory"
     story = (
-        "Ann and Bob both want the last seat at a concert. Their apps first ask if it is free, and then send a "
-        "booking, which the box office takes on trust. Bob is a VIP, so when the box office answers him, it promises "
-        "to ignore Ann. The box office saves nothing on disk until someone books, so its promise to Bob is only in "
-        "memory."
+        "Ann and Bob both want the last seat at a concert, and their apps book only after hearing that it is free. "
+        "Bob is a VIP, so his booking always goes through, even on top of Ann’s. To prevent that clash, the box office "
+        "promises to ignore Ann from the moment it answers Bob. The box office saves bookings on disk, but its promise "
+        "to Bob is only in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
     normal = "When nothing fails, the promise to Bob keeps Ann’s booking out, and Bob gets the seat."
@@ -49,7 +49,7 @@ class Seat(Story):
         Experiment(
             "Velvet rope",
             "Get Ann’s booking turned away.",
-            "Ann heard “Seat is free”, but the promise to Bob still keeps her out.",
+            "Ann heard “Seat is free”, but that was before the VIP turned up.",
             _keeps_ann_out,
         ),
         Experiment(
@@ -59,16 +59,16 @@ class Seat(Story):
             _backs_off,
         ),
         Experiment(
-            "Never forget",
-            "Make the promise to Bob survive a crash.",
-            "The promise hitched a ride to the disk with the booking. How lucky!",
-            _recalls_promise,
+            "Nobody noticed",
+            "Erase the promise to Bob, and still get him the seat to himself.",
+            "Bob’s booking arrived first, so nobody missed the promise. How lucky!",
+            _books_unprotected,
         ),
     )
     hint = "Suppose that both apps have heard “Seat is free”. What keeps Ann’s booking out, and for how long?"
     why = (
         "The crash erased the promise to Bob, so Ann could book. Bob had already heard “Seat is free”, so he booked "
-        "too. His booking replaced hers and put the promise on disk, too late to keep her out."
+        "too, and a VIP’s booking always goes through. The promise was all that kept them apart."
     )
     top = ("p", "q")
     names: ClassVar = {"p": "Ann’s app", "q": "Bob’s app", "a1": "Box office"}
@@ -78,7 +78,9 @@ class Seat(Story):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "a1":
-            return Label(f"booked for {_OWNERS[node.accepted[1]]}" if node.accepted[0] else "seat is free")
+            if node.accepted[0]:
+                return Label("has a booking")
+            return Label("ignoring Ann", "wait") if node.promised > 1 else Label("open to both")
         if node.value != _VALUES[node.ballot]:
             return Label("has backed off")
         if node.chosen:
@@ -87,8 +89,10 @@ class Seat(Story):
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
-        if name == "a1":
+        if node is None:  # the Restart button takes over the row, so the card keeps its height
             return ""
+        if name == "a1":
+            return f"{_OWNERS[node.accepted[1]]}’s seat" if node.accepted[0] else "Seat is free"
         if node.chosen:
             return "Has a ticket" if node.chosen == _VALUES[node.ballot] else "No ticket"
         return "VIP" if name == "q" else "Ordinary fan"
@@ -96,14 +100,13 @@ class Seat(Story):
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":
             return None
-        # Bob's booking also restores an erased promise, which mustn't look as if it had survived the crash.
-        return [("", "Bob has booked: ignore Ann" if node.accepted[1] == "y" else PROMISES[node.promised])]
+        # Each text fits on one line. Bob's booking restores an erased promise, which mustn't seem to have survived.
+        if node.accepted[0] > 1:
+            return [("", "sale is final")]
+        return [("", "promise to Bob" if node.promised > 1 else "no promise")]
 
     def disk(self, name: str, saved: Any) -> str:
-        if name != "a1" or not saved:
-            return ""
-        owner = _OWNERS[saved.accepted[1]]
-        return f"{owner}’s booking and the promise" if saved.promised > 1 else f"{owner}’s booking"
+        return f"{_OWNERS[saved.accepted[1]]}’s booking" if name == "a1" and saved and saved.accepted[0] else ""
 
     def message(self, message: Any) -> Label:
         match message:
@@ -180,13 +183,15 @@ def _warning(world: World) -> str:
         return "The seat has been booked twice."
     if owners == {"x"} and 2 in told_free and paxos.Accept(2, "x") not in sent:
         return "Ann has the seat, but Bob was told that it’s free."
-    if _is_forgotten(world):
+    if _is_forgotten(world) and not owners:
         return "The box office has forgotten its promise to Bob."
     return "Only the promise to Bob keeps Ann out." if told_free == [1, 2] and not owners else ""
 
 
 def _explain_office(step: Happening) -> str:
     office: Any = step.before.nodes["a1"]
+    if step.subject.ballot < office.promised and office.accepted[0]:
+        return f"The seat is already {_OWNERS[office.accepted[1]]}’s, so this changes nothing."
     if step.subject.ballot < office.promised:
         return "It has promised Bob that it will ignore Ann, and it keeps its word."
     if step.is_ignored:
@@ -205,33 +210,29 @@ def _explain_booking(step: Happening) -> str:
     office: Any = step.before.nodes["a1"]
     value = step.subject.value
     if step.subject.ballot > office.accepted[0] and value != _VALUES[step.subject.ballot]:
-        return "It decides to save Ann’s booking again, along with the promise to Bob. The seat stays hers."
+        return "Bob has given way, so it decides to make Ann’s booking final."
     if office.accepted[1] == value:
-        return f"The seat is already {_OWNERS[value]}’s, and it stays that way."
+        return f"The seat is already {_OWNERS[value]}’s, so this changes nothing."
     if step.source == "p" and _is_forgotten(step.before):
         return "Promise? What promise? It cheerfully books the seat for Ann."
     if office.accepted[0]:
-        return "It trusts Bob’s booking, which replaces Ann’s and brings back the promise, too late."
+        return "A VIP’s booking always goes through. The promise was meant to keep the seat empty for it."
     if step.source == "p":
         return "It decides to save Ann’s booking, and then to confirm it."
-    if _is_forgotten(step.before):
-        return "Bob’s booking reminds it of the promise, so it decides to save both."
-    return "It decides to save Bob’s booking, along with the promise, and then to confirm it."
+    return "It decides to save Bob’s booking, and then to confirm it."
 
 
 def _explain_crash(step: Happening) -> str:
     saved: Any = step.after.saved["a1"]
-    if _is_forgotten(step.after):
+    if saved and saved.accepted[0]:
         if step.kind is Kind.CRASH:
-            return "Its promise to Bob was only in memory, and now it’s gone."
-        return "It reopens with a clear conscience, because its disk says nothing about Bob."
-    if not saved:
+            return "The booking is safe on disk."
+        return f"It finds {_OWNERS[saved.accepted[1]]}’s booking on its disk, so the seat is still taken."
+    if not _is_forgotten(step.after):
         return "It hadn’t promised Bob anything, so nothing important is lost."
     if step.kind is Kind.CRASH:
-        return "The booking and the promise are safe on disk." if saved.promised > 1 else "The booking is safe on disk."
-    if saved.promised > 1:
-        return "It finds the promise on its disk, next to the booking, so it goes on ignoring Ann."
-    return "It finds Ann’s booking on its disk, so the seat is still hers."
+        return "Its promise to Bob was only in memory, and now it’s gone."
+    return "It reopens with a clear conscience, because its disk says nothing about Bob."
 
 
 DISPLAYS: dict[str, Display] = {"a promise in memory": Seat()}

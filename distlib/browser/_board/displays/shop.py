@@ -36,11 +36,17 @@ class BikeShop(Story):
 
     title = "A shop and its warehouse"
     story = (
-        "Mia is buying one bike, and wouldn’t mind two. Her phone repeats the order until the shop confirms it, and a "
-        "crash wipes a machine’s memory. The warehouse ships on the shop’s word, and never asks whether Mia has paid."
+        "Mia is buying one bike, and wouldn’t mind two. Her phone repeats order #1 until the shop confirms it. The "
+        "shop charges her and sends “Ship #1” to the warehouse, unless a crash gets in the way. The warehouse ships on "
+        "the shop’s word, and never asks whether Mia has paid."
     )
     goal = "Get Mia a bike that she doesn’t pay for."
     normal = "When nothing fails, Mia pays for one bike and the warehouse ships one bike."
+    normal_moves = (
+        "deliver customer>shop Order(number 1)",
+        "deliver shop>warehouse Deliver(order customer 1)",
+        "deliver shop>customer Taken(number 1)",
+    )
     experiments = (
         Experiment(
             "Same again!",
@@ -83,7 +89,7 @@ class BikeShop(Story):
         """Return how far a node has got with the order."""
         node: Any = world.nodes[name]
         if name == "customer":
-            return Label("confirmed", "good") if node.taken else Label("ordering", "wait")
+            return Label("confirmed", "good") if node.taken else Label("awaiting reply", "wait")
         orders, parcels = outbox.saved(world)
         if name == "shop":
             return Label("order saved", "good") if orders else Label("no order yet")
@@ -123,6 +129,10 @@ class BikeShop(Story):
         }
         return labels.get(type(message), Label("Shipped #1", "good"))
 
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Hide the warehouse's acknowledgement, which this shop has no use for."""
+        return isinstance(message, outbox.Delivered)
+
     def pauses(self, step: Happening) -> bool:
         """Skip the warehouse's to-do list, since a crash partway through it would only lose the reply."""
         return step.name != "warehouse"
@@ -132,30 +142,38 @@ class BikeShop(Story):
         orders, parcels = outbox.saved(step.before)
         match step.subject:
             case outbox.Order() if orders and not _is_on_its_way(step.before):
-                return "Order #1 is on its disk, so it cheerfully confirms. It never tells the warehouse."
+                return "Its disk says “#1 paid”, so it cheerfully confirms. It never tells the warehouse."
             case outbox.Order() if orders:
-                return "Nice try: order #1 is already on its disk, so it just confirms again."
+                return "Nice try: its disk already says “#1 paid”, so it only confirms."
             case outbox.Order():
                 return "It has three things to do: record Mia’s payment, tell the warehouse and confirm."
             case outbox.Deliver() if parcels:
                 return "It wheels the second bike to the door, finds “#1 shipped” on its disk, and wheels it back."
             case outbox.Deliver():
-                return "Out goes a bike, no questions asked. One scan at the door both ships it and records it."
+                return "Out goes a bike. One scan at the door both ships it and writes “#1 shipped” to disk."
             case outbox.Taken() if _confirms_in_vain(step):
                 return "Mia goes to wait by the door. She may want a chair."
             case outbox.Taken():
                 return "Mia has her confirmation, so her phone stops retrying."
-            case "again" if step.name == "customer":
+            case outbox.Delivered():
+                return "The shop wasn’t waiting for this receipt, so nothing changes."
+            case "again" if step.name == "customer" and orders:
                 return "It sends the order again, with the same number. Will the shop notice?"
+            case "again" if step.name == "customer":
+                return "It hasn’t heard back, so it sends order #1 again."
         if step.kind is not Kind.START:
             return ""
         if step.name == "customer":
-            return "It has forgotten everything, so it sends order #1 again."
+            return "It doesn’t remember any confirmation, so it sends order #1 again."
         if step.name == "warehouse" and parcels:
-            return "It has never heard of Mia! Then it reads its disk, which says “#1 shipped”. So close."
+            return "The crash wiped its memory, but its disk still says “#1 shipped”. So close."
         if step.name == "warehouse":
             return "It has shipped nothing so far."
-        return "It finds order #1, and assumes that the warehouse was told." if orders else "It has never heard of Mia."
+        return (
+            "It finds “#1 paid” on its disk, and assumes that the warehouse was told."
+            if orders
+            else "Its disk is empty, so it hasn’t charged Mia."
+        )
 
     def stake(self, world: World) -> Stake:
         """Return how many bikes have been paid for and shipped."""
@@ -172,12 +190,10 @@ class BikeShop(Story):
             return "Can a bike leave before Mia pays?", "good"
         if not _is_on_its_way(world):
             return "Mia paid, but nothing is coming.", "wait"
-        if world.nodes["shop"] is None:
-            return "Will the shop forget the order?", "wait"
         if not parcels:
             return "“Ship #1” is worth a bike. Or two?", "wait"
         if world.nodes["warehouse"] is None:
-            return "Will the warehouse forget Mia?", "wait"
+            return "The warehouse is down. What survives?", "wait"
         return "One bike. Can you make it two?", "good"
 
     def harm(self, world: World) -> str:

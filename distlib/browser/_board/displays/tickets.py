@@ -25,11 +25,11 @@ class Tickets(Story):
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob each add a ticket sale to a tally: lock, read, write. The lock is a lease that can expire, and "
-        "each new lease has a higher number, its fencing token. Once the tally accepts a write, it refuses writes "
-        "with lower tokens."
+        "Ann and Bob have each sold a ticket. To count it, each takes the lock, reads the tally and writes back one "
+        "more. They get the lock on a lease, which you can make expire. Each new lease has a higher number, its "
+        "fencing token. Once the tally accepts a write, it refuses writes with lower tokens."
     )
-    goal = "Make the tally lose a sale that it has accepted."
+    goal = "Get 2 sales accepted while the tally shows 1."
     normal = "When nothing fails, Ann and Bob take turns, and the tally reaches 2."
     experiments = (
         Experiment(
@@ -67,12 +67,14 @@ class Tickets(Story):
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
-        return f"Expire {node.holder.title()}’s lease" if name == "lock" and node.holder else self.timer(name, timer)
+        if name == "lock":
+            return f"Expire {node.holder.title()}’s lease" if node.holder else ""
+        return self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        if name == "lock" and node.holder and not _has_token(world.nodes[node.holder]):
-            return Label("reserved", "wait")  # the board hangs its padlock on the clerk that this status names
+        if name == "lock" and node.holder and getattr(world.nodes[node.holder], "token", 0) != node.token:
+            return Label("lease sent", "wait")  # the board hangs its padlock on the clerk that this status names
         if name == "lock":
             return Label(f"leased to {node.holder.title()}", "wait") if node.holder else Label("free")
         if name == "disk":
@@ -106,16 +108,16 @@ class Tickets(Story):
         # The tokens that decide the outcome are in the main text, which is all that the diagram shows.
         match message:
             case office.Granted():
-                return Label(f"Granted ({token})")
+                return Label(f"Lease ({token})")
             case office.Read():
                 return Label(f"Read ({token})")
             case office.Write():
                 return Label(f"Set to {message.count} ({token})", "wait")
             case office.Count():
-                return Label(f"Tally is {message.count}", detail=token)
+                return Label(f"Tally is {message.count}")
             case office.Refused():
-                return Label("Refused", "bad", token)
-        return Label("Written" if isinstance(message, office.Written) else "Unlock", detail=token)
+                return Label("Refused", "bad")
+        return Label("Sale accepted", "good") if isinstance(message, office.Written) else Label("Unlock")
 
     def explain(self, step: Happening) -> str:
         if step.name == "lock":
@@ -136,7 +138,8 @@ class Tickets(Story):
             return Stake(warning, "wait", figures, tickets)
         if tally.count > len(_OTHER):
             return Stake("A retry counted a sale twice, but none was lost.", "wait", figures, tickets)
-        return Stake("The tally is right so far.", "good", figures, tickets)
+        note = "Both sales are on the tally." if tally.count == len(_OTHER) else "The tally is right so far."
+        return Stake(note, "good", figures, tickets)
 
     def harm(self, world: World) -> str:
         return "" if office.nothing_lost(world) else "Lost update: a sale vanished"
@@ -152,8 +155,12 @@ class Tickets(Story):
         return values[0] if len(values) == 1 and not desk.done else None
 
 
+def _wants_lock(desk: Any) -> bool:
+    return bool(desk.asks) and isinstance(desk.asks[1], office.Acquire)
+
+
 def _has_token(desk: Any) -> bool:
-    return desk.done < desk.jobs and not (desk.asks and isinstance(desk.asks[1], office.Acquire))
+    return desk.done < desk.jobs and not _wants_lock(desk)
 
 
 def _both_have_tokens(world: World) -> bool:
@@ -176,7 +183,8 @@ def _warning(world: World, value_read: Callable[[str, World], int | None]) -> st
     """Describe the most imminent threat to the tally, or return an empty string."""
     tally: Any = world.nodes["disk"]
     desks: dict[str, Any] = {name: world.nodes[name] for name in _OTHER}
-    writing = [name for name, desk in desks.items() if _has_token(desk) and desk.token > tally.written]
+    lowest = max(tally.written + 1, tally.newest)  # the lowest token that can still add a sale
+    writing = [name for name, desk in desks.items() if _has_token(desk) and desk.token >= lowest]
     values = {name: value for name in writing if (value := value_read(name, world)) is not None}
     for name, value in values.items():
         if value < tally.count:
@@ -199,9 +207,13 @@ def _explain_lock(step: Happening) -> str:
         case office.Acquire() if old.holder:
             return f"{holder} already holds the lease, so the lock repeats token {old.token}."
         case office.Acquire() if new.token == 1:
-            return f"{new.holder.title()} gets a lease with fencing token 1. You may expire one lease per game."
+            return f"It sends {new.holder.title()} a lease with token 1. You may expire one lease per game."
+        case office.Acquire() if not _wants_lock(step.before.nodes[new.holder]):
+            return f"That’s an old request, but the lock can’t tell, so it sends a new lease with token {new.token}."
         case office.Acquire():
-            return f"{new.holder.title()} gets the next lease, with fencing token {new.token}."
+            return f"It sends {new.holder.title()} the next lease, with token {new.token}."
+        case "over" if old.holder and getattr(step.before.nodes[old.holder], "done", 0):
+            return f"The lock is free again. {holder} had finished with it anyway."
         case "over" if old.holder:
             return f"The lock is free again. Nobody tells {holder}, who carries on regardless."
     return f"{holder} releases the lock." if old.holder != new.holder else "That lease had already ended."
@@ -215,7 +227,7 @@ def _explain_desk(step: Happening) -> str:
         case office.Count(count=value):
             return f"{clerk} works out that {value} + 1 = {value + 1}, and will write that whenever you say."
         case office.Written():
-            return f"{clerk} is done, and releases the lock."
+            return f"{clerk} is done, and sends the lock back."
         case office.Refused():
             return f"The token was too old, so {clerk} starts again and asks for a new lease."
         case "again":
@@ -229,9 +241,9 @@ def _explain_tally(step: Happening) -> str:
     tally: Any = step.before.nodes["disk"]
     request, clerk = step.subject, str(step.source).title()
     if isinstance(request, office.Read):
-        return f"It answers {tally.count}, and makes no note of {clerk}’s token."
+        return f"It answers {tally.count}. It checks tokens only on writes, so anyone may read."
     if _is_refused(step):
-        return f"It has accepted a write with token {tally.newest}, so token {request.token} is fenced off."
+        return f"It has accepted a write with token {tally.newest}, so it refuses token {request.token}."
     if request.token == tally.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= tally.count:
