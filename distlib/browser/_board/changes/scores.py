@@ -7,14 +7,14 @@ from importlib import import_module
 from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Move
-from distlib.browser._board.displays.scores import Scores, site
+from distlib.browser._board.displays.scores import Fan, Scores, site
 from distlib.node import CancelTimer, Send, World
 
 runs: Any = import_module("distlib.caching.fault_tolerance.runs")
 
 
 ANN_LOCKS = (Move("timer r1 come"), Move("timer r2 come"), Move("deliver r1>cache Get"))
-"""The opening of a rematch, in which both fans request the page and Ann gets the lock."""
+"""The opening of a rematch, in which both fans request the page and Ann is put in charge."""
 BOTH_HAVE_ASKED = "Ann and Bob have both opened the page, and their requests are in flight to the empty cache."
 """What has happened when each breakable game starts."""
 
@@ -40,12 +40,12 @@ class Lease(site.LeasingCache):  # type: ignore[misc]
         return type(self)(pages=frozenset({page})), (CancelTimer(page),)
 
 
-def with_fans(cache: Any, ann: Any = site.Reader, bob: Any = runs.StubbornReader) -> dict[str, Any]:
+def with_fans(cache: Any, ann: Any = Fan, bob: Any = runs.StubbornReader) -> dict[str, Any]:
     """Return the puzzle's nodes, with this cache and these classes of reader."""
     return {"nodes": {**runs.site(cache), "r1": ann(), "r2": bob()}}
 
 
-def both_asking(cache: Any, ann: Any = site.Reader, bob: Any = site.Reader) -> dict[str, Any]:
+def both_asking(cache: Any, ann: Any = Fan, bob: Any = site.Reader) -> dict[str, Any]:
     """Return a smaller game, in which both fans have just asked and every message arrives exactly once.
 
     Bob never gives up. Since nothing is lost, he retries only when he has been told to wait.
@@ -67,15 +67,15 @@ class ChangedScores(Scores):
         if nodes["cache"].pages:
             return "The cache has the score, so Bob can get it."
         if self.holder(world) == "Bob":
-            return "Bob has been sent to fetch the score himself."
+            return "Bob is in charge, so he doesn’t need Ann."
         if not self.holder(world):
-            return "The lock is free for the next fan who asks."
+            return "The next fan who asks will be put in charge."
         if nodes["r1"].state == "gone":
-            return "Ann has left, and she still has the lock!"
-        return "Ann has the lock, and Bob is still waiting."
+            return "Ann is in charge, but she has left!"
+        return "Ann is in charge, and Bob is still waiting."
 
     def is_blocking(self, cache: Any) -> bool:
-        """Return whether the cache will never give Bob the lock, unless a message that is in flight rescues him."""
+        """Return whether the cache will never put Bob in charge, unless a message that is in flight rescues him."""
         return bool(cache.holder == "r1")
 
     def has_hope(self, world: World) -> bool:

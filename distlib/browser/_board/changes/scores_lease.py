@@ -16,7 +16,7 @@ from distlib.browser._board.changes.scores import (
     with_fans,
 )
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.scores import FANS, Leased, site
+from distlib.browser._board.displays.scores import FANS, Fan, Leased, site
 from distlib.node import CancelTimer, Message, Send, World
 
 
@@ -116,7 +116,7 @@ class _Selfish:
         return self.on_hit(database) if self.state == "waiting" else (self, ())
 
 
-class _SelfishReader(_Selfish, site.Reader):  # type: ignore[misc]
+class _SelfishReader(_Selfish, Fan):
     """A reader that may time out and never fills the cache."""
 
 
@@ -159,16 +159,18 @@ class _Instant(_Expiring):
 
 
 class _Trusting(_Instant):
-    when_stuck = "Ann has left with a lease that no longer expires, so Bob will wait forever."
+    when_stuck = "Ann has left and her lease will never expire, so Bob will wait forever."
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "cache" and node.is_permanent:
-            return Label(f"{self.holder(world)}’s, no time limit", "wait")
+            return Label("no time limit", "wait")
         return super().status(name, world)
 
     def outlook(self, world: World) -> str:
         nodes: Any = world.nodes
+        if self.is_blocking(nodes["cache"]) and ("r1", "database", site.Fetch("page 1")) in world.in_flight:
+            return "Ann has sent a query, so “Resend” can always rescue Bob."
         if self.is_blocking(nodes["cache"]):
             return "Ann’s lease will never expire, so Bob depends on her."
         if self.holder(world) == "Ann" and nodes["r1"].state == "gone":
@@ -178,7 +180,7 @@ class _Trusting(_Instant):
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
         if step.subject == "patience":
-            return "Ann goes off to make tea, and tells nobody."
+            return "Ann goes off to make tea, never to return. She tells nobody."
         if isinstance(step.subject, site.Wait) and step.name == "r1" and node.state == "waiting":
             return "Ann stares at the spinner."
         if isinstance(step.subject, site.Get) and step.source == node.holder:
@@ -195,7 +197,7 @@ class _Trusting(_Instant):
 
 
 class _Banning(_Instant):
-    when_stuck = "The lock is free, but no fan is allowed to have it."
+    when_stuck = "The cache is unlocked, but no fan is allowed to fetch the score."
 
     def status(self, name: str, world: World) -> Label:
         nodes: Any = world.nodes
@@ -223,7 +225,7 @@ class _Banning(_Instant):
         if "r2" in nodes["cache"].banned:
             return "Bob can’t fetch the score. Can Ann fill the cache?"
         if "r1" in nodes["cache"].banned and not nodes["cache"].leases:
-            return "Ann is banned, which leaves the lock to Bob."
+            return "Ann is banned, which leaves the job to Bob."
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
@@ -258,7 +260,7 @@ _SABOTAGE = (
     Change(
         title="Never fill the cache",
         symbol="cross",
-        rule="Fans keep the score to themselves, so they never fill the cache or give the lock back.",
+        rule="Fans keep the score to themselves, so they never fill the cache or unlock it.",
         so_far="Ann has the lease and the database has answered her query, while Bob has been told to wait.",
         why=(
             "Every lease still expires, so Bob can always get a turn and fetch the score himself. Filling the cache "
@@ -275,7 +277,7 @@ _SABOTAGE = (
             Move("deliver cache>r2 Wait"),
             Move("deliver database>r1 Row", "Ann tells nobody, so the cache stays empty and locked."),
             Move("timer cache", "The clock needs no help from Ann."),
-            Move("deliver r2>cache Get", "Bob has kept asking, and this time the lock is his."),
+            Move("deliver r2>cache Get", "Bob has kept asking, and this time he is put in charge."),
             Move("deliver cache>r2 Miss"),
             Move("deliver r2>database Fetch"),
             Move("timer database slice", "The database has now looked up the same score twice."),
@@ -288,7 +290,7 @@ _SABOTAGE = (
     Change(
         title="Trust a sign of life",
         symbol="timer",
-        rule="If the lease holder asks again, the cache takes that as a sign of life and lifts the time limit.",
+        rule="If the fan in charge asks again, the cache takes that as a sign of life and lifts the time limit.",
         so_far=BOTH_HAVE_ASKED,
         hint="Ann asks only once. Could “Resend” make the cache hear her twice?",
         why=(

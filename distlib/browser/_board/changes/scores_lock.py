@@ -16,7 +16,7 @@ from distlib.browser._board.changes.scores import (
     with_fans,
 )
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.scores import Locked, Scores, site
+from distlib.browser._board.displays.scores import Fan, Locked, Scores, site
 from distlib.node import Message, Send, World
 
 
@@ -35,7 +35,7 @@ class _Lock(Lease):
 
 
 class _ReturnableLock(_Lock):
-    """A cache that lets the holder give the lock back."""
+    """A cache that unlocks if the reader in charge asks it to."""
 
     def on_message(self, source: str, message: Any) -> Any:
         if not isinstance(message, _Unlock):
@@ -44,16 +44,16 @@ class _ReturnableLock(_Lock):
         return node, ()
 
 
-class _PoliteReader(site.Reader):  # type: ignore[misc]
-    """A reader that gives the lock back when it leaves."""
+class _PoliteReader(Fan):
+    """A reader that tells the cache to unlock when it leaves."""
 
     def leave(self) -> Any:
         node, effects = super().leave()
         return node, (*effects, Send("cache", _Unlock(self.page)))
 
 
-class _DutifulReader(site.Reader):  # type: ignore[misc]
-    """A reader that queries the database even if the lock arrives after it has left."""
+class _DutifulReader(Fan):
+    """A reader that queries the database even if it is put in charge after it has left."""
 
     def on_message(self, source: str, message: Any) -> Any:
         return self.on_miss(source) if isinstance(message, site.Miss) else super().on_message(source, message)
@@ -78,12 +78,12 @@ class _Locking(ChangedScores):
 
 
 class _Unlocking(_Locking):
-    when_stuck = "Ann’s “Unlock” arrived before she got the lock, so Bob will wait forever."
+    when_stuck = "Ann’s “Unlock” arrived before her request, so Bob will wait forever."
     hopes = (*ChangedScores.hopes, _Unlock)
 
     def outlook(self, world: World) -> str:
         if self.holder(world) == "Ann" and any(isinstance(message, _Unlock) for *_, message in world.in_flight):
-            return "Ann has the lock, but her “Unlock” is in flight."
+            return "The cache is locked, but Ann’s “Unlock” is in flight."
         return super().outlook(world)
 
     def message(self, message: Any) -> Label:
@@ -95,24 +95,26 @@ class _Unlocking(_Locking):
         if not isinstance(step.subject, _Unlock):
             return super().explain(step)
         if self.holder(step.before) == "Ann":
-            return "Ann gives the lock back, so the next fan who asks can have it."
-        return "Ann doesn’t have the lock, so there is nothing for her to give back."
+            return "The cache stops waiting for Ann, and unlocks."
+        return "Ann isn’t in charge, so the cache ignores her “Unlock”."
 
 
 class _Dutiful(_Locking):
-    when_stuck = "Ann’s only query was cancelled and she still has the lock, so Bob will wait forever."
+    when_stuck = "Ann’s only query was cancelled and the cache is still locked, so Bob will wait forever."
     hopes = (*ChangedScores.hopes, site.Miss)
 
     def outlook(self, world: World) -> str:
         ann: Any = world.nodes["r1"]
         if self.holder(world) == "Ann" and ann.state == "gone" and self.has_hope(world):
-            return "Ann has left, but her query could still fill the cache."
+            return "Ann has left, but her browser could still fill the cache."
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
         if isinstance(step.subject, site.Miss) and node.state == "gone":
             return "Ann has left, but her browser does its duty and asks the database."
+        if isinstance(step.subject, site.Row) and node.state == "gone":
+            return "Ann has left, but her browser passes the score on to the cache."
         return super().explain(step)
 
 
@@ -132,7 +134,7 @@ _PATCHES = (
         so_far=BOTH_HAVE_ASKED,
         hint="Suppose Ann leaves. Her “Unlock” will arrive, but must it arrive after her request?",
         why=(
-            "Ann’s “Unlock” overtook her request, so the cache had nothing to unlock. Then it gave the lock to a fan "
+            "Ann’s “Unlock” overtook her request, so the cache ignored it. Then the cache locked itself for a fan "
             "who had already left. Guaranteed delivery doesn’t guarantee order."
         ),
         display=_Unlocking(),
@@ -141,11 +143,11 @@ _PATCHES = (
     Change(
         title="Fetch in the background",
         symbol="laptop",
-        rule="If the lock reaches a fan who has already left, the fan’s browser asks the database anyway.",
+        rule="If a fan has left before “You’re in charge” arrives, the fan’s browser asks the database anyway.",
         so_far=BOTH_HAVE_ASKED,
-        hint="Suppose Ann leaves, and her query starts anyway. What else does she send the database?",
+        hint="Leaving early no longer works. What does Ann send if she leaves a little later?",
         why=(
-            "Ann’s browser started the query, but her “Goodbye” cancelled it, and the cache wasn’t told. If a lock is "
+            "Ann started her query, but cancelled it when she left, and the cache wasn’t told. If a lock is "
             "released only on success, any failure leaves it stuck."
         ),
         display=_Dutiful(),
@@ -155,9 +157,7 @@ _PATCHES = (
         title="Let Bob jump the queue",
         symbol="bolt",
         rule="If Bob has waited too long, he ignores the lock and asks the database himself.",
-        so_far=(
-            "Both fans have asked for the score, and the cache has granted Ann the lock but hasn’t heard from Bob yet."
-        ),
+        so_far="Both fans have asked for the score. The cache has put Ann in charge, and hasn’t heard from Bob yet.",
         why=(
             "Bob’s own timeout needs no help from Ann, so he can always get the score. The price is extra load: a "
             "thousand impatient fans would send the database a thousand queries."
@@ -166,13 +166,16 @@ _PATCHES = (
         arguments=with_fans(_Lock(), bob=_PushyReader),
         rematch=(
             *ANN_LOCKS,
-            Move("timer r1 patience", "Your old trick: Ann goes off to make tea, and takes the lock with her."),
+            Move("timer r1 patience", "Your old trick: Ann goes off to make tea, and the cache stays locked."),
             Move("deliver r2>cache Get"),
             Move("deliver cache>r2 Wait", "This time, Bob keeps an eye on his watch."),
-            Move("timer r2 barge", "Enough! Bob walks straight past the lock to the database."),
+            Move("timer r2 barge", "Enough! Bob walks straight past the locked cache to the database."),
             Move("deliver r2>database Fetch", "The database knows nothing about the lock, so it gets to work."),
             Move("timer database slice", "The answer goes straight to Bob."),
-            Move("deliver database>r2 Row", "Bob got the score from the database, and Ann is welcome to the lock."),
+            Move(
+                "deliver database>r2 Row",
+                "Bob got the score from the database, and the cache is still waiting for Ann.",
+            ),
         ),
     ),
 )

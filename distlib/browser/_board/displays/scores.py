@@ -9,7 +9,7 @@ from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
-from distlib.node import World
+from distlib.node import Send, World
 
 site: Any = import_module("distlib.caching.fault_tolerance.protocol")
 _chapter: Any = import_module("distlib.caching.fault_tolerance")
@@ -38,12 +38,12 @@ def _holder(world: World) -> str:
 
 
 def _has_expired(fan: str, world: World) -> bool:
-    """Return whether a fan has lost the lock to its time limit, and the cache is still empty."""
+    """Return whether a fan has had a lease that has expired, and the cache is still empty."""
     return fan in _told(world, site.Miss) and fan != _holder(world) and not _node("cache", world).pages
 
 
 def _has_ann_walked_off(world: World) -> bool:
-    """Return whether Ann has left and holds the lock."""
+    """Return whether Ann is in charge, although she has left."""
     return _holder(world) == "Ann" and _node("r1", world).state == "gone"
 
 
@@ -52,16 +52,13 @@ def _has_sent(world: World, kind: type) -> bool:
 
 
 def _has_queried(name: str, world: World) -> bool:
-    """Return whether a fan has read “Lock granted”, and so has sent a query."""
+    """Return whether a fan has read “You’re in charge”, and so has sent a query."""
     return any(source == name and isinstance(message, site.Fetch) for source, _, message in world.in_flight)
 
 
-def _is_grant_unread(world: World) -> bool:
-    """Return whether the lock belongs to a waiting fan who hasn't yet been told."""
-    name = _node("cache", world).holder
-    if not name or _node(name, world).state != "waiting":
-        return False
-    return ("cache", name, site.Miss()) in world.in_flight and not _has_queried(name, world)
+def _is_saved_by_absent_ann(world: World) -> bool:
+    """Return whether Ann's browser has sent the cache the score after she has left."""
+    return _node("r1", world).state == "gone" and ("r1", "cache", site.Fill("page 1")) in world.in_flight
 
 
 def _is_fetching(name: str, world: World) -> bool:
@@ -89,7 +86,7 @@ def _is_haunting(step: Happening) -> bool:
 
 
 def _is_refusal(step: Happening) -> bool:
-    """Return whether the cache has said “Wait” to a fan who has never had the lock."""
+    """Return whether the cache has said “Wait” to a fan who has never been in charge."""
     is_refused = isinstance(step.subject, site.Get) and bool(_holder(step.before))
     return is_refused and FANS[step.source or ""] not in _told(step.before, site.Miss)
 
@@ -118,8 +115,38 @@ class _TrackedLock(_TrackedLease, _chapter.LockingCache):  # type: ignore[misc]
     """A cache whose lock never expires, with the same ghost field."""
 
 
+@dataclass(frozen=True)
+class Fan(site.Reader):  # type: ignore[misc]
+    """A reader that omits the cancellation if it has sent no query. The database would ignore it anyway."""
+
+    has_queried: bool = False
+
+    def on_miss(self, cache: str) -> Any:
+        """Query the database, and remember having done so."""
+        node, effects = super().on_miss(cache)
+        return replace(node, has_queried=True), effects
+
+    def leave(self) -> Any:
+        """Stop waiting, and cancel the query if there is one."""
+        node, effects = super().leave()
+        return node, tuple(each for each in effects if self.has_queried or each != Send("database", site.Cancel()))
+
+
+@dataclass(frozen=True)
+class Cancel(site.Cancel):  # type: ignore[misc]
+    """A cancellation with no query behind it, which the board hides. It keeps its name, because links hash that."""
+
+
+class _TrackedReader(Fan):
+    """A reader that always sends a cancellation, as the chapter's does, but marks one that has nothing to cancel."""
+
+    def leave(self) -> Any:
+        node, effects = super().leave()
+        return node, effects if self.has_queried else (*effects, Send("database", Cancel()))
+
+
 class Scores(Story):
-    """Two fans, the cache whose lock they compete for, and the database."""
+    """Two fans, the database, and a cache that puts one fan in charge and locks itself."""
 
     goal = "Lock Bob out, so that no move can rescue him."
     normal = "When nothing fails, Ann fetches the score and fills the cache, where Bob finds it."
@@ -128,23 +155,26 @@ class Scores(Story):
     symbols: ClassVar = dict.fromkeys(FANS, "person")
     timers: ClassVar = {
         "come": "Open the page",
-        "patience": "Give up and leave",
+        "patience": "Leave for tea",
         "again": "Ask again",
         "slice": "Finish query",
     }
     normal_timers = (("r1", "come"), ("database", "slice"), ("r2", "come"))
     lock_button = ""
     when_time_passes = ""
-    when_stuck = "Ann left with the lock, so Bob will wait forever."
+    when_stuck = "The cache will wait for Ann forever, and so will Bob."
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Replace the chapter's cache with one that records who holds its lock."""
-        cache = nodes.get("cache")
-        kind = {site.LeasingCache: _TrackedLease, _chapter.LockingCache: _TrackedLock}.get(type(cache))
-        return {**nodes, "cache": kind(**vars(cache))} if kind else nodes
+        """Replace the chapter's cache and its impatient reader with ones that record more for the board."""
+        kinds: dict[type, Any] = {
+            site.LeasingCache: _TrackedLease,
+            _chapter.LockingCache: _TrackedLock,
+            site.Reader: _TrackedReader,
+        }
+        return {name: kinds[type(node)](**vars(node)) if type(node) in kinds else node for name, node in nodes.items()}
 
     def holder(self, world: World) -> str:
-        """Return the fan who has the lock, or an empty string if it is free."""
+        """Return the fan who is in charge, or an empty string if the cache is unlocked."""
         return _holder(world)
 
     def timer(self, name: str, timer: Hashable) -> str:
@@ -161,8 +191,7 @@ class Scores(Story):
         """Return what a fan, the cache or the database is doing."""
         node: Any = world.nodes[name]
         if name == "cache" and node.leases:
-            # The board hangs its padlock on the fan that this status names.
-            return Label("locked" if _is_grant_unread(world) else f"locked for {self.holder(world)}", "wait")
+            return Label("locked", "wait")  # if this named a fan, the board would move the padlock to that fan
         if name == "cache":
             return Label("filled" if node.pages else "empty, unlocked")
         if name == "database" and _is_stampede(world):
@@ -187,14 +216,18 @@ class Scores(Story):
         labels = {
             site.Get: Label("Score request"),
             site.Hit: Label("The score", "good", "2–1"),
-            site.Miss: Label("Lock granted"),
+            site.Miss: Label("You’re in charge"),
             site.Wait: Label("Wait", "bad", "it’s locked"),
             site.Fetch: Label("Query"),
-            site.Cancel: Label("Goodbye", detail="cancel query"),
+            site.Cancel: Label("Cancel query"),
             site.Row: Label("Query result", "good", "2–1"),
             site.Fill: Label("Fresh score", "good", "store it"),
         }
-        return labels[type(message)]
+        return next(label for kind, label in labels.items() if isinstance(message, kind))
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Hide a cancellation that has nothing to cancel."""
+        return isinstance(message, Cancel)
 
     def explain(self, step: Happening) -> str:
         """Return a sentence that explains a step."""
@@ -204,19 +237,23 @@ class Scores(Story):
             case site.Get() if node.pages:
                 return f"It has the score, so {fan} needn’t bother the database."
             case site.Get() if step.source == node.holder:
-                return f"While it is locked, it says “Wait” to everyone, even to {fan}, who has the lock."
+                return f"While it is locked, it says “Wait” to everyone, even to {fan}, who is in charge."
             case site.Get() if _has_ann_walked_off(step.before):
                 return "It tells Bob to wait for Ann, who is busy choosing a biscuit."
             case site.Get() if node.leases:
                 return f"It is sure that the score will be along any minute, so it tells {fan} to wait."
             case site.Get() if _has_ann_walked_off(step.after):
-                return "It can’t tell that Ann has left, so it gives her the lock."
+                return "It can’t tell that Ann has left, so it puts her in charge and locks itself."
             case site.Get():
-                return f"It has no score, so it reserves the lock for {fan} and sends “Lock granted”."
+                return f"It has no score, so it puts {fan} in charge of fetching it, and locks itself."
+            case site.Miss() if node.state == "gone":
+                return "Ann has left, and her browser won’t start a query without her."
             case site.Miss() | site.Wait() | site.Hit() if node.state != "waiting":
                 return f"{fan} is no longer waiting, so the message goes unread."
             case site.Miss():
-                return f"{fan} sets off to ask the database."
+                return f"{fan} gets to work, and asks the database for the score."
+            case site.Wait() if _is_fetching(step.name, step.before):
+                return f"Too late: {fan} has already sent the database a query."
             case site.Wait():
                 return f"{fan} stares at the spinner, and will have to ask again."
             case site.Hit():
@@ -224,21 +261,23 @@ class Scores(Story):
             case site.Fetch() if step.is_ignored:
                 return f"It is already working on {fan}’s query."
             case site.Fetch() if _is_stampede(step.after):
-                return "Two queries for one score! The database never asks to see the lock."
+                return "Two queries for one score! The database never checks who is in charge."
             case site.Fetch():
                 return f"It starts on {fan}’s query, and will answer when the query finishes."
             case site.Cancel() if any(query.reader == step.source for query in node.running):
                 return "It drops Ann’s query. The cache isn’t told."
+            case site.Cancel() if "Ann" in _told(step.before, site.Row):
+                return "Too late: the database has already answered Ann’s query."
             case site.Cancel():
                 return "Ann has no query running, so there is nothing to cancel."
             case site.Row() if node.state == "gone":
-                return "Ann left her browser open, and it passes the score on to the cache."
+                return "Ann’s browser won’t start a query without her, but it does pass on a finished result."
             case site.Row():
                 return f"{fan}’s browser passes the score on to the cache."
             case site.Fill() if node.pages:
                 return "It already has the score."
             case site.Fill() if step.source != node.holder:
-                return f"It takes the score from {fan}, lock or no lock. Any fan who asks will now get an answer."
+                return f"It takes the score from {fan}, in charge or not. Any fan who asks will now get an answer."
             case site.Fill():
                 return "It stores the score and unlocks, so any fan who asks will get an answer."
             case "come" | "again":
@@ -247,28 +286,27 @@ class Scores(Story):
                 return f"It sends the score to {FANS[node.running[0].reader]}, not to the cache."
             case "slice":
                 return "The query was dropped, so there is no answer to send."
+            case "patience" if node.has_queried:
+                return "Ann goes off to make tea, never to return. On her way out, she tries to cancel her query."
             case "patience":
-                return "Ann goes off to make tea. She tells the database, but not the cache."
+                return "Ann goes off to make tea, never to return. She tells nobody."
             case "page 1" if node.leases:
                 return self.when_time_passes
             case "page 1":
-                return "The lock has already been released."
+                return "The cache is already unlocked."
         return ""
 
     def stake(self, world: World) -> Stake:
-        """Return who has the lock and what Bob sees."""
+        """Return who is in charge and what Bob sees."""
         bob: Any = world.nodes["r2"]
-        owner = f"{self.holder(world)}’s" if self.holder(world) else "free"
         figures = [
-            ("The lock is", "reserved" if _is_grant_unread(world) else owner),
+            ("Cache waits for", self.holder(world) or "nobody"),
             ("Bob sees", {"served": "2–1", "waiting": "a spinner"}.get(bob.state, "nothing")),
         ]
         if self.harm(world):
             return Stake(self.when_stuck, "bad", figures)
         if bob.state == "served":
             return Stake("Bob has seen the score.", "good", figures)
-        if _is_grant_unread(world) and not _is_fetching("r1", world) and not _is_fetching("r2", world):
-            return Stake(f"“Lock granted” hasn’t reached {self.holder(world)} yet.", "wait", figures)
         return Stake(self.outlook(world), "wait", figures)
 
     def outlook(self, world: World) -> str:
@@ -277,16 +315,16 @@ class Scores(Story):
         if _node("cache", world).pages:
             return "The cache has the score, so Bob only has to ask."
         if self.holder(world) == "Bob":
-            return "Bob has the lock, so he doesn’t need Ann."
+            return "Bob is in charge, so he doesn’t need Ann."
         if _has_ann_walked_off(world):
-            return "The lock is Ann’s, but she has left. What happens to Bob?"
+            return "The cache is waiting for Ann. What happens when Bob asks?"
         if self.holder(world) == "Ann" and ann.state == "served":
             return "Ann has sent the score. If it’s lost, it can be resent."
         if self.holder(world) == "Ann":
-            return "Ann has the lock. Bob needs her."
+            return "Bob is safe as long as Ann does her job."
         if ann.state == "gone":
             return "Ann has left, but the cache doesn’t know that."
-        return "The lock is free for the next fan who asks."
+        return "The next fan who asks will be put in charge."
 
 
 class Locked(Scores):
@@ -295,56 +333,62 @@ class Locked(Scores):
     title = "A page for two"
     plays_on = True
     story = _SETTING + (
-        "The first fan to ask gets a lock and goes to the database, while the other waits. The cache stays locked "
-        "until the fan with the lock brings it the score."
+        "Only the database knows the score, and one query is enough for both fans. The cache puts one fan in charge "
+        "of fetching the score, and locks itself until it arrives."
     )
     experiments = (
         Experiment(
             "Join the queue",
-            "Get one fan turned away because the other has the lock.",
+            "Get one fan turned away because the other is in charge.",
             "The cache says “Wait”, which spares the database a second query.",
             _is_refusal,
         ),
         Experiment(
-            "But it’s mine!",
-            "Make the cache say “Wait” to the very fan who has the lock.",
+            "But it’s me!",
+            "Make the cache say “Wait” to the very fan it is waiting for.",
             "A locked cache doesn’t check who is asking. It only waits for the score.",
             lambda step: isinstance(step.subject, site.Get) and step.source == _node("cache", step.before).holder,
         ),
         Experiment(
-            "Wasted effort",
-            "Make the database start a query when the cache already has the score.",
-            "A duplicate query goes straight to the database, so the cache’s lock can’t stop it.",
-            lambda step: _starts_query(step) and _node("cache", step.before).pages,
+            "Absent hero",
+            "Have Ann fill the cache while she is away making tea.",
+            "Ann left too late to do any harm, because her query finished the job for her.",
+            lambda step: isinstance(step.subject, site.Fill) and _is_saved_by_absent_ann(step.after),
         ),
     )
-    hint = "The cache is counting on the fan with the lock. Which fan could let it down?"
+    hint = "Ann’s query can fill the cache even after she has left. What if she never sends one?"
     why = (
-        "Ann left with the lock, and the score never reached the cache. Nothing else frees the lock, so Bob will hear "
-        "“Wait” forever. Whoever holds a lock may disappear with it."
+        "The cache put Ann in charge, but she left and the score never came. Nothing else unlocks the cache, so Bob "
+        "will hear “Wait” forever. A lock with no time limit can outlive its owner."
     )
     lock_button = "Wait an hour"
     when_time_passes = "An hour later, the cache is still locked, because this lock has no time limit."
 
-    def explain(self, step: Happening) -> str:
-        if step.subject != "patience" or not self.is_conceded(step.after) or not _has_sent(step.after, site.Fetch):
-            return super().explain(step)
-        if _has_sent(step.after, site.Row):
-            return "Ann goes off to make tea. Bob’s last hope is the answer to her query, and you control the network."
-        return "Ann goes off to make tea. Bob’s last hope is her query, and you control the network."
+    def outlook(self, world: World) -> str:
+        is_filled = bool(_node("cache", world).pages)
+        if _is_saved_by_absent_ann(world) and is_filled:
+            return "So close! Start over, and don’t let Ann’s query save Bob."
+        if _is_saved_by_absent_ann(world):
+            return "Ann’s browser has sent the score. If it’s lost, it can be resent."
+        if _has_ann_walked_off(world) and _has_sent(world, site.Row):
+            return "Ann has left, so Bob’s only hope is her query’s result."
+        if _has_ann_walked_off(world) and _has_queried("r1", world):
+            return "Ann has left, so Bob’s only hope is her query."
+        if self.holder(world) == "Bob":
+            return "Bob is in charge, and “Resend” can always rescue him."
+        return super().outlook(world)
 
     def is_conceded(self, world: World) -> bool:
-        return _has_ann_walked_off(world)
+        # Conceding any sooner would announce a flaw while Ann's query is still about to rescue Bob.
+        return bool(self.harm(world))
 
     def is_last_copy(self, message: Any) -> bool:
         return isinstance(message, site.Fetch | site.Row)
 
     def harm(self, world: World) -> str:
-        is_stuck = self.is_conceded(world) and not _node("database", world).running
+        has_hope = _node("database", world).running or _is_saved_by_absent_ann(world)
+        is_stuck = _has_ann_walked_off(world) and not has_hope
         return "Bob is locked out" if is_stuck and "Bob" in _told(world, site.Wait) else ""
-
-    def damage(self, world: World) -> float:
-        return not _has_sent(world, site.Row)  # a running query is cancelled rather than finished
 
     def brings_bad_news(self, target: str, message: Any) -> bool:
         return target == "r2" and isinstance(message, site.Wait)
@@ -355,27 +399,27 @@ class Leased(Scores):
 
     title = "A page for two, for a while"
     story = _SETTING + (
-        "The first fan to ask gets a lock and goes to the database, while the other waits. This lock has a time "
-        "limit, which makes it a lease. When the lease expires, the lock goes to the next request, even a duplicate "
+        "The cache puts the first fan who asks in charge of fetching the score, and locks itself. The job has a time "
+        "limit, which makes it a lease. When a lease expires, the next request wins a new one, even a duplicate "
         "from a fan who has left."
     )
     experiments = (
         Experiment(
             "Pickpocket",
-            "Take the lock away from a fan who still needs it.",
+            "Take the lease away from a fan who still needs it.",
             "The cache tells nobody that a lease has expired, so your victim suspects nothing.",
             _robs_a_fan,
         ),
         Experiment(
             "Haunted cache",
             "While Bob waits, win Ann a second lease, even though she has left.",
-            "Ann’s ghost beat Bob to the lock. That delays him, but does it trap him?",
+            "Ann’s ghost beat Bob to the lease. That delays him, but does it trap him?",
             lambda step: _is_haunting(step) and _node("r2", step.after).state == "waiting",
         ),
         Experiment(
             "Stampede!",
-            "There is only one lock. Make the database work for both fans anyway.",
-            "Both fans thought they had the lock. A lease expired, but the query kept running.",
+            "Only one fan is in charge. Make the database work for both anyway.",
+            "Both fans thought they were in charge. A lease expired, but the query kept running.",
             lambda step: _starts_query(step) and _is_stampede(step.after),
         ),
     )
@@ -386,13 +430,11 @@ class Leased(Scores):
     )
     triumph = "Saved by the lease"
     lock_button = "Expire lease"
-    when_time_passes = "Time’s up. The cache takes its lock back, and will give it to the next fan who asks."
+    when_time_passes = "Time’s up. The cache unlocks, and the next fan who asks will be put in charge."
 
     def status(self, name: str, world: World) -> Label:
         if name in FANS and _is_fetching(name, world) and _has_expired(FANS[name], world):
-            return Label("thinks it’s hers" if name == "r1" else "thinks it’s his", "wait")
-        if name == "cache" and self._is_up_for_grabs(world):
-            return Label("lock up for grabs")
+            return Label("still fetching", "wait")
         return super().status(name, world)
 
     def _is_up_for_grabs(self, world: World) -> bool:
@@ -405,19 +447,17 @@ class Leased(Scores):
             case site.Get() if _is_haunting(step):
                 return "Ann is long gone, but her old request wins a brand-new lease. The cache is haunted."
             case site.Get() if step.source == node.holder:
-                return f"It says “Wait”, although the lock is {fan}’s. Asking twice doesn’t make a lease last longer."
+                return f"It says “Wait”, although {fan} is in charge. Asking twice doesn’t make a lease last longer."
             case site.Miss() if node.state == "waiting" and _has_expired(fan, step.before):
-                return f"That lease has expired, but {fan} can’t tell, and sets off to ask the database."
-            case site.Wait() if _is_fetching(step.name, step.before):
-                return f"Too late: {fan} has already sent the database a query."
+                return f"That lease has expired, but {fan} can’t tell, and asks the database anyway."
             case site.Fetch() if _starts_query(step) and not node.running and _has_expired(fan, step.before):
                 return f"{fan}’s lease has expired, but the database never asks to see it, and gets to work."
             case site.Row() if node.state == "waiting" and step.name == "r2" and _has_expired(fan, step.before):
-                return "2–1! You took Bob’s lock, but you couldn’t take back his query."
+                return "2–1! You took Bob’s lease, but you couldn’t take back his query."
             case "page 1" if _has_ann_walked_off(step.before):
-                return "Time’s up. Ann can walk off with the lock, but not with the clock, so the race starts again."
+                return "Time’s up. The cache can’t wait all day for Ann’s tea, so it unlocks and the race starts again."
             case "page 1" if _robs_a_fan(step):
-                return f"Time’s up. The cache takes its lock back, and doesn’t tell {self.holder(step.before)}."
+                return f"Time’s up. The cache unlocks, and doesn’t tell {self.holder(step.before)}."
         return super().explain(step)
 
     def outlook(self, world: World) -> str:
@@ -426,19 +466,19 @@ class Leased(Scores):
         if _is_stampede(world):
             return "Stampede! The database suffers, but does Bob?"
         if all(_is_fetching(name, world) for name in FANS):
-            return "Both fans think that they have the lock!"
+            return "Both fans think that they are in charge!"
         if _is_fetching("r2", world) and self.holder(world) != "Bob":
-            return "Bob has lost the lock, but has that stopped him?"
+            return "Bob has lost his lease, but has that stopped him?"
         if _has_ann_walked_off(world):
             is_refused = "Bob" in _told(world, site.Wait)
-            return "Bob is shut out. Can you make it last?" if is_refused else "Ann has walked off with the lock!"
+            return "Bob is shut out. Can you make it last?" if is_refused else "Ann is in charge, but she has left!"
         if self._is_up_for_grabs(world):
             has_left = _node("r1", world).state == "gone"
-            return "Can Ann’s old request beat Bob to the lock?" if has_left else "Who will grab the lock next?"
-        if _is_grant_unread(world):
-            return "The lock is reserved for Bob, but Ann thinks it’s hers."
+            return "Can Ann’s old request beat Bob to the next lease?" if has_left else "Who will win the next lease?"
         if self.holder(world) == "Bob":
-            return "Bob has the lock. Can you take it from him?"
+            return "Bob is in charge. Can you take his lease away?"
+        if self.holder(world) == "Ann" and _node("r1", world).state == "waiting":
+            return "Ann is in charge. Can you keep it that way?"
         return super().outlook(world)
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
