@@ -77,13 +77,24 @@ def _no_deadlock(world: World) -> bool:
     return not (any(bank.held for bank in banks) and any(bank.delayed for bank in banks))
 
 
+def _wait_cycle(world: World) -> dict[str, str]:
+    """Return the node that each node waits for in a deadlock, or nothing if there is no deadlock."""
+    if _no_deadlock(world):
+        return {}
+    bank: Any = world.nodes["x"]
+    frozen, ready = ("x", "y") if bank.held else ("y", "x")
+    return {"writer": frozen, frozen: "reader", "reader": ready, ready: "writer"}
+
+
 class _Frozen(Audit):
     """Shows banks that freeze after answering the auditor."""
 
     goal = "Get the payment and the audit stuck forever."
 
     def status(self, name: str, world: World) -> Label:
-        """Return whom a node waits for, so that a deadlock reads as a cycle."""
+        """Return whom a node waits for. In a deadlock, the picture on its card says that instead."""
+        if _wait_cycle(world):
+            return Label("stuck, waiting for…", "bad")
         node: Any = world.nodes[name]
         if name in self.top:
             banks: dict[str, Any] = {bank: world.nodes[bank] for bank in ("x", "y")}
@@ -95,6 +106,14 @@ class _Frozen(Audit):
         elif node.delayed:
             return Label("waits for app", "wait")
         return super().status(name, world)
+
+    def figure(self, name: str, world: World) -> str:
+        return "" if _wait_cycle(world) else super().figure(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if awaited := _wait_cycle(world).get(name):
+            return [Entry(self.name(awaited), shade=[*world.nodes].index(awaited), symbol=self.symbol(awaited, world))]
+        return super().entries(name, world)
 
     def message(self, message: Any) -> Label:
         return Label("Audit over", "good") if isinstance(message, _Release) else super().message(message)
@@ -115,9 +134,19 @@ class _Frozen(Audit):
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        if _no_deadlock(world):
-            return stake
-        return stake._replace(note="The payment waits for the audit, which waits for the payment.", tone="bad")
+        if cycle := _wait_cycle(world):
+            frozen, ready = self.name(cycle["writer"]), self.name(cycle["reader"])
+            note = (
+                f"The app waits for {frozen}, which waits for the auditor, who waits for {ready}, "
+                "which waits for the app."
+            )
+            return Stake(note, "bad", [("Payment", "stuck"), ("Audit", "stuck")])
+        banks = world.of(_FreezingShard)
+        if any(bank.held for bank in banks) and not read_finished(world):
+            return stake._replace(note="The payment is waiting for the audit to finish.", tone="wait")
+        if any(bank.delayed for bank in banks):
+            return stake._replace(note="The audit is waiting for the payment to commit.", tone="wait")
+        return stake
 
     def harm(self, world: World) -> str:
         return super().harm(world) if _no_deadlock(world) else "Deadlock"

@@ -7,12 +7,13 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.display import Happening
+from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.branches import (
     OPENING,
     TOTAL,
     Branches,
     adds_up,
+    delivers_counted_payment,
     has_counted_payment,
     snapshot,
     uncounted,
@@ -24,12 +25,16 @@ mistakes: Any = import_module("distlib.fault_tolerance.checkpointing.mistakes")
 
 
 def _is_within_total(world: World) -> bool:
-    """Return whether the count is at most $300. A count only grows, so an excess is final even with open books."""
+    """Return whether the count is at most $300. A count only grows, so an excess is final even mid-audit."""
     return bool(snapshot.adds_up(world) <= TOTAL)
 
 
 class _Reordered(Branches):
     """Shows branches whose links may reorder messages. Only Leeds makes a payment."""
+
+    def figures(self, world: World) -> list[tuple[str, str]]:
+        count, loot = super().figures(world)
+        return [count, ("Your loot", "$10") if self.mistake(world) else loot]
 
     def mistake(self, world: World) -> str:
         leeds, york, _ = world.of(snapshot.Branch)
@@ -40,7 +45,7 @@ class _Reordered(Branches):
         if excess > 0:
             if self.is_fooled(world):
                 return "Leeds and York both counted the same $10."
-            return "The $10 will be counted twice! Close all the books."
+            return "The $10 will be counted twice! Now finish the audit."
         if excess == 0 or york.recorded is None or self.is_open("b", world):
             return ""
         if self.is_fooled(world):
@@ -51,11 +56,11 @@ class _Reordered(Branches):
         is_mistaken = bool(self.mistake(step.after))
         match step.subject:
             case snapshot.Money() if is_mistaken and self.mistake(step.before):
-                return "Too late! York’s books are closed, so the $10 is in nobody’s count."
+                return "Too late! York’s count is final, so the $10 is in nobody’s count."
             case snapshot.Money() if is_mistaken:
-                return "The $10 overtook “Count now”! Leeds has counted it, and it ends up in York’s count too."
+                return "The $10 overtook “I’ve counted”! Leeds has counted it, and it ends up in York’s count too."
             case snapshot.Marker() if is_mistaken and not self.mistake(step.before):
-                return "“Count now” overtook the $10! York closes its books without the money."
+                return "“I’ve counted” overtook the $10! York’s count is final, and the money isn’t in it."
         return super().explain(step)
 
 
@@ -66,6 +71,12 @@ class _Greedy(Branches):
 
     def is_open(self, name: str, world: World) -> bool:
         return name != "a" and name not in uncounted(world)  # no branch pays Leeds
+
+    def status(self, name: str, world: World) -> Label:
+        return Label("adds all money", "wait") if self.is_open(name, world) else super().status(name, world)
+
+    def figures(self, world: World) -> list[tuple[str, str]]:
+        return [("Real total", f"${TOTAL}"), ("Counted", f"${snapshot.adds_up(world)}")]
 
     def is_fooled(self, world: World) -> bool:
         return not _is_within_total(world)
@@ -81,14 +92,23 @@ class _Greedy(Branches):
             return "The $10 was counted twice! Now get Hull to count."
         return ""
 
-    def taunt(self, amount: int) -> str:
-        return f"${amount} is still in the mail, and will be added when it arrives."
+    def tempting_theft(self, world: World) -> str:
+        return "Money that its payer hasn’t counted can’t be counted twice." if super().tempting_theft(world) else ""
 
     def last_wait(self, world: World) -> str:
-        return "The total is right so far, but the books are still open."
+        return "The total is right so far, but York and Hull are still adding."
+
+    def explain_count(self, step: Happening) -> str:
+        if not self.is_open(step.name, step.after):
+            return super().explain_count(step)
+        node: Any = step.after.nodes[step.name]
+        return f"It counts ${node.recorded} and tells the others. From now on, it adds any money that arrives."
+
+    def explain_second_marker(self, step: Happening) -> str:
+        return f"{self.name(step.name)} has already counted, and no letter can stop it from adding money."
 
     def explain(self, step: Happening) -> str:
-        if isinstance(step.subject, snapshot.Money) and has_counted_payment(step.before.nodes[str(step.source)]):
+        if delivers_counted_payment(step):
             sender = self.name(str(step.source))
             return f"It adds the ${step.subject.amount} to its count, although {sender} has already counted it!"
         return super().explain(step)
@@ -103,7 +123,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="crown",
             rule="Any branch may start the count, not just Leeds, even if another branch has already started one.",
             why=(
-                "Each branch still counts once and then sends “Count now”, so rival counts merge into one snapshot. "
+                "Each branch still counts once and then sends “I’ve counted”, so rival counts merge into one snapshot. "
                 "Putting a branch in charge only settles when to count and where to send the results."
             ),
             display=Branches(),
@@ -113,7 +133,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("timer c look", "Hull counts its own $100, without the $20."),
                 Move("timer a look", "Leeds hasn’t heard from Hull, so there are now two rival counts."),
                 Move("deliver a>b Marker", "York joins Leeds’s count with $80. Neither count has the $20!"),
-                Move("deliver b>c Money", "But the $20 is still ahead of York’s “Count now”, so Hull adds it."),
+                Move("deliver b>c Money", "But the $20 is still ahead of York’s “I’ve counted”, so Hull adds it."),
                 Move("deliver b>c Marker", "The two rival counts were really one: $100 + $80 + $120 = $300."),
             ),
         ),
@@ -122,10 +142,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="link",
             rule="Mail between two branches may arrive in any order. This time, only Leeds makes a payment.",
             why=(
-                "The $10 and Leeds’s “Count now” swapped places, so York misjudged whether Leeds had counted it. "
-                "“Count now” separates earlier payments from later ones only on in-order (FIFO) links."
+                "The $10 and Leeds’s “I’ve counted” swapped places, so York misjudged whether Leeds had counted it. "
+                "“I’ve counted” separates earlier payments from later ones only on in-order (FIFO) links."
             ),
-            hint="What if the $10 and Leeds’s “Count now” swap places?",
+            hint="What if the $10 and Leeds’s “I’ve counted” swap places?",
             display=_Reordered(),
             arguments={
                 "nodes": {**_NODES, "b": replace(_NODES["b"], pays=())},
@@ -136,10 +156,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Add every late payment",
             symbol="lens",
-            rule="To be safe, York and Hull never close their books. The audit fails if its count goes above $300.",
+            rule="To be safe, York and Hull never stop adding late money. The audit fails if it finds over $300.",
             why=(
                 "One branch counted its till and then sent money, which the next branch counted again. "
-                "Money behind a branch’s “Count now” is already in that branch’s count, so the books must close."
+                "Money behind a branch’s “I’ve counted” is already in its count, so the payee must stop adding."
             ),
             hint="Can the same $10 be in Leeds’s count and in York’s?",
             display=_Greedy(),

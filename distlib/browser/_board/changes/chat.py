@@ -8,7 +8,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.chat import DISHES, Chat, diners, dinner_of, has_seen
+from distlib.browser._board.displays.chat import DISHES, Chat, best_idea, diners, dinner_of, has_seen
 from distlib.consistency.broadcast.ordering import Ack, LamportMember
 from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
@@ -99,11 +99,6 @@ class _VotingMember(LamportMember):
 class _Receipts(Chat):
     """Shows which idea each acknowledgement answers, and when a phone holds one back."""
 
-    def status(self, name: str, world: World) -> Label:
-        phone: Any = world.nodes[name]
-        status = super().status(name, world)
-        return Label("owes a “Got it”", "wait") if phone.owed and not dinner_of(phone) else status
-
     def message(self, message: Any) -> Label:
         if isinstance(message, _Receipt):
             return Label(f"Got it: {DISHES[message.author]}")
@@ -114,23 +109,30 @@ class _Receipts(Chat):
         new: Any = step.after.nodes[step.name]
         friend = step.name.title()
         if new.has_receipt and not old.has_receipt:
-            news = f"{friend}’s own idea has been acknowledged, so {friend} may now send “Got it”."
+            news = f"This receipt lets {friend} send “Got it”."
         elif len(new.owed) > len(old.owed):
-            news = f"No friend has acknowledged {friend}’s own idea, so {friend} can’t send “Got it” yet."
+            news = f"{friend} has no receipt yet, and so holds back the “Got it”."
         elif isinstance(step.subject, _Receipt) and not has_seen(new, step.subject.author) and not dinner_of(old):
             news = f"It mentions “{DISHES[step.subject.author]}”, but an idea counts only once it arrives."
         else:
             return super().explain(step)
         if dinner_of(old) or not dinner_of(new):
             return news
-        leaving = f"{friend} leaves for pizza." if dinner_of(new) == "Pizza" else f"{friend} leaves for sushi."
-        return f"{news} {leaving}"
+        if dinner_of(new) == "Pizza":
+            return f"{news} With a text from each friend, {friend} leaves for pizza."
+        return f"{news} With a text from each friend, {friend} leaves for sushi."
 
 
 class _Numbers(Chat):
     """Shows each text's number, and the texts that a phone has set aside."""
 
     triumph = "Nobody eats alone"
+
+    def status(self, name: str, world: World) -> Label:
+        phone: Any = world.nodes[name]
+        if phone.early and not dinner_of(phone):
+            return Label(f"needs {min(sender for sender, _ in phone.early).title()}’s text #1", "wait")
+        return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         phone: Any = world.nodes[name]
@@ -155,12 +157,7 @@ class _Votes(Chat):
     """Shows the ideas that each friend has seen, and the votes for them."""
 
     def status(self, name: str, world: World) -> Label:
-        phone: Any = world.nodes[name]
-        if dinner_of(phone):
-            return super().status(name, world)
-        if not phone.held:
-            return Label("no suggestion yet", "wait")
-        return Label("backs pizza" if has_seen(phone, "bob") else "backs sushi", "wait")
+        return super().status(name, world) if dinner_of(world.nodes[name]) else Label("needs an “I’m in”", "wait")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         boxes = []
@@ -169,7 +166,7 @@ class _Votes(Chat):
                 is_seen = has_seen(world.nodes[name], friend)
                 tag = "my idea" if friend == name else f"from {friend.title()}"
                 boxes.append(Entry(DISHES[friend] if is_seen else "?", tag, shade, is_firm=is_seen))
-        return boxes
+        return [*boxes, *best_idea(name, world)]
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Seconded):
@@ -216,7 +213,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Wait for a receipt",
             symbol="ticket",
-            rule="Bob doesn’t send “Got it” until a friend has acknowledged “Pizza”. Cat does the same for “Sushi”.",
+            rule="Bob sends no “Got it” until a friend’s “Got it” for “Pizza” arrives as a receipt. Cat does likewise.",
             hint="One friend has acknowledged “Pizza”. What does that tell Bob about the other friend?",
             why=(
                 "“Pizza” had reached one friend, but Bob’s “Got it” overtook it on the way to the other. A receipt "

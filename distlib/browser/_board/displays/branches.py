@@ -53,16 +53,25 @@ def _is_open(name: str, world: World) -> bool:
 
 
 def adds_up(world: World) -> bool:
-    """Return whether the audit finds $300, if every branch has closed its books."""
+    """Return whether the audit finds $300, if every branch's count is final."""
     is_unfinished = any(_is_open(name, world) for name in _PAYERS) or bool(uncounted(world))
     return is_unfinished or snapshot.adds_up(world) == TOTAL
 
 
-def _delivers_payment(step: Happening, *, is_counted: bool) -> bool:
-    """Return whether a step delivers money that its sender's count included (if `is_counted`) or left out."""
-    if not isinstance(step.subject, snapshot.Money) or step.source in uncounted(step.before):
-        return False
-    return has_counted_payment(step.before.nodes[str(step.source)]) == is_counted
+def _hidden(world: World) -> list[_Payment]:
+    """Return the payments in flight whose payer and payee have both counted without them."""
+    waiting = uncounted(world)
+    audited = (each for each in _payments(world) if each.payer not in waiting and each.payee not in waiting)
+    return [each for each in audited if not has_counted_payment(world.nodes[each.payer])]
+
+
+def _delivers_hidden_payment(step: Happening) -> bool:
+    return len(_hidden(step.after)) < len(_hidden(step.before))
+
+
+def delivers_counted_payment(step: Happening) -> bool:
+    """Return whether a step delivers money that its sender's count includes."""
+    return isinstance(step.subject, snapshot.Money) and has_counted_payment(step.before.nodes[str(step.source)])
 
 
 def _are_both_payments_hidden(world: World) -> bool:
@@ -74,39 +83,38 @@ class Branches(Story):
 
     title = "Money in flight"
     story = (
-        "Money in an envelope is in nobody’s till, so an audit might miss it or count it twice. "
-        "Each branch counts its till at the first “Count now”, and passes the word on. "
-        "After counting, York keeps its books open for Leeds’s money until Leeds’s “Count now” arrives. "
-        "Hull does the same for York. Mail between two branches arrives in order."
+        "Three branches are auditing their $300, but money in the mail is in nobody’s till. "
+        "Leeds counts its till and tells the others “I’ve counted”. "
+        "York and Hull do the same as soon as either of the other two tells them. "
+        "Late money is added until the payer’s “I’ve counted” arrives, and a payer’s mail stays in order."
     )
-    key_sentence = 2
     goal = "Fool the audit: get a final count that isn’t $300."
-    normal = "York’s $20 reaches Hull after the count, but Hull’s books are still open."
+    normal = "Hull counts before York’s $20 arrives, and then adds it as late money."
     experiments = (
         Experiment(
             "Hide and seek",
-            "Make a branch pay and then count its till. Only then deliver the money.",
-            "The money was ahead of “Count now”, so it arrived in time to be counted.",
-            lambda step: _delivers_payment(step, is_counted=False),
+            "Get a payer and its payee both to miss a payment. Then deliver it.",
+            "Found you! Money ahead of the payer’s “I’ve counted” is added, however late it is.",
+            _delivers_hidden_payment,
         ),
         Experiment(
             "Seeing double",
             "Let one branch count some money, then get that money to another branch.",
-            "The money was behind “Count now”, so the books had already closed.",
-            lambda step: _delivers_payment(step, is_counted=True),
+            "The money was behind the payer’s “I’ve counted”, so only the payer counts it.",
+            delivers_counted_payment,
         ),
         Experiment(
             "The $30 heist",
-            "Get all three branches to count, and to find only $270 between them.",
-            "You’ve hidden $30, but the “Count now” that closes the books is stuck behind it.",
+            "Hide both payments at the same time. Who else could make York count?",
+            "The perfect crime, except that both getaway letters are stuck behind the loot.",
             lambda step: _are_both_payments_hidden(step.after) and not _are_both_payments_hidden(step.before),
         ),
     )
-    hint = "To hide the $10, you must close York’s books before it arrives. Which envelope closes them?"
+    hint = "News that travels through Hull can beat the $10 to York. But which letter makes York’s count final?"
     why = (
-        "Mail arrives in order. Money sent before a branch counts travels ahead of its “Count now”, so the receiver "
-        "counts it. Money sent later travels behind, so only the sender counts it. This is the Chandy–Lamport "
-        "snapshot, and “Count now” is its marker."
+        "“I’ve counted” splits a payer’s mail in two, because nothing can overtake. The payee counts the money ahead "
+        "of it, and the payer has counted the money behind it. This is the Chandy–Lamport snapshot, and that letter "
+        "is its marker."
     )
     triumph = "Every dollar counted once"
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
@@ -130,10 +138,12 @@ class Branches(Story):
         return not adds_up(world)
 
     def status(self, name: str, world: World) -> Label:
-        """Return whether a branch has counted, and whether its books are open."""
+        """Return whether a branch has counted, and whose marker it still needs."""
         if name in uncounted(world):
             return Label("hasn’t counted")
-        return Label("books open", "wait") if self.is_open(name, world) else Label("books closed", "good")
+        if self.is_open(name, world):
+            return Label(f"waiting for {self.name(_PAYERS[name])}", "wait")
+        return Label("count is final", "good")
 
     def figure(self, name: str, world: World) -> str:
         """Return the money in a branch's till."""
@@ -148,17 +158,17 @@ class Branches(Story):
         shade = [*self.names].index(name)
         counted, late = Entry(f"${node.recorded}", "counted", shade), Entry(f"+${node.in_flight}", "came late", shade)
         if self.is_open(name, world):
-            return [counted, late._replace(tag=f"open for {self.name(_PAYERS[name])}", is_firm=False)]
+            return [counted, late._replace(is_firm=False)]
         return [counted, late] if node.in_flight else [counted]
 
     def message(self, message: Any) -> Label:
         """Return the label of a payment or a marker."""
         if isinstance(message, snapshot.Money):
             return Label(f"${message.amount}", "good")
-        return Label("Count now")
+        return Label("I’ve counted", detail="now you")
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the markers that return to Leeds, which has closed its books by then."""
+        """Hide the markers that return to Leeds, whose count is final by then."""
         return target == "a"
 
     def explain(self, step: Happening) -> str:
@@ -169,77 +179,91 @@ class Branches(Story):
             case snapshot.Money(amount=amount) if node.recorded is None:
                 return f"{branch} hasn’t counted yet, so the ${amount} simply goes into its till."
             case snapshot.Money(amount=amount) if self.is_open(step.name, step.before):
-                return f"Caught! {branch}’s books are still open for {sender}, so it adds the ${amount} to its count."
+                return f"Caught! The ${amount} is ahead of {sender}’s “I’ve counted”, so {branch} adds it to its count."
             case snapshot.Money(amount=amount):
-                return f"{sender} has counted this ${amount}, but {branch} won’t, because its books are closed."
+                return f"{sender} has counted this ${amount}, and {branch}’s count is final. No double counting today."
             case snapshot.Marker() | "look" if node.recorded is None:
-                return self._explain_count(step)
-            case snapshot.Marker() if self.is_open(step.name, step.before) and not self.is_open(step.name, step.after):
-                return f"{branch} closes its books, and won’t add any more money from {sender}."
+                return self.explain_count(step)
             case snapshot.Marker():
-                return f"{branch} has already counted, so this goes straight in the bin."
+                return self.explain_second_marker(step)
             case (_, amount) if node.recorded is None:
-                return f"The ${amount} leaves the till before {branch} has counted it."
+                return f"The ${amount} slips out of the till before {branch} has counted it."
             case (_, amount):
                 return f"The ${amount} leaves the till, but it stays in {branch}’s count."
         return ""
 
-    def _explain_count(self, step: Happening) -> str:
-        """Return what a branch counts, and whether it keeps its books open."""
+    def explain_count(self, step: Happening) -> str:
+        """Return what a branch counts, and whether it will add late money."""
         node: Any = step.after.nodes[step.name]
         branch, payer = self.name(step.name), self.names.get(_payer(step.name, step.after))
         if not payer:
-            return f"It counts ${node.recorded} and passes the word on. Nobody pays {branch}, so it closes its books."
+            return f"It counts ${node.recorded} and tells the others. Nobody pays {branch}, so that count is final."
         if self.is_open(step.name, step.after):
-            return f"It counts ${node.recorded}, passes the word on, and keeps its books open for {payer}."
-        return f"It counts ${node.recorded} and passes the word on. It has heard from {payer}, so it closes its books."
+            return f"It counts ${node.recorded} and tells the others, but money may still be on its way from {payer}."
+        return f"It counts ${node.recorded} and tells the others. Its payer sent this letter, so the count is final."
+
+    def explain_second_marker(self, step: Happening) -> str:
+        """Return what a marker does at a branch that has already counted."""
+        branch, sender = self.name(step.name), self.name(str(step.source))
+        if self.is_open(step.name, step.after):
+            payer = self.name(_PAYERS[step.name])
+            return f"Nice try, but {branch}’s money comes from {payer}, so only {payer}’s letter ends its count."
+        if not self.is_open(step.name, step.before):
+            return f"{branch}’s count is already final, so this goes straight in the bin."
+        return f"Any money behind this letter is already in {sender}’s count, so {branch}’s count is final."
+
+    def figures(self, world: World) -> list[tuple[str, str]]:
+        """Return the count so far, and the money that the player is keeping out of it."""
+        loot = sum(each.amount for each in _hidden(world))
+        return [("Counted", f"${snapshot.adds_up(world)} of ${TOTAL}"), ("Your loot", f"${loot}")]
 
     def stake(self, world: World) -> Stake:
-        """Return the count so far, beside the real total."""
-        found, waiting = snapshot.adds_up(world), uncounted(world)
-        is_final = not waiting and not any(self.is_open(name, world) for name in self.names)
-        caption = "Audit finds" if is_final or self.is_fooled(world) else "Counted so far"
-        figures = [("Real total", f"${TOTAL}"), (caption, f"${found}")]
+        """Return how the heist is going."""
+        found, waiting, figures = snapshot.adds_up(world), uncounted(world), self.figures(world)
         coins = [Token("$", is_missing=dollars > found) for dollars in range(20, TOTAL + 1, 20)]
         coins += [Token("$", is_extra=True) for _ in range(TOTAL, found, 20)]
         if mistake := self.mistake(world):
             return Stake(mistake, "bad" if self.is_fooled(world) else "wait", figures, coins)
-        if is_final:
+        if not waiting and not any(self.is_open(name, world) for name in self.names):
             leeds, york, hull = (each.recorded + each.in_flight for each in world.of(snapshot.Branch))
             return Stake(f"The audit is right: ${leeds} + ${york} + ${hull} = $300.", "good", figures, coins)
-        if suspense := self._suspense(world):
+        if suspense := self._tempting_double(world) or self.tempting_theft(world):
             return Stake(suspense, "wait", figures, coins)
         if len(waiting) == len(self.names):
             return Stake("All $300 is in the tills, ready to be counted.", "good", figures, coins)
+        if len(waiting) > 1:
+            return Stake("York and Hull will count as soon as they hear the news.", "wait", figures, coins)
         if waiting:
-            return Stake(f"{self.name(waiting[0])} hasn’t counted yet.", "wait", figures, coins)
+            note = f"{self.name(waiting[0])} will count when it hears from either branch."
+            return Stake(note, "wait", figures, coins)
         return Stake(self.last_wait(world), "wait", figures, coins)
 
-    def _suspense(self, world: World) -> str:
-        """Describe the payment in flight that is closest to being missed or counted twice, if there is one."""
-        waiting, payments = uncounted(world), _payments(world)
-        audited = [each for each in payments if each.payer not in waiting]
-        left_out = [each for each in audited if not has_counted_payment(world.nodes[each.payer])]
-        if hidden := [each for each in left_out if each.payee not in waiting]:
-            return self.taunt(sum(each.amount for each in hidden))
-        if audited:
-            payment = (left_out or audited)[0]
-            payer, payee = self.name(payment.payer), self.name(payment.payee)
-            if left_out:
-                return f"{payer} sent ${payment.amount} before counting. Will {payee} count it?"
-            return f"{payer} sent ${payment.amount} after counting. Will {payee} count it too?"
+    def _tempting_double(self, world: World) -> str:
+        """Describe a counted payment whose payee's count isn't final yet, unless there is loot to talk about."""
+        for payer, payee, amount in () if _hidden(world) else _payments(world):
+            if has_counted_payment(world.nodes[payer]) and (payee in uncounted(world) or self.is_open(payee, world)):
+                return f"{self.name(payer)} has counted the ${amount}. Can {self.name(payee)} count it too?"
+        return ""
+
+    def tempting_theft(self, world: World) -> str:
+        """Describe the payment in flight that is closest to being missed, if there is one."""
+        hidden = _hidden(world)
+        if len(hidden) > 1:
+            return "$30 is missing! Can you end the audit without it?"
+        if hidden:
+            return f"${hidden[0].amount} is missing! Can you end {self.name(hidden[0].payee)}’s count without it?"
+        payments = [each for each in _payments(world) if not has_counted_payment(world.nodes[each.payer])]
+        for payer, payee, amount in payments:
+            if payer not in uncounted(world):
+                return f"{self.name(payer)} has missed the ${amount}. Can {self.name(payee)} miss it too?"
         if payments:
             return f"${sum(each.amount for each in payments)} is in nobody’s till. Will the audit miss it?"
         return ""
 
-    def taunt(self, amount: int) -> str:
-        """Return the stake's note while money is in flight between branches that have both counted without it."""
-        return f"${amount} is missing! Can you close the books without it?"
-
     def last_wait(self, world: World) -> str:
         """Return what keeps the audit open once every branch has counted."""
         name = next(name for name in _PAYERS if self.is_open(name, world))
-        return f"{self.name(name)}’s books are still open for {self.name(_PAYERS[name])}."
+        return f"{self.name(name)} is still waiting for {self.name(_PAYERS[name])}’s “I’ve counted”."
 
     def mistake(self, world: World) -> str:
         """Describe a payment that has been missed for good or counted twice. Only a sabotaged protocol does that."""

@@ -66,7 +66,7 @@ class Chat(Story):
     title = "Everyone has acknowledged"
     story = (
         "Bob texts “Pizza”, Cat texts “Sushi”, and phones reply “Got it”. The friends have agreed that pizza beats "
-        "sushi. Friends leave once they’ve heard from both others, even if all they heard was “Got it”."
+        "sushi. A friend waits for any text from each of the other two, then leaves for the best idea so far."
     )
     goal = "Send the friends to different restaurants."
     normal = "Everyone gets “Pizza” before leaving, so all three friends meet at the pizzeria."
@@ -119,11 +119,8 @@ class Chat(Story):
             return Label("off for pizza" if dinner == "Pizza" else "off for sushi", "good")
         missing = _awaited(node)
         if not missing:
-            return Label("no suggestion yet", "wait")
-        if len(missing) == 1:
-            return Label(f"waiting for {missing[0]}", "wait")
-        first, second = missing
-        return Label(f"waiting for {first}, {second}", "wait")
+            return Label("needs a suggestion", "wait")
+        return Label(f"needs a text from {missing[0]}" if len(missing) == 1 else "needs texts from both", "wait")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         """Return what this phone has heard from each of the others, and then where its owner would go."""
@@ -140,10 +137,7 @@ class Chat(Story):
                 boxes.append(Entry("Got it", tag, shade))
             else:
                 boxes.append(Entry("?", tag, shade, is_firm=False))
-        if ideas := (*node.delivered, *node.held):
-            author = ideas[0].sender
-            boxes.append(Entry(DISHES[author], "my pick", shades[author], is_firm=bool(node.delivered)))
-        return boxes
+        return [*boxes, *best_idea(name, world)]
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -163,15 +157,11 @@ class Chat(Story):
         friend, sender = step.name.title(), str(step.source).title()
         if dinner_of(old):
             return f"Too late: {friend} has already left for dinner."
-        if dinner_of(new) == "Sushi":
-            return f"{friend} has heard from both friends, but “Pizza” hasn’t arrived. Off to the sushi bar!"
         if dinner_of(new):
-            if has_seen(new, "cat"):
-                return f"{friend} has heard from both friends, and pizza beats sushi. Off to the pizzeria!"
-            return f"{friend} has heard from both friends but has only one idea to pick from. Off to the pizzeria!"
+            return _explain_leaving(step)
         if not _awaited(new):
             return f"{friend} has heard from both friends, and will go with the first suggestion that arrives."
-        waiting = f"{friend} is still waiting for {_awaited(new)[0]}."
+        waiting = f"{friend} still needs a text from {_awaited(new)[0]}."
         if isinstance(step.subject, Post):
             return f"The phone answers “Got it” to both friends. {waiting}"
         if step.source in old.heard:
@@ -197,7 +187,7 @@ class Chat(Story):
         if pizza:
             return Stake("Pizza is on. Will everyone else follow?", "good", figures)
         if has_seen(world.nodes["ann"], "cat") and not has_seen(world.nodes["ann"], "bob"):
-            return Stake("Ann has “Sushi”, but must hear from Bob first.", "good", figures)
+            return Stake("Ann has “Sushi”, but needs a text from Bob first.", "good", figures)
         return Stake("Everyone is hungry, and nobody has left yet.", "good", figures)
 
     def harm(self, world: World) -> str:
@@ -206,6 +196,27 @@ class Chat(Story):
             return ""
         have_all_left = len(pizza) + len(sushi) == len(world.nodes)
         return f"{min(sushi, pizza, key=len)[0]} eats alone" if have_all_left else "The friends split up"
+
+
+def _explain_leaving(step: Happening) -> str:
+    """Return what ended a friend's wait, and why the friend picks that restaurant."""
+    phone, friend = step.after.nodes[step.name], step.name.title()
+    if not _awaited(step.before.nodes[step.name]):
+        cause = "A suggestion at last!"
+    elif isinstance(step.subject, Post):
+        cause = f"{friend} now has a text from each friend."
+    else:
+        cause = f"Even “Got it” is a text, so {friend} now has one from each friend."
+    if dinner_of(phone) == "Sushi":
+        return f"{cause} No “Pizza” yet, so sushi it is!"
+    return f"{cause} Pizza beats sushi!" if has_seen(phone, "cat") else f"{cause} Off for pizza!"
+
+
+def best_idea(name: str, world: World) -> list[Entry]:
+    """Return a box with the suggestion that a friend prefers so far, or no box if the friend has seen none."""
+    phone: Any = world.nodes[name]
+    authors = [post.sender for post in (*phone.delivered, *phone.held)][:1]
+    return [Entry(DISHES[each], "my pick", [*world.nodes].index(each), bool(phone.delivered)) for each in authors]
 
 
 def dinner_of(phone: Any) -> str:
