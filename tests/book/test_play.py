@@ -174,6 +174,16 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")  # since no win is shorter
 
 
+def test_the_stake_counts_a_payment_as_soon_as_the_to_do_list_has_saved_it(page):
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
+    board.scroll_into_view_if_needed()
+    press(board, "deliver customer")
+    expect(board.locator(".db-amount").first).to_have_text("Paid for 0")
+    press(board, "next")
+    expect(board.locator(".db-amount").first).to_have_text("Paid for 1")
+
+
 def test_the_step_count_stops_at_the_flaw_and_the_diagram_marks_it(page):
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=one-yes]")
@@ -323,7 +333,7 @@ def test_a_retry_runs_without_a_to_do_list(page: Page) -> None:
     board = page.locator("[data-boards=vote-then-save]")
     board.scroll_into_view_if_needed()
     press(board, "deliver customer>coordinator", "deliver coordinator>p1", "all", "timer p1")
-    board.locator(".db-said", has_text="Time out: ask").wait_for()
+    board.locator(".db-said", has_text="Ask Bob’s bank").wait_for()
     assert not board.locator(".db-todo").is_visible()
 
 

@@ -218,10 +218,10 @@
       if (!this.job) return { scene, flying };
       const { event, after, done } = this.job;
       const past = event.effects.slice(0, done);
+      const saved = past.findLast(({ kind }) => kind === "save");
       const working = (node, place) => {
         if (node.id !== event.node) return node;
         const { memory, status, figure } = after.nodes[place];
-        const saved = past.findLast(({ kind }) => kind === "save");
         // The status changes only after the write, if the list starts with it or the card shows nothing but the disk.
         const write = event.effects.findIndex(({ kind }) => kind === "save");
         const isAhead = node.isUp && !saved && (memory ? write === 0 : write >= 0);
@@ -232,7 +232,9 @@
       for (const { envelope } of past) {
         if (envelope && !envelope.isRedundant && !(this.keepsMessages && shown.some(({ id }) => id === envelope.id))) shown.push(envelope);
       }
-      return { scene: { ...scene, nodes: scene.nodes.map(working) }, flying: shown };
+      // The stake's figures follow the card's, but its note would give away the rest of the list.
+      const stake = saved && scene.stake ? { ...scene.stake, figures: after.stake.figures, tokens: after.stake.tokens } : scene.stake;
+      return { scene: { ...scene, stake, nodes: scene.nodes.map(working) }, flying: shown };
     }
 
     /* Take back one line of the to-do list or, if none is open, the last move. */
