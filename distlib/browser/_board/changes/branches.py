@@ -73,7 +73,7 @@ class _Greedy(Branches):
         return name != "a" and name not in uncounted(world)  # no branch pays Leeds
 
     def status(self, name: str, world: World) -> Label:
-        return Label("adds all money", "wait") if self.is_open(name, world) else super().status(name, world)
+        return Label("keeps adding", "wait") if self.is_open(name, world) else super().status(name, world)
 
     def figures(self, world: World) -> list[tuple[str, str]]:
         return [("Real total", f"${TOTAL}"), ("Counted", f"${snapshot.adds_up(world)}")]
@@ -93,7 +93,7 @@ class _Greedy(Branches):
         return ""
 
     def tempting_theft(self, world: World) -> str:
-        return "Money that its payer hasn’t counted can’t be counted twice." if super().tempting_theft(world) else ""
+        return "Only money the payer has counted can be counted twice." if super().tempting_theft(world) else ""
 
     def last_wait(self, world: World) -> str:
         return "The total is right so far, but York and Hull are still adding."

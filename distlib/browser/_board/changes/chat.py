@@ -111,7 +111,7 @@ class _Receipts(Chat):
         if new.has_receipt and not old.has_receipt:
             news = f"This receipt lets {friend} send “Got it”."
         elif len(new.owed) > len(old.owed):
-            news = f"{friend} has no receipt yet, and so holds back the “Got it”."
+            news = f"{friend} has no receipt yet, so the “Got it” has to wait."
         elif isinstance(step.subject, _Receipt) and not has_seen(new, step.subject.author) and not dinner_of(old):
             news = f"It mentions “{DISHES[step.subject.author]}”, but an idea counts only once it arrives."
         else:
@@ -213,7 +213,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Wait for a receipt",
             symbol="ticket",
-            rule="Bob sends no “Got it” until a friend’s “Got it” for “Pizza” arrives as a receipt. Cat does likewise.",
+            rule="Bob sends no “Got it” until he has a receipt: a friend’s “Got it” for “Pizza”. Cat does likewise.",
             hint="One friend has acknowledged “Pizza”. What does that tell Bob about the other friend?",
             why=(
                 "“Pizza” had reached one friend, but Bob’s “Got it” overtook it on the way to the other. A receipt "

@@ -120,7 +120,7 @@ _DEAF_BANK = (
     Change(
         title="Answer off the record",
         symbol="send",
-        rule="Banks also ask each other for news. One that hasn’t voted answers “Abort”, but no longer saves that.",
+        rule="Banks also ask each other for news. One that hasn’t voted answers “Abort”, but no longer records it.",
         so_far="The coordinator has a yes from Bob’s bank. The “Prepare” for Alice’s bank is still in flight.",
         hint="Suppose Alice’s bank tells Bob’s bank “Abort”. What stops it from voting yes afterwards?",
         why=(

@@ -177,7 +177,7 @@ class _SavingTwice(TrustedSave):
             case sharding.Take() if disks_with_essay(step.before) and not disks_with_essay(step.after):
                 return "Here is the file at last! It writes the blank file to disk, right over Ann’s essay."
             case sharding.Take() if disks_with_essay(step.before) and not step.before.saved["s2"].move:
-                return "It writes the file over what it had. Luckily, the essay is in the file too."
+                return "The file overwrites its saved copy. Luckily, the essay is in the file too."
             case sharding.Write() if step.name == "s1" and "s1" in disks_with_essay(step.after):
                 return "It saves the essay into the file, and leaves the reply to the new server."
             case sharding.Write() if step.name == "s1":
@@ -294,7 +294,7 @@ _PATCHES = (
         ),
         why=(
             "The old server stopped waiting and accepted the essay, but the blank file had already left. "
-            "Its receipt came late, and vouched for a version without the essay."
+            "The receipt came late, and vouched for a version without the essay."
         ),
         hint="A receipt proves that a file has arrived. Does it prove that Ann’s essay was in it?",
         display=_ImpatientMove(),

@@ -181,7 +181,7 @@ class _LastTombstone(_SharedTombstone):
             case "update" if not old.has_cat:
                 return "The party gets the phone’s only tombstone, and the cat is forgotten."
             case "gossip" if not old.data.time:
-                return "It sends the only tombstone that it has, which is the cat’s."
+                return "It sends its only tombstone, which is the cat’s."
             case State(data=LwwRegister(time=0)):
                 return "It never had the cat photo, so there is nothing to delete."
             case State(data=LwwRegister(value=str())) if not old.data.time:
@@ -230,8 +230,8 @@ _PATCHES = (
         rule="The phone always keeps the tombstone of the last photo that Ann deleted, however often it syncs.",
         so_far="Both devices have party.jpg, the photo that Ann regrets. Her phone also has a photo of her cat.",
         why=(
-            "Deleting the cat pushed out the party’s tombstone while an old copy was still around. Room for a "
-            "thousand tombstones would only mean a thousand cat photos."
+            "Deleting the cat pushed out the party’s tombstone while an old copy was still around. With room for "
+            "1,000 tombstones, it would just take 1,000 cat photos."
         ),
         hint="The phone has room for one tombstone. Whose name should be on it when the old copy arrives?",
         display=_LastTombstone(),

@@ -58,11 +58,11 @@ class _Counting(BikeShop):
         return f"bikes out: {len(saved)}" if name == "warehouse" and saved else super().disk(name, saved)
 
     def pauses(self, step: Happening) -> bool:
-        """Open the warehouse's list for the first bike only, because the shortest win crashes it partway through."""
+        """Step through the warehouse's to-do list only for the first bike, where the shortest win needs a crash."""
         return step.name != "warehouse" or not step.before.saved["warehouse"]
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        return False  # the acknowledgement is a line of that list
+        return False  # the acknowledgement is an item on the warehouse's to-do list
 
     def explain(self, step: Happening) -> str:
         _, parcels = outbox.saved(step.before)
@@ -76,7 +76,7 @@ class _Counting(BikeShop):
             return "Order #1? Never heard of it. Out goes another bike."
         if parcels:
             return "It remembers shipping #1, so the second bike stays on the shelf."
-        return "It notes #1 in memory only. The bike leaves as soon as the disk counts it."
+        return "It notes #1 in memory only. The bike leaves with the next write to disk."
 
     def stake(self, world: World) -> Stake:
         stake, (_, parcels) = super().stake(world), outbox.saved(world)
@@ -153,7 +153,7 @@ class _Refunding(BikeShop):
         if _is_refunded(world):
             return stake._replace(note="Mia has her money back, and no bike. So far.", tone="wait")
         if getattr(world.nodes["shop"], "is_answered", False):
-            return stake._replace(note="No refund now. Undo, and try again.")
+            return stake._replace(note="Too late for a refund. Try “Undo”.")
         if parcels:
             return stake._replace(note="One bike, paid for. So far.")
         return stake._replace(note="Mia has paid. The clock is ticking.") if world.saved["shop"] else stake

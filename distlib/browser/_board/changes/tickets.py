@@ -256,7 +256,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Note the reader’s token",
             symbol="shield",
             rule="The tally notes the token on each read, and refuses lower tokens from then on.",
-            so_far="Ann’s lease expired, and both read 0 and sent a write. But Bob’s read showed the tally token 2.",
+            so_far="Ann’s lease expired. She and Bob both read 0 and sent a write, but the tally noted his token 2.",
             why=(
                 "Bob’s read fences off Ann’s token, so she can’t change the tally behind his back. That prevents lost "
                 "updates, although a retry can still count a sale twice."

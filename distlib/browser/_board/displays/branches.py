@@ -53,7 +53,7 @@ def _is_open(name: str, world: World) -> bool:
 
 
 def adds_up(world: World) -> bool:
-    """Return whether the audit finds $300, if every branch's count is final."""
+    """Return whether the audit finds $300 or is still unfinished."""
     is_unfinished = any(_is_open(name, world) for name in _PAYERS) or bool(uncounted(world))
     return is_unfinished or snapshot.adds_up(world) == TOTAL
 
@@ -85,7 +85,7 @@ class Branches(Story):
     story = (
         "Three branches are auditing their $300, but money in the mail is in nobody’s till. "
         "Leeds counts its till and tells the others “I’ve counted”. "
-        "York and Hull do the same as soon as either of the other two tells them. "
+        "York and Hull each do the same when they first hear it from any branch. "
         "Late money is added until the payer’s “I’ve counted” arrives, and a payer’s mail stays in order."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
@@ -93,7 +93,7 @@ class Branches(Story):
     experiments = (
         Experiment(
             "Hide and seek",
-            "Get a payer and its payee both to miss a payment. Then deliver it.",
+            "Make both payer and payee miss a payment. Then deliver it.",
             "Found you! Money ahead of the payer’s “I’ve counted” is added, however late it is.",
             _delivers_hidden_payment,
         ),
@@ -112,7 +112,7 @@ class Branches(Story):
     )
     hint = "News that travels through Hull can beat the $10 to York. But which letter makes York’s count final?"
     why = (
-        "“I’ve counted” splits a payer’s mail in two, because nothing can overtake. The payee counts the money ahead "
+        "“I’ve counted” splits a payer’s mail in two, because mail stays in order. The payee counts the money ahead "
         "of it, and the payer has counted the money behind it. This is the Chandy–Lamport snapshot, and that letter "
         "is its marker."
     )
@@ -199,7 +199,7 @@ class Branches(Story):
         if not payer:
             return f"It counts ${node.recorded} and tells the others. Nobody pays {branch}, so that count is final."
         if self.is_open(step.name, step.after):
-            return f"It counts ${node.recorded} and tells the others, but money may still be on its way from {payer}."
+            return f"It counts ${node.recorded} and tells the others, but money may still be in flight from {payer}."
         return f"It counts ${node.recorded} and tells the others. Its payer sent this letter, so the count is final."
 
     def explain_second_marker(self, step: Happening) -> str:

@@ -187,7 +187,7 @@ class Chat(Story):
         if pizza:
             return Stake("Pizza is on. Will everyone else follow?", "good", figures)
         if has_seen(world.nodes["ann"], "cat") and not has_seen(world.nodes["ann"], "bob"):
-            return Stake("Ann has “Sushi”, but needs a text from Bob first.", "good", figures)
+            return Stake("Ann has “Sushi”, but still needs a text from Bob.", "good", figures)
         return Stake("Everyone is hungry, and nobody has left yet.", "good", figures)
 
     def harm(self, world: World) -> str:

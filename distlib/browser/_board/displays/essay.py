@@ -216,7 +216,7 @@ class _FullMove(Essay):
 
 
 class TrustedSave(_FullMove):
-    """A game that ends the laptop's part at “Saved”, and in which the old server needs no order to delete."""
+    """A game in which the laptop stops at “Saved”, and the old server deletes its copy without being told."""
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the laptop's read and the order to delete, neither of which can affect the outcome."""

@@ -27,7 +27,7 @@ _SETTING_WITH_AMOUNT = (
     "decision: commit (pay) or abort (cancel). "
 )
 ALSO_IN_DOUBT = Label("I’m in doubt", detail="are you?")
-"""A bank's question, worded for the games in which it matters that only a bank in doubt would ask."""
+"""A bank's request for the decision, worded for games in which asking reveals that it is in doubt."""
 
 
 def has_sent_yes(bank: str, world: World) -> bool:
@@ -84,7 +84,7 @@ class Payment(Banks):
     normal = HastyBanks.normal
     triumph = "Every dollar is safe"
     asked: Collection[str] = ()
-    """The nodes to which a bank's question about the decision is shown. Any other question is hidden."""
+    """The board shows a bank's request for the decision only if it is addressed to one of these nodes."""
     question = Label("Any news?")
     bank_timer = ""
     """The label of a bank's timeout, if it does more than ask for the decision."""
@@ -122,7 +122,7 @@ class Payment(Banks):
         """Explain a timeout or a restart without mentioning the questions that are hidden."""
         state, asks_coordinator = state_of(step.name, step.after), "coordinator" in self.asked
         if step.name == "coordinator" and step.kind is Kind.START and not state and not asks_coordinator:
-            return "It finds no decision, so it would take a resent “Pay Bob” for a new payment."
+            return "It finds no decision, so it would treat a resent “Pay Bob” as a new payment."
         if state != tpc.IN_DOUBT or step.kind not in (Kind.START, Kind.TIMER):
             return ""
         if step.kind is Kind.START:
@@ -437,7 +437,7 @@ class _AgreeingBanks(Payment):
         ),
         Experiment(
             "Peer pressure",
-            "Get one bank in doubt to talk the other into breaking its promise.",
+            "Get one in-doubt bank to talk the other into breaking its promise.",
             "One bank broke its promise on the word of another that knew no more than it did.",
             lambda step: isinstance(step.subject, tpc.Ask) and _change(step) == (tpc.IN_DOUBT, tpc.ABORTED),
         ),

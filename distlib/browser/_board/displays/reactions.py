@@ -8,7 +8,7 @@ from distlib.browser._board.scene import Json
 
 REACTIONS: dict[str, list[tuple[str, str]]] = {
     "$40 vanished": [
-        ("Bob", "Alice says that she paid me. My bank has never heard of it."),
+        ("Bob", "Alice says she paid me. My bank has never heard of it."),
         ("Alice", "I’m $40 poorer, and Bob is no richer. Who do I shout at?"),
         ("Alice", "It left my account. It has to be somewhere. Doesn’t it?"),
     ],
@@ -18,12 +18,12 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Bob", "I won’t mention it if Alice doesn’t."),
     ],
     "Bob’s $40 never comes": [
-        ("Bob", "You keep saying that it’s on its way."),
+        ("Bob", "You keep saying it’s on its way."),
         ("Bob", "I’ve refreshed my balance eleven times."),
     ],
     "Every dollar is safe": [
         ("Alice", "Was something going on? I didn’t notice."),
-        ("Bank manager", "Another dull day, just as I like them."),
+        ("Bank manager", "Another dull day, just how I like it."),
         ("Bob", "All that sabotage, and I’m not a cent better off."),
     ],
     "Not a dollar lost": [("Alice", "It took its time, but the sums add up.")],
@@ -32,10 +32,10 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Bob was paid twice": [("Bob", "Feel free to send that message a third time.")],
     "“Cancelled”, but Alice paid": [("Alice", "If it was cancelled, why is Bob thanking me?")],
     "Alice’s bank waits forever": [("Alice", "I’ve been on hold since Tuesday.")],
-    "Bob’s bank waits forever": [("Bob", "My bank says that it’s expecting a call any minute.")],
+    "Bob’s bank waits forever": [("Bob", "My bank says it’s expecting a call any minute.")],
     "Ann’s essay is gone": [
         ("Ann", "It said “Saved”. I have a screenshot!"),
-        ("Ann", "My tutor will never believe that the network ate it."),
+        ("Ann", "My tutor will never believe the network ate it."),
         ("Ann", "Three thousand words, and some of them were good."),
     ],
     "The essay survives": [
@@ -52,7 +52,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Bob waits forever": [("Bob", "Never mind the score. Who won the league?")],
     "Bob gets his score": [("Bob", "2–1! And the season isn’t even over.")],
     "Saved by the lease": [("Bob", "Enjoy your tea, Ann. I managed without you.")],
-    "Saved by the lease again": [("Bob", "Slow, but I’ve had worse from the radio.")],
+    "Saved by the lease again": [("Bob", "Slow, but it beats tomorrow’s paper.")],
     "An endless tea break": [("Bob", "How big is that teapot?")],
     "Everybody is banned": [("Bob", "It’s a very safe cache, now that it has no users.")],
     "A free bike": [("Mia", "Five stars. Would not pay again.")],
@@ -60,7 +60,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Still no free bikes": [("Mia", "I really thought that one would work.")],
     "Deadlock": [("Auditor", "After you. No, no, after you.")],
     "The books balance": [("Auditor", "It all adds up. How disappointing.")],
-    "The auditor finds $190": [("Auditor", "Ten dollars are missing. Nobody leaves this room.")],
+    "The auditor finds $190": [("Auditor", "Ten dollars is missing. Nobody leaves this room.")],
     "The auditor finds $210": [("Auditor", "Ten dollars too many. That’s even more suspicious.")],
     "The photo is back": [
         ("Ann", "I deleted that. I watched myself delete that."),
@@ -72,7 +72,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Cat eats alone": [("Cat", "I’m at the restaurant. Which restaurant are you at?")],
     "The friends split up": [("Cat", "We all read the same chat, didn’t we?")],
     "Nobody eats alone": [("Cat", "Same restaurant! Now for the bill.")],
-    "Every dollar counted once": [("Head office", "$300 again. We hardly know why we ask.")],
+    "Every dollar counted once": [("Head office", "$300 again. Why do we even ask?")],
     "$10 vanished": [("Head office", "Has anyone looked behind the sofa?")],
     "$10 out of thin air": [("Head office", "A record quarter, and we didn’t sell a thing.")],
     "$20 out of thin air": [("Head office", "Count it again. We may make even more.")],

@@ -38,7 +38,7 @@ def _holder(world: World) -> str:
 
 
 def _has_expired(fan: str, world: World) -> bool:
-    """Return whether a fan has had a lease that has expired, and the cache is still empty."""
+    """Return whether a fan's lease has expired and the cache is still empty."""
     return fan in _told(world, site.Miss) and fan != _holder(world) and not _node("cache", world).pages
 
 
@@ -57,7 +57,7 @@ def _has_queried(name: str, world: World) -> bool:
 
 
 def _is_saved_by_absent_ann(world: World) -> bool:
-    """Return whether Ann's browser has sent the cache the score after she has left."""
+    """Return whether Ann has left and her browser has sent the score to the cache."""
     return _node("r1", world).state == "gone" and ("r1", "cache", site.Fill("page 1")) in world.in_flight
 
 
@@ -134,7 +134,7 @@ class Fan(site.Reader):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class Cancel(site.Cancel):  # type: ignore[misc]
-    """A cancellation with no query behind it, which the board hides. It keeps its name, because links hash that."""
+    """A hidden cancellation with no query to cancel. It has its base class's name, because links hash the name."""
 
 
 class _TrackedReader(Fan):
@@ -334,7 +334,7 @@ class Locked(Scores):
     plays_on = True
     story = _SETTING + (
         "Only the database knows the score, and one query is enough for both fans. The cache puts one fan in charge "
-        "of fetching the score, and locks itself until it arrives."
+        "of that query, and locks itself until the score arrives."
     )
     experiments = (
         Experiment(
@@ -352,7 +352,7 @@ class Locked(Scores):
         Experiment(
             "Absent hero",
             "Have Ann fill the cache while she is away making tea.",
-            "Ann left too late to do any harm, because her query finished the job for her.",
+            "Ann left too late to do any harm: her query finished the job for her.",
             lambda step: isinstance(step.subject, site.Fill) and _is_saved_by_absent_ann(step.after),
         ),
     )

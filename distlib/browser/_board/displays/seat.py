@@ -60,7 +60,7 @@ class Seat(Story):
         ),
         Experiment(
             "Nobody noticed",
-            "Erase the promise to Bob, and still get him the seat to himself.",
+            "Erase the promise to Bob, but still sell the seat only to him.",
             "Bob’s booking arrived first, so nobody missed the promise. How lucky!",
             _books_unprotected,
         ),
@@ -100,7 +100,7 @@ class Seat(Story):
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":
             return None
-        # Each text fits on one line. Bob's booking restores an erased promise, which mustn't seem to have survived.
+        # Each text fits on one line. Bob's booking raises `promised`, so don't imply that a lost promise survived.
         if node.accepted[0] > 1:
             return [("", "sale is final")]
         return [("", "promise to Bob" if node.promised > 1 else "no promise")]
@@ -216,7 +216,7 @@ def _explain_booking(step: Happening) -> str:
     if step.source == "p" and _is_forgotten(step.before):
         return "Promise? What promise? It cheerfully books the seat for Ann."
     if office.accepted[0]:
-        return "A VIP’s booking always goes through. The promise was meant to keep the seat empty for it."
+        return "A VIP’s booking always goes through. The promise was meant to keep Ann out of his seat."
     if step.source == "p":
         return "It decides to save Ann’s booking, and then to confirm it."
     return "It decides to save Bob’s booking, and then to confirm it."

@@ -26,7 +26,7 @@ class Tickets(Story):
     title = "A lock with fencing tokens"
     story = (
         "Ann and Bob have each sold a ticket. To count it, each takes the lock, reads the tally and writes back one "
-        "more. They get the lock on a lease, which you can make expire. Each new lease has a higher number, its "
+        "more. The lock is a lease, which you can force to expire. Each new lease has a higher number, its "
         "fencing token. Once the tally accepts a write, it refuses writes with lower tokens."
     )
     goal = "Get 2 sales accepted while the tally shows 1."
@@ -227,7 +227,7 @@ def _explain_desk(step: Happening) -> str:
         case office.Count(count=value):
             return f"{clerk} works out that {value} + 1 = {value + 1}, and will write that whenever you say."
         case office.Written():
-            return f"{clerk} is done, and sends the lock back."
+            return f"{clerk} is done, and releases the lock."
         case office.Refused():
             return f"The token was too old, so {clerk} starts again and asks for a new lease."
         case "again":
