@@ -131,46 +131,46 @@ ANN_QUERIES = ("timer r1 come", "deliver r1>cache", "deliver cache>r1 Miss")
 @pytest.mark.parametrize(
     ("progress", "fatal"),
     [
-        ((), ("lose", "Query")),
-        (("deliver r1>database",), ("deliver", "Goodbye")),
-        (("deliver r1>database", "timer database"), ("lose", "Query result")),
+        (("timer r1 patience",), "Query"),
+        (("deliver r1>database", "timer r1 patience", "deliver r1>database Cancel"), "Query"),
+        (("deliver r1>database", "timer database", "timer r1 patience"), "Query result"),
     ],
 )
-def test_the_player_wins_if_ann_leaves_with_the_lock_after_she_has_sent_her_query(progress, fatal):
+def test_the_player_wins_if_ann_leaves_after_her_query_and_bob_is_then_refused(progress, fatal):
     board = tour("a page for two").board
-    before, run = run_of(board, *ANN_QUERIES, *progress), run_of(board, *ANN_QUERIES, *progress, "timer r1 patience")
+    keys = (*ANN_QUERIES, *progress, "timer r2 come")
+    before, run = run_of(board, *keys), run_of(board, *keys, "deliver r2>cache")
     assert not board.scene(before)["won"]
     assert board.advice(before) == {"verdict": "breakable", "distance": 1, "step": run.removeprefix(before)}
     won = board.scene(run)["won"]
     events = [frame["event"] for frame in won["aftermath"]]
     told = [(event["kind"], event["envelope"]["text"]) for event in events if "envelope" in event]
     assert (won["claims"], won["harm"]) == (["nobody waits"], "Bob is locked out")
-    assert fatal in told
+    assert ("lose", fatal) in told
     assert told[-1] == ("deliver", "Wait")
 
 
 def test_a_link_can_play_on_after_a_conceded_win():
     board = tour("a page for two").board
     rescue = ("deliver r1>database Fetch", "timer database", "deliver database>r1", "deliver r1>cache Fill")
-    scene = board.scene(run_of(board, *ANN_QUERIES, "timer r1 patience", *rescue))
+    conceded = (*ANN_QUERIES, "timer r1 patience", "timer r2 come", "deliver r2>cache")
+    assert board.scene(run_of(board, *conceded))["won"]
+    scene = board.scene(run_of(board, *conceded, *rescue))
     assert (scene["won"], scene["nodes"][2]["status"]["text"]) == (None, "filled")
 
 
-def test_ann_holds_the_lock_and_the_database_never_answers_once_bob_is_locked_out():
+def test_the_cache_waits_for_ann_and_the_database_never_answers_once_bob_is_locked_out():
     wins = [scene for scene in precomputed.every_scene(tour("a page for two").board, 5_000) if scene["won"]]
     frames = [frame for scene in wins for frame in scene["won"]["aftermath"]]
-    assert {frame["scene"]["nodes"][2]["status"]["text"] for frame in frames} == {"locked for Ann"}
+    assert {frame["scene"]["stake"]["figures"][0]["value"] for frame in frames} == {"Ann"}
     assert ("timer", "database") not in {(frame["event"]["kind"], frame["event"]["node"]) for frame in frames}
 
 
-def test_the_cache_names_the_holder_each_time_that_its_lease_changes_hands():
+def test_the_stake_names_the_holder_each_time_that_its_lease_changes_hands():
     board, keys = tour("a page for two, for a while").board, ["timer r1 come", "timer r2 come"]
     for fan, name in (("r1", "Ann"), ("r2", "Bob"), ("r1", "Ann")):
         keys.append(f"deliver {fan}>cache")
-        if keys.count(keys[-1]) == 1:  # a fan's first lease is shown once the grant has arrived
-            assert board.scene(run_of(board, *keys))["nodes"][2]["status"]["text"] == "locked"
-            keys.append(f"deliver cache>{fan} Miss")
-        assert board.scene(run_of(board, *keys))["nodes"][2]["status"]["text"] == f"locked for {name}"
+        assert board.scene(run_of(board, *keys))["stake"]["figures"][0]["value"] == name
         keys.append("timer cache")
 
 

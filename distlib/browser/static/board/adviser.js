@@ -43,7 +43,7 @@ dsBoard.Adviser = class {
     return best;
   }
 
-  /* Return the steps of a precomputed game's shortest win, and how many it takes to break the protocol and to do harm. */
+  /* Return a precomputed game's shortest win, and how many steps it takes to break the protocol and to do its harm. */
   async shortestWin() {
     const { source } = this.run;
     const { distance } = await source.advice("");

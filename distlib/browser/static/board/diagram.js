@@ -69,7 +69,7 @@
       const head = svg("path.head-of-arrow", { d: tip, transform: `translate(${end.x} ${end.y}) rotate(${angle})` });
       arrows.push(svg(`g.arrow${look}`, hue(message.from), svg("path", { d: `M${start.x},${start.y}Q${bend.x},${bend.y} ${end.x},${end.y}` }), head));
     };
-    /* Return a point that is a share of a lane short of a message's receiver, so that it is never beside another node. */
+    /* Return a point that stops a fraction of a lane before a message's receiver, so that it is never beside another node. */
     const shortOf = ({ from, to }, share, top) => ({ x: x(to) - share * lane * Math.sign(x(to) - x(from)), y: top });
 
     const flying = (frames[0].flying ?? frames[0].scene.flying).map((message) => ({ message, row: 0 }));
