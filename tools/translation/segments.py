@@ -374,7 +374,7 @@ IN_SCRIPT = re.compile(
 KEYS = re.compile(
     r"/.*|M[\d,].*|Python|English|Enter|Tab|Escape|Control|Event|GET|Traceback|Content-Type|DOMContentLoaded"
 )
-SPOKEN = re.compile(r"(?<![\w#.<-])[A-Z][a-z]*(?: [^\s=]|[.:,…?!]|$|[a-z]*$)|[a-z]{2} [a-z]+ [a-z]+ [a-z]+.* ")
+SPOKEN = re.compile(r"(?<![\w#.<-])[A-Z][a-z’]*(?: [^\s=]|[.:,…?!]|$|[a-z]*$)|[a-z]{2} [a-z]+ [a-z]+ [a-z]+.* ")
 
 
 def in_script(source: str, say: Say) -> str:

@@ -90,3 +90,7 @@ def test_translators_get_whole_phrases_whichever_patterns_match_part_of_a_text(p
     lines = []
     in_lines(printed, lines.append)
     assert [entry for line in lines for entry in finder.missing(line)] == entries
+
+
+def test_a_short_sentence_in_a_script_may_start_with_a_contraction():
+    assert in_script('shown: "That’s it.",', {"That’s it.": "就是这样。"}.get) == 'shown: "就是这样。",'

@@ -111,7 +111,7 @@ class _SharedTombstone(Photo):
             return super().explain(step)
         if old.data.value:
             return "It deletes its copy of the photo, and keeps the tombstone instead."
-        return "It already has this tombstone." if old.data.time else "It gets its tombstone back from the laptop."
+        return "It already has this tombstone." if old.data.time else "The laptop has sent the tombstone back."
 
     def outlook(self, world: World) -> tuple[str, str]:
         phone: Any = world.nodes["a"]
