@@ -8,7 +8,7 @@ from distlib.browser._board.scene import Json
 
 REACTIONS: dict[str, list[tuple[str, str]]] = {
     "$40 vanished": [
-        ("Bob", "Alice says she paid me. My bank has never heard of it."),
+        ("Bob", "Alice says she paid me. My bank says she didn’t."),
         ("Alice", "I’m $40 poorer, and Bob is no richer. Who do I shout at?"),
         ("Alice", "It left my account. It has to be somewhere. Doesn’t it?"),
     ],
@@ -51,7 +51,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Bob is locked out": [("Bob", "I could have walked to the stadium by now.")],
     "Bob waits forever": [("Bob", "Never mind the score. Who won the league?")],
     "Bob gets his score": [("Bob", "2–1! And the season isn’t even over.")],
-    "Saved by the lease": [("Bob", "Enjoy your tea, Ann. I managed without you.")],
+    "Saved by the lease": [("Bob", "Whatever Ann does, I get my turn in the end.")],
     "Saved by the lease again": [("Bob", "Slow, but it beats tomorrow’s paper.")],
     "An endless tea break": [("Bob", "How big is that teapot?")],
     "Everybody is banned": [("Bob", "It’s a very safe cache, now that it has no users.")],

@@ -166,8 +166,8 @@
     return [
       el(".headline", {}, text(!won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && stars(game)),
       level.why && el(".said", {}, level.why),
-      el(".facts", {}, [...facts, record, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
-      remark && el(".remark", {}, remark),
+      el(".facts", {}, [...facts, !mayEarnStar && record, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
+      (remark || mayEarnStar) && el(".remark", {}, remark || record),
       !game.workshop && dsBoard.exits(options), // otherwise the second round has them
     ];
   };
@@ -235,7 +235,7 @@
     return [
       el(".said", {}, step, view.cast.narrate(now, !now.isAftermath)),
       effects.length > 0 && view.cast.list(effects, done ?? Infinity),
-      game.isInAftermath ? closing : guidance(game) || (run.flawedFrame === now && el(".remark", {}, text("exploitIt"))) || (!now.flying.length && el(hasButtons ? ".facts" : ".remark", {}, say(hasButtons ? "quiet" : "exhausted"))),
+      game.isInAftermath ? closing : guidance(game) || (run.flawedFrame === now && el(".remark", {}, text("exploitIt"))) || (!now.flying.length && el(hasButtons ? ".facts.quiet" : ".remark", {}, say(hasButtons ? "quiet" : "exhausted"))),
     ];
   };
 
