@@ -190,6 +190,7 @@ def test_the_step_count_stops_at_the_flaw_and_the_diagram_marks_it(page):
     board.scroll_into_view_if_needed()
     press(board, "deliver customer", "deliver coordinator>p1", "deliver p1")
     expect(board.locator(".db-step")).to_have_text("Flaw found at step 3")
+    expect(board.locator("[data-do=declare]")).to_have_attribute("aria-disabled", "true")
     press(board, "deliver coordinator>p2 Decision")
     expect(board.locator(".db-step")).to_have_text("Not counted")
     press(board, "deliver coordinator>p1")
@@ -208,7 +209,7 @@ def test_the_same_attack_earns_the_same_stars_in_either_order_and_leaves_the_sec
     board.scroll_into_view_if_needed()
     press(board, "deliver customer", "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     press(board, "deliver coordinator>p1", "timer p2")  # the model checker times out first, and so is a step sooner
-    expect(board.locator(".db-facts")).to_contain_text("Broken in 7 steps")
+    expect(board.locator(".db-facts")).to_contain_text("Broken in 7 steps. No win does its damage sooner.")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")
     press(board, "reset")
     expect(board.get_by_role("button", name="Round 2")).to_be_visible()

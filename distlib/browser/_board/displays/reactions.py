@@ -70,7 +70,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Ann eats alone": [("Ann", "A table for three, please. They’ll be here any minute.")],
     "Bob eats alone": [("Bob", "I’ve ordered for everyone. Where is everyone?")],
     "Cat eats alone": [("Cat", "I’m at the restaurant. Which restaurant are you at?")],
-    "The friends split up": [("Cat", "We all read the same chat, didn’t we?")],
+    "The friends split up": [("Cat", "Next time, let’s just phone each other.")],
     "Nobody eats alone": [("Cat", "Same restaurant! Now for the bill.")],
     "Every dollar counted once": [("Head office", "$300 again. Why do we even ask?")],
     "$10 vanished": [("Head office", "Has anyone looked behind the sofa?")],

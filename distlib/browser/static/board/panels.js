@@ -54,11 +54,13 @@
     const attributes = { type: "button", "data-do": `deliver ${id}`, "aria-label": text("deliver", about), "aria-disabled": isOff ? true : null };
     const looks = { look: "lose", symbol: "cross", label: text("lose", about) };
     const isCoached = run.frames.length === 1 && !run.job && !isOff && run.now.flying[0].id === id && !game.options.par && (run.now.flying.length === 1 || !game.experiments.list.length);
-    const ahead = run.isOrdered && run.picture.flying.find(({ from, to }) => from === message.from && to === message.to);
+    const [oldest, ...later] = run.picture.flying.filter(({ from, to }) => from === message.from && to === message.to);
+    const mayBeOvertaken = game.level.network === "multiset" && oldest.id === id && later.some((other) => other.id !== id);
     return [
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
       mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
-      isOff && !run.isMidway && ahead && ahead.id !== id && el("span.queued", { "aria-hidden": true }, text("inLine", view.cast.about(ahead))),
+      isOff && !run.isMidway && run.isOrdered && oldest.id !== id && el("span.queued", { "aria-hidden": true }, text("inLine", view.cast.about(oldest))),
+      mayBeOvertaken && el("span.queued", { "aria-hidden": true }, text("sentFirst")),
       run.isDuplicate(message) && el("span.queued", { "aria-hidden": true }, text("duplicateTag")),
       isCoached && el("span.coach", { "aria-hidden": true }, text("coach")),
     ];
@@ -118,7 +120,8 @@
     const price = level.hint && !game.wasNudged ? "freeHint" : "costlyHint";
     const hintWord = options.isPuzzle && !game.wasGuided ? price : "hint";
     // While it is too early for a verdict, the button looks disabled, but a press still explains why.
-    const declare = offer(game, "declare", () => isOver || game.declare(), { symbol: game.needsAttempt ? "lock" : "shield", isOff: isOver || game.needsAttempt }, text("nobodyCan"));
+    const isSettled = isOver || Boolean(run.flawedFrame);
+    const declare = offer(game, "declare", () => isSettled || game.declare(), { symbol: game.needsAttempt ? "lock" : "shield", isOff: isSettled || game.needsAttempt }, text("nobodyCan"));
     const mayResend = run.resendable(game.advice?.resent).length > 0;
     return [
       back,
@@ -162,7 +165,8 @@
     const isScored = options.isPuzzle && !options.run && (proof || shortest);
     const mayEarnStar = isScored && !game.wasGuided && lacksBonus(game) && game.experiments.list.length > 0;
     const shorter = mayEarnStar ? "starEitherWay" : "shorter";
-    const record = isScored && (won ? text(game.isShortest ? "shortest" : shorter, { count: shortest.toFlaw }) : mayEarnStar && text("anotherStar"));
+    const best = count === shortest?.toFlaw ? "shortest" : "soonest";
+    const record = isScored && (won ? text(game.isShortest ? best : shorter, { count: shortest.toFlaw }) : mayEarnStar && text("anotherStar"));
     return [
       el(".headline", {}, text(!won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && stars(game)),
       level.why && el(".said", {}, level.why),
@@ -193,12 +197,13 @@
     return el(".remark", {}, say(advice.distance === 1 ? "oneMove" : "moves", { count: advice.distance }));
   };
 
-  /* Explain the buttons that have a symbol instead of a word. */
-  const key = ({ run, experiments }) => {
+  /* Explain the buttons whose purpose isn't obvious. */
+  const key = ({ run, experiments, level }) => {
     const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
     const item = (symbol, word) => el(`span.${word}`, {}, icon(symbol), text(word));
     const mayLose = run.keepsMessages || has("lose");
-    return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), experiments.open.length > 0 && item("medal", "keyMedal"));
+    const last = level.isChange ? run.keepsMessages && item("send", "keyResend") : experiments.open.length > 0 && item("medal", "keyMedal");
+    return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), last);
   };
 
   /* Return the step counter, which stops at the flaw because a win is measured up to there. */

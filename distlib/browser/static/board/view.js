@@ -36,9 +36,11 @@
   };
 
   /* Return what a character says when a level ends with this headline, or nothing. */
-  dsBoard.reactionTo = (headline, { reactions = [] }) => {
+  dsBoard.reactionTo = (headline, { reactions = [], opening }) => {
     const reaction = reactions.find(({ title }) => title === headline);
-    return reaction && el(".reaction", {}, el("span.speaker", {}, dsBoard.icon("person"), reaction.name), el("span.bubble", {}, reaction.text));
+    if (!reaction) return null;
+    const symbol = opening.nodes.find(({ name }) => name === reaction.name)?.symbol ?? "person";
+    return el(".reaction", {}, el("span.speaker", {}, dsBoard.icon(symbol), reaction.name), el("span.bubble", {}, reaction.text));
   };
 
   dsBoard.View = class {
