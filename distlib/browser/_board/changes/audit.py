@@ -92,9 +92,9 @@ class _Frozen(Audit):
     goal = "Get the payment and the audit stuck forever."
 
     def status(self, name: str, world: World) -> Label:
-        """Return whom a node waits for. In a deadlock, the picture on its card says that instead."""
+        """Return whom a node waits for. In a deadlock, the box on its card says that instead."""
         if _wait_cycle(world):
-            return Label("stuck, waiting for…", "bad")
+            return Label("stuck", "bad")
         node: Any = world.nodes[name]
         if name in self.top:
             banks: dict[str, Any] = {bank: world.nodes[bank] for bank in ("x", "y")}
@@ -112,7 +112,7 @@ class _Frozen(Audit):
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if awaited := _wait_cycle(world).get(name):
-            return [Entry(self.name(awaited), shade=[*world.nodes].index(awaited), symbol=self.symbol(awaited, world))]
+            return [Entry(self.name(awaited), "Waiting for", [*world.nodes].index(awaited), is_firm=False)]
         return super().entries(name, world)
 
     def message(self, message: Any) -> Label:

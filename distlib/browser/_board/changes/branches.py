@@ -36,6 +36,10 @@ class _Reordered(Branches):
         count, loot = super().figures(world)
         return [count, ("Your loot", "$10") if self.mistake(world) else loot]
 
+    def tempting_double(self, world: World) -> str:
+        """Describe a counted payment without a dare, because counting it twice isn't the shortest attack."""
+        return "The $10 is in the mail, but Leeds has already counted it." if super().tempting_double(world) else ""
+
     def mistake(self, world: World) -> str:
         leeds, york, _ = world.of(snapshot.Branch)
         if leeds.recorded is None:
@@ -93,7 +97,7 @@ class _Greedy(Branches):
         return ""
 
     def tempting_theft(self, world: World) -> str:
-        return "Only money the payer has counted can be counted twice." if super().tempting_theft(world) else ""
+        return "Only money its sender has counted can be counted twice." if super().tempting_theft(world) else ""
 
     def last_wait(self, world: World) -> str:
         return "The total is right so far, but York and Hull are still adding."
@@ -102,7 +106,8 @@ class _Greedy(Branches):
         if not self.is_open(step.name, step.after):
             return super().explain_count(step)
         node: Any = step.after.nodes[step.name]
-        return f"It counts ${node.recorded} and tells the others. From now on, it adds any money that arrives."
+        told = self.told_by(step.name)
+        return f"It counts ${node.recorded} and tells {told}. From now on, it adds any money that arrives."
 
     def explain_second_marker(self, step: Happening) -> str:
         return f"{self.name(step.name)} has already counted, and no letter can stop it from adding money."
@@ -159,7 +164,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="To be safe, York and Hull never stop adding late money. The audit fails if it finds over $300.",
             why=(
                 "One branch counted its till and then sent money, which the next branch counted again. "
-                "Money behind a branch’s “I’ve counted” is already in its count, so the payee must stop adding."
+                "Money behind a branch’s “I’ve counted” is already in its count, so the recipient must stop adding."
             ),
             hint="Can the same $10 be in Leeds’s count and in York’s?",
             display=_Greedy(),

@@ -157,7 +157,7 @@ class Audit(Story):
 
     def stake(self, world: World) -> Stake:
         """Return the auditor's total, beside the correct one."""
-        figures = [("Correct total", f"${_TOTAL}"), ("Audit total", f"${_counted(world)}")]
+        figures = [("Correct total", f"${_TOTAL}"), ("Audit total", f"${_counted(world)}" if _counted(world) else "?")]
         coins = [Token("$", is_missing=dollars >= _counted(world)) for dollars in range(0, _TOTAL, 10)]
         coins += [Token("$", is_extra=True) for _ in range(_TOTAL, _counted(world), 10)]
         answers = given_answers(world)
@@ -180,6 +180,10 @@ class Audit(Story):
         if snapshots.consistent_snapshot(world):
             return ""
         return f"The auditor finds ${_counted(world)}"
+
+    def brings_bad_news(self, target: str, message: Any) -> bool:
+        """Finish the payment after a win, so that the banks visibly hold $200 while the auditor disagrees."""
+        return isinstance(message, snapshots.CommitAt)
 
 
 def _counted(world: World) -> int:

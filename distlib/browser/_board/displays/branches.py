@@ -84,23 +84,24 @@ class Branches(Story):
     title = "Money in flight"
     story = (
         "Three branches are auditing their $300, but money in the mail is in nobody’s till. "
+        "Mail between two branches stays in order. "
         "Leeds counts its till and tells the others “I’ve counted”. "
-        "York and Hull each do the same when they first hear it from any branch. "
-        "Late money is added until the payer’s “I’ve counted” arrives, and a payer’s mail stays in order."
+        "York and Hull each count when they first hear that from any branch, and tell each other. "
+        "After counting, a branch adds any payment that arrives before the sender’s “I’ve counted”."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
-    normal = "Hull counts before York’s $20 arrives, and then adds it as late money."
+    normal = "Hull counts before York’s $20 arrives, and then adds it to its count."
     experiments = (
         Experiment(
             "Hide and seek",
-            "Make both payer and payee miss a payment. Then deliver it.",
-            "Found you! Money ahead of the payer’s “I’ve counted” is added, however late it is.",
+            "Make both sender and recipient miss a payment. Then deliver it.",
+            "Found you! Late money still gets counted.",
             _delivers_hidden_payment,
         ),
         Experiment(
             "Seeing double",
             "Let one branch count some money, then get that money to another branch.",
-            "The money was behind the payer’s “I’ve counted”, so only the payer counts it.",
+            "The money was behind “I’ve counted”, so only its sender counts it.",
             delivers_counted_payment,
         ),
         Experiment(
@@ -112,9 +113,9 @@ class Branches(Story):
     )
     hint = "News that travels through Hull can beat the $10 to York. But which letter makes York’s count final?"
     why = (
-        "“I’ve counted” splits a payer’s mail in two, because mail stays in order. The payee counts the money ahead "
-        "of it, and the payer has counted the money behind it. This is the Chandy–Lamport snapshot, and that letter "
-        "is its marker."
+        "“I’ve counted” splits a branch’s mail in two, because mail stays in order. The recipient counts the money "
+        "ahead of it, and the sender has counted the money behind it. This is the Chandy–Lamport snapshot, and that "
+        "letter is its marker."
     )
     triumph = "Every dollar counted once"
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
@@ -146,20 +147,14 @@ class Branches(Story):
         return Label("count is final", "good")
 
     def figure(self, name: str, world: World) -> str:
-        """Return the money in a branch's till."""
+        """Return a branch's count, including the payments that it has added. The counts sum to the audit's total."""
         node: Any = world.nodes[name]
-        return f"${node.balance}"
+        return "?" if node.recorded is None else f"${node.recorded + node.in_flight}"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a branch's count and the late money that it has added. All the boxes sum to the audit's total."""
+        """Return the money in a branch's till."""
         node: Any = world.nodes[name]
-        if node.recorded is None:
-            return None
-        shade = [*self.names].index(name)
-        counted, late = Entry(f"${node.recorded}", "counted", shade), Entry(f"+${node.in_flight}", "came late", shade)
-        if self.is_open(name, world):
-            return [counted, late._replace(is_firm=False)]
-        return [counted, late] if node.in_flight else [counted]
+        return [Entry(f"${node.balance}", "in the till", [*self.names].index(name), is_firm=False)]
 
     def message(self, message: Any) -> Label:
         """Return the label of a payment or a marker."""
@@ -196,11 +191,18 @@ class Branches(Story):
         """Return what a branch counts, and whether it will add late money."""
         node: Any = step.after.nodes[step.name]
         branch, payer = self.name(step.name), self.names.get(_payer(step.name, step.after))
-        if not payer:
+        if step.name == "a":
             return f"It counts ${node.recorded} and tells the others. Nobody pays {branch}, so that count is final."
+        told = self.told_by(step.name)
+        if not payer:
+            return f"It counts ${node.recorded} and tells {told}. Nobody pays {branch}, so that count is final."
         if self.is_open(step.name, step.after):
-            return f"It counts ${node.recorded} and tells the others, but money may still be in flight from {payer}."
-        return f"It counts ${node.recorded} and tells the others. Its payer sent this letter, so the count is final."
+            return f"It counts ${node.recorded} and tells {told}, but money may still be in flight from {payer}."
+        return f"It counts ${node.recorded} and tells {told}. Only {payer} pays it, so this letter ends its count."
+
+    def told_by(self, name: str) -> str:
+        """Return the recipient of the only marker from York or Hull that the board shows."""
+        return self.name("c" if name == "b" else "b")
 
     def explain_second_marker(self, step: Happening) -> str:
         """Return what a marker does at a branch that has already counted."""
@@ -227,7 +229,7 @@ class Branches(Story):
         if not waiting and not any(self.is_open(name, world) for name in self.names):
             leeds, york, hull = (each.recorded + each.in_flight for each in world.of(snapshot.Branch))
             return Stake(f"The audit is right: ${leeds} + ${york} + ${hull} = $300.", "good", figures, coins)
-        if suspense := self._tempting_double(world) or self.tempting_theft(world):
+        if suspense := self.tempting_double(world) or self.tempting_theft(world):
             return Stake(suspense, "wait", figures, coins)
         if len(waiting) == len(self.names):
             return Stake("All $300 is in the tills, ready to be counted.", "good", figures, coins)
@@ -238,7 +240,7 @@ class Branches(Story):
             return Stake(note, "wait", figures, coins)
         return Stake(self.last_wait(world), "wait", figures, coins)
 
-    def _tempting_double(self, world: World) -> str:
+    def tempting_double(self, world: World) -> str:
         """Describe a counted payment whose payee's count isn't final yet, unless there is loot to talk about."""
         for payer, payee, amount in () if _hidden(world) else _payments(world):
             if has_counted_payment(world.nodes[payer]) and (payee in uncounted(world) or self.is_open(payee, world)):
