@@ -100,6 +100,8 @@ class _Versions(Photo):
 class _SharedTombstone(Photo):
     """A game that starts with the photo on both devices, and in which a sync can carry the tombstone."""
 
+    sync_with_tombstone = Photo.timers["gossip"]
+
     def message(self, message: Any) -> Label:
         return Label("Tombstone", "good") if _is_tombstone(message.data) else super().message(message)
 
@@ -227,7 +229,7 @@ _PATCHES = (
     Change(
         title="Keep the last tombstone",
         symbol="tombstone",
-        rule="The phone always keeps the tombstone of the last photo that Ann deleted, however often it syncs.",
+        rule="The phone always keeps the tombstone of the last photo deleted. Ann deletes a second photo too.",
         so_far="Both devices have party.jpg, the photo that Ann regrets. Her phone also has a photo of her cat.",
         why=(
             "Deleting the cat pushed out the party’s tombstone while an old copy was still around. With room for "

@@ -159,8 +159,8 @@ _PATCHES = (
         rule="If Bob has waited too long, he ignores the lock and asks the database himself.",
         so_far="Both fans have asked for the score. The cache has put Ann in charge, and hasn’t heard from Bob yet.",
         why=(
-            "Bob’s own timeout needs no help from Ann, so he can always get the score. The price is extra load: a "
-            "thousand impatient fans would send the database a thousand queries."
+            "Bob’s own timeout needs no help from Ann, so he can always get the score. But a thousand impatient fans "
+            "would send a thousand queries. The next puzzle tries a lock that expires."
         ),
         display=_Pushy(),
         arguments=with_fans(_Lock(), bob=_PushyReader),

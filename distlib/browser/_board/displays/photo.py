@@ -46,7 +46,7 @@ class Photo(Story):
     story = (
         "Ann is about to take a photo that she’ll regret. “Sync” sends what one device has to the other, and the "
         "phone even tidies up as it goes, so it never runs out of space. "
-        "Deleting a photo leaves a note called a tombstone, and no old copy can get past a tombstone."
+        "Deleting a photo leaves a tombstone, which blocks old copies until the phone tidies it away."
     )
     goal = "Bring the deleted photo back to Ann’s phone."
     normal = "Ann deletes the photo, and the tombstone turns the laptop’s old copy away."
@@ -71,20 +71,24 @@ class Photo(Story):
             _appears_from_nowhere,
         ),
     )
-    hint = "No copy gets past the tombstone. But does the tombstone stay forever?"
+    hint = "Once the tombstone is gone, where could an old copy come from?"
     why = (
         "The phone tidied its tombstone away without telling the laptop. When the laptop sent its old copy, the phone "
         "took it for a new photo. Nothing was left to say that Ann had deleted it."
     )
     cause = "The laptop helpfully restored what Ann deleted."
     """What the stake says once the photo is back."""
+    sync_with_tombstone = "Tidy up and sync"
+    """The label of the phone's sync button while the phone holds a tombstone."""
     names: ClassVar = {"a": "Phone", "b": "Laptop"}
     symbols: ClassVar = {"a": "phone", "b": "laptop"}
     timers: ClassVar = {"gossip": "Sync", "update": "Take a photo"}
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Return a button's label, which says whether Ann will take the photo or delete it."""
+        """Return a button's label, which says what pressing it will do to the photo or its tombstone."""
         node: Any = world.nodes[name]
+        if (name, timer) == ("a", "gossip") and _has_tombstone(world):
+            return self.sync_with_tombstone
         return "Delete it" if timer == "update" and node.seen.get(name) else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:

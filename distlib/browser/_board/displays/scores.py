@@ -364,10 +364,16 @@ class Locked(Scores):
     lock_button = "Wait an hour"
     when_time_passes = "An hour later, the cache is still locked, because this lock has no time limit."
 
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        if self.harm(world) and not _has_queried("r1", world):
+            return stake._replace(note="Bob is stuck. Too easy? Next time, make Ann leave but still save him.")
+        return stake
+
     def outlook(self, world: World) -> str:
         is_filled = bool(_node("cache", world).pages)
         if _is_saved_by_absent_ann(world) and is_filled:
-            return "So close! Start over, and don’t let Ann’s query save Bob."
+            return "Ann’s query has saved Bob. To lock him out, start over."
         if _is_saved_by_absent_ann(world):
             return "Ann’s browser has sent the score. If it’s lost, it can be resent."
         if _has_ann_walked_off(world) and _has_sent(world, site.Row):
@@ -376,6 +382,8 @@ class Locked(Scores):
             return "Ann has left, so Bob’s only hope is her query."
         if self.holder(world) == "Bob":
             return "Bob is in charge, and “Resend” can always rescue him."
+        if self.holder(world) == "Ann" and _node("r1", world).state == "waiting" and not _has_queried("r1", world):
+            return "If Ann’s “You’re in charge” is lost, it can be resent."
         return super().outlook(world)
 
     def is_conceded(self, world: World) -> bool:
