@@ -8,7 +8,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.chat import DISHES, Chat, best_idea, diners, dinner_of, has_seen
+from distlib.browser._board.displays.chat import DISHES, TONES, Chat, diners, dinner_of, has_seen, overtaking
 from distlib.consistency.broadcast.ordering import Ack, LamportMember
 from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
@@ -108,6 +108,8 @@ class _Receipts(Chat):
         old: Any = step.before.nodes[step.name]
         new: Any = step.after.nodes[step.name]
         friend = step.name.title()
+        if overtaking(step) and not dinner_of(old) and step.source not in old.heard:
+            return super().explain(step)
         if new.has_receipt and not old.has_receipt:
             news = f"This receipt lets {friend} send “Got it”."
         elif len(new.owed) > len(old.owed):
@@ -160,17 +162,19 @@ class _Votes(Chat):
         return super().status(name, world) if dinner_of(world.nodes[name]) else Label("needs an “I’m in”", "wait")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
+        if dinner_of(world.nodes[name]):
+            return super().entries(name, world)
         boxes = []
         for shade, friend in enumerate(world.nodes):
             if friend in DISHES:
                 is_seen = has_seen(world.nodes[name], friend)
                 tag = "my idea" if friend == name else f"from {friend.title()}"
                 boxes.append(Entry(DISHES[friend] if is_seen else "?", tag, shade, is_firm=is_seen))
-        return [*boxes, *best_idea(name, world)]
+        return boxes
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Seconded):
-            return Label(f"I’m in: {DISHES[message.post.sender]}", "good")
+            return Label(f"I’m in: {DISHES[message.post.sender]}", TONES[message.post.sender])
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -178,14 +182,14 @@ class _Votes(Chat):
         friend = step.name.title()
         if isinstance(step.subject, _Seconded):
             if dinner_of(old):
-                return f"Too late: {friend} has already left for dinner."
+                return f"Too late: {friend} is already reading the menu."
             if step.subject.post.sender == "bob":
                 return f"Counting Bob, that’s two votes out of three, so {friend} leaves for pizza."
             return f"Counting Cat, that’s two votes out of three, so {friend} leaves for sushi."
         if dinner_of(old):
             if dinner_of(old) == DISHES[step.subject.sender]:
                 return f"{friend} is already on the way there, and texts “I’m in”."
-            return f"Too late: {friend} has already left for dinner."
+            return f"Too late: {friend} is already reading the menu."
         if not old.held:
             return f"It’s the only idea that {friend} has seen, so she texts “I’m in”."
         if step.subject.sender == "bob":

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, ClassVar, Self
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.consistency.broadcast import ordering
 from distlib.consistency.broadcast.protocol import Post
@@ -14,6 +14,9 @@ from distlib.node import Send, Step, World
 
 DISHES = {"bob": "Pizza", "cat": "Sushi"}
 """What each friend suggests."""
+TONES = {"bob": "wait", "cat": "good"}
+"""The colour of each friend's suggestion on an envelope."""
+_RESTAURANTS = {"bob": "Pizzeria", "cat": "Sushi bar"}
 _PIZZA = "Post(sender bob, text X, vector {ann: 0, bob: 1, cat: 0}, past {}, time 1)"
 _SUSHI = "Post(sender cat, text Y, vector {ann: 0, bob: 0, cat: 1}, past {}, time 1)"
 
@@ -66,7 +69,7 @@ class Chat(Story):
     title = "Everyone has acknowledged"
     story = (
         "Bob texts “Pizza”, Cat texts “Sushi”, and phones reply “Got it”. The friends have agreed that pizza beats "
-        "sushi. A friend waits for any text from each of the other two, then leaves for the best idea so far."
+        "sushi. Each friend waits to hear from the other two, then leaves for the best idea so far."
     )
     goal = "Send the friends to different restaurants."
     normal = "Everyone gets “Pizza” before leaving, so all three friends meet at the pizzeria."
@@ -123,28 +126,29 @@ class Chat(Story):
         return Label(f"needs a text from {missing[0]}" if len(missing) == 1 else "needs texts from both", "wait")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
-        """Return what this phone has heard from each of the others, and then where its owner would go."""
+        """Return what this phone has heard from each of the others, or the restaurant once its owner has left."""
         node: Any = world.nodes[name]
         shades = {friend: shade for shade, friend in enumerate(world.nodes)}
+        if dinner := dinner_of(node):
+            author = _favourite(node)
+            return [Entry(_RESTAURANTS[author], shade=shades[author], symbol=dinner.lower())]
         boxes = []
         for friend in node.others:
             tag, shade = f"from {friend.title()}", shades[friend]
-            if friend == "bob" and dinner_of(node) == "Sushi" and has_seen(node, friend):
-                boxes.append(Entry("Pizza", "too late", shade, is_firm=False))
-            elif has_seen(node, friend):
+            if has_seen(node, friend):
                 boxes.append(Entry(DISHES[friend], tag, shade))
             elif friend in node.heard:
                 boxes.append(Entry("Got it", tag, shade))
             else:
                 boxes.append(Entry("?", tag, shade, is_firm=False))
-        return [*boxes, *best_idea(name, world)]
+        return boxes
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
 
     def message(self, message: Any) -> Label:
         if isinstance(message, Post):
-            return Label(DISHES[message.sender], "wait")
+            return Label(DISHES[message.sender], TONES[message.sender])
         return Label(f"Got it: {DISHES[message.author]}" if isinstance(message, Ack) else "Got it")
 
     def is_redundant(self, target: str, message: Any) -> bool:
@@ -156,39 +160,27 @@ class Chat(Story):
         new: Any = step.after.nodes[step.name]
         friend, sender = step.name.title(), str(step.source).title()
         if dinner_of(old):
-            return f"Too late: {friend} has already left for dinner."
+            return f"Too late: {friend} is already reading the menu."
         if dinner_of(new):
             return _explain_leaving(step)
         if not _awaited(new):
-            return f"{friend} has heard from both friends, and will go with the first suggestion that arrives."
+            news = overtaking(step) or f"{friend} has heard from both friends."
+            return f"{news} {friend} grabs her coat and waits for any idea."
         waiting = f"{friend} still needs a text from {_awaited(new)[0]}."
         if isinstance(step.subject, Post):
-            return f"The phone answers “Got it” to both friends. {waiting}"
+            return f"The phone politely tells everyone “Got it”. {waiting}"
         if step.source in old.heard:
             return f"That’s nothing new. {waiting}"
-        if step.source in DISHES:
-            return f"It overtook “{DISHES[str(step.source)]}”, but it counts as hearing from {sender}. {waiting}"
-        return f"That counts as hearing from {sender}. {waiting}"
+        if news := overtaking(step):
+            return f"{news} {waiting}"
+        return f"Hardly poetry, but it counts as hearing from {sender}. {waiting}"
 
     def stake(self, world: World) -> Stake:
-        pizza, sushi = diners(world, "Pizza"), diners(world, "Sushi")
-        figures = [("Pizzeria", ", ".join(pizza) or "nobody"), ("Sushi bar", ", ".join(sushi) or "nobody")]
-        misled = [name.title() for name, phone in world.nodes.items() if _is_misled(phone) and not dinner_of(phone)]
-        if pizza and sushi:
-            return Stake(f"{sushi[0]} got Bob’s “Got it” before his “Pizza”.", "bad", figures)
-        if sushi:
-            return Stake("Sushi is on. Now get someone to the pizzeria!", "wait", figures)
-        if misled:
-            return Stake(f"{misled[0]} has heard from Bob, but not about pizza…", "wait", figures)
-        if len(pizza) == len(world.nodes):
-            return Stake("Pizza for three. Nobody eats alone this time.", "good", figures)
-        if all(has_seen(phone, "bob") for phone in world.nodes.values()):
-            return Stake("Everyone has seen “Pizza”, so sushi can’t win.", "good", figures)
-        if pizza:
-            return Stake("Pizza is on. Will everyone else follow?", "good", figures)
-        if has_seen(world.nodes["ann"], "cat") and not has_seen(world.nodes["ann"], "bob"):
-            return Stake("Ann has “Sushi”, but still needs a text from Bob.", "good", figures)
-        return Stake("Everyone is hungry, and nobody has left yet.", "good", figures)
+        figures = [(_RESTAURANTS[author], str(len(diners(world, dish)))) for author, dish in DISHES.items()]
+        plates = [
+            Token(DISHES[_favourite(phone)].lower(), is_missing=not dinner_of(phone)) for phone in world.nodes.values()
+        ]
+        return Stake(*_outlook(world), figures, plates)
 
     def harm(self, world: World) -> str:
         pizza, sushi = diners(world, "Pizza"), diners(world, "Sushi")
@@ -198,25 +190,55 @@ class Chat(Story):
         return f"{min(sushi, pizza, key=len)[0]} eats alone" if have_all_left else "The friends split up"
 
 
+def _outlook(world: World) -> tuple[str, str]:
+    """Say how close the friends are to splitting up, and return a tone to match."""
+    pizza, sushi = diners(world, "Pizza"), diners(world, "Sushi")
+    misled = [name.title() for name, phone in world.nodes.items() if _is_misled(phone) and not dinner_of(phone)]
+    if pizza and sushi:
+        return f"{sushi[0]} got Bob’s “Got it” before his “Pizza”.", "bad"
+    if sushi:
+        return "Sushi is on. Now get someone to the pizzeria!", "wait"
+    if misled:
+        return f"{misled[0]} has heard from Bob, but not about pizza…", "wait"
+    if len(pizza) == len(world.nodes):
+        return "Pizza for three. Nobody eats alone this time.", "good"
+    if all(has_seen(phone, "bob") for phone in world.nodes.values()):
+        return "Everyone has seen “Pizza”, so sushi can’t win.", "good"
+    if pizza:
+        return "Pizza is on. Will everyone else follow?", "good"
+    if has_seen(world.nodes["ann"], "cat") and not has_seen(world.nodes["ann"], "bob"):
+        return "Ann has “Sushi”, but still needs a text from Bob.", "good"
+    return "Everyone is hungry, and nobody has left yet.", "good"
+
+
+def overtaking(step: Happening) -> str:
+    """Return a sentence if an acknowledgement has overtaken its sender's own suggestion, or an empty string."""
+    if step.source not in DISHES or has_seen(step.after.nodes[step.name], str(step.source)):
+        return ""
+    if step.source == "bob":
+        return "It overtook Bob’s own “Pizza”, but it still counts!"
+    return "It overtook Cat’s own “Sushi”, but it still counts!"
+
+
 def _explain_leaving(step: Happening) -> str:
     """Return what ended a friend's wait, and why the friend picks that restaurant."""
     phone, friend = step.after.nodes[step.name], step.name.title()
-    if not _awaited(step.before.nodes[step.name]):
+    if news := overtaking(step):
+        cause = news
+    elif not _awaited(step.before.nodes[step.name]):
         cause = "A suggestion at last!"
-    elif isinstance(step.subject, Post):
-        cause = f"{friend} now has a text from each friend."
     else:
-        cause = f"Even “Got it” is a text, so {friend} now has one from each friend."
+        cause = "That’s a text from each friend."
     if dinner_of(phone) == "Sushi":
-        return f"{cause} No “Pizza” yet, so sushi it is!"
-    return f"{cause} Pizza beats sushi!" if has_seen(phone, "cat") else f"{cause} Off for pizza!"
+        return f"{cause} {friend} leaves for sushi, suspecting nothing."
+    if has_seen(phone, "cat"):
+        return f"{cause} Pizza beats sushi, so {friend} spares the fish."
+    return f"{cause} {friend} leaves for pizza, which wins unopposed."
 
 
-def best_idea(name: str, world: World) -> list[Entry]:
-    """Return a box with the suggestion that a friend prefers so far, or no box if the friend has seen none."""
-    phone: Any = world.nodes[name]
-    authors = [post.sender for post in (*phone.delivered, *phone.held)][:1]
-    return [Entry(DISHES[each], "my pick", [*world.nodes].index(each), bool(phone.delivered)) for each in authors]
+def _favourite(phone: Any) -> str:
+    """Return the author of the suggestion that a friend prefers so far. By default, that is Bob."""
+    return next((post.sender for post in (*phone.delivered, *phone.held)), "bob")
 
 
 def dinner_of(phone: Any) -> str:
