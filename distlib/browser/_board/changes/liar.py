@@ -8,7 +8,7 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.liar import OWNERS, VOTERS, Liar
+from distlib.browser._board.displays.liar import OWNERS, VOTERS, Liar, RememberingVoter
 from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, count
 from distlib.node import Message, Node, Send, Step, World
 from distlib.puzzles import puzzle
@@ -57,20 +57,14 @@ class _Plea(Message):
 
 
 @dataclass(frozen=True)
-class _Candidate(Voter):
-    """A voter that asks each newcomer for a vote, and keeps its votes after deciding, for the board to show."""
+class _Candidate(RememberingVoter):
+    """A voter that asks each newcomer for a vote."""
 
     newcomers: tuple[str, ...] = ()
 
     def on_start(self, saved: None) -> Step[Self]:
         node, votes = super().on_start(saved)
         return node, (*votes, *(Send(newcomer, _Plea(self.value)) for newcomer in self.newcomers))
-
-    def on_vote(self, source: str, value: str) -> Step[Self]:
-        node, _ = super().on_vote(source, value)
-        if node.decided and not self.decided:
-            node = replace(node, votes=self.votes | {(source, value)})
-        return node, ()
 
 
 @dataclass(frozen=True)
@@ -140,7 +134,7 @@ class _Comparing(Liar):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Report):
-            return Label(f"Mal said {OWNERS[message.value]}", "wait")
+            return Label(f"Mal said {OWNERS[message.value]}", super().message(message).tone)
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -183,7 +177,7 @@ class _Crowd(Liar):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Plea):
-            return Label("Will you back me?", "wait")
+            return Label("Will you back me?")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -212,6 +206,14 @@ class _FourVoters(_Crowd):
 
     triumph = "No coin is spent twice"
 
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Shorten the slots, so that four of them fit in one row on a phone."""
+        slots = super().entries(name, world)
+        return slots and [
+            slot._replace(text=slot.text.removeprefix("✓"), tag=f"{VOTERS[voter]}:")
+            for voter, slot in zip(sorted(world.nodes), slots, strict=True)
+        ]
+
     def status(self, name: str, world: World) -> Label:
         return Label("tied 2–2", "wait") if _is_tied(world.nodes[name]) else super().status(name, world)
 
@@ -232,6 +234,9 @@ class _FiveVoters(_Crowd):
             return None
         slots = [_slot(f"{VOTERS[voter]} says", str(value)) for voter, value in sorted(node.votes)]
         return [*slots, *[_slot("needed", "")] * (node.quorum - len(slots))]
+
+    def offer(self, source: str, target: str, message: Any) -> str:
+        return f"Tell {VOTERS[target]} “{OWNERS[message.value]}”" if source == "liar" else ""
 
     def figure(self, name: str, world: World) -> str:
         return ""  # five cards leave room for only one row, so the status names the payee

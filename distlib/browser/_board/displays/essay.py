@@ -75,12 +75,12 @@ class Essay(Story):
     top = ("client", "directory")
     names: ClassVar = {"client": "Ann’s laptop", "directory": "Directory", "s1": "Old server", "s2": "New server"}
     symbols: ClassVar = {"client": "laptop"}
-    timers: ClassVar = {"again": "Time out: retry", "move": "Move the file"}
+    timers: ClassVar = {"again": "Ask the directory", "move": "Move the file"}
     normal_timers = (("directory", "move"),)
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Return a button's label, which says whether the move is starting or being retried."""
-        if timer == "move" and world.saved[name]:
+        if (timer == "move" and world.saved[name]) or (name == "client" and _has_heard(world)):
             return ""
         return "Time out: retry" if timer == "move" and was_sent(world, sharding.Give) else self.timer(name, timer)
 
@@ -94,6 +94,14 @@ class Essay(Story):
             return Label("move complete" if node.moved else "moving…" if is_moving else "not moved yet")
         texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: "no file"}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
+
+    def figure(self, name: str, world: World) -> str:
+        """Show “Saved” in place of the laptop's button."""
+        return "“Saved”" if name == "client" and _has_heard(world) else ""
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Hide the laptop's read, which no win or medal needs."""
+        return isinstance(message, sharding.Read)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Return a picture of what is on a server's disk."""
@@ -144,9 +152,9 @@ class Essay(Story):
             case sharding.Read():
                 return "It looks on its disk and tells Ann what it finds."
             case sharding.Answer() if _has_heard(step.before):
-                return "Ann has now been told twice, so she closes her laptop."
+                return "Ann has already seen “Saved”, so this is old news."
             case sharding.Answer():
-                return "The laptop shows “Saved”. Ann believes it, but asks “Still there?” to be sure."
+                return "The laptop shows “Saved”. Ann throws away her notes and goes to bed."
             case sharding.Give() if node.copy.state == sharding.NONE:
                 return "It sends the file and wipes its own disk, with touching faith in the network."
             case sharding.Give():
@@ -211,34 +219,21 @@ class _FullMove(Essay):
     def figure(self, name: str, world: World) -> str:
         """Fill the row left empty when a button disappears, so that the card doesn't collapse."""
         node: Any = world.nodes[name]
-        is_done = (name == "client" and node.found is not None) or (name == "directory" and node.moved)
-        return "Done" if is_done else ""
+        return "Done" if name == "directory" and node.moved else super().figure(name, world)
 
 
 class TrustedSave(_FullMove):
-    """A game in which the laptop stops at “Saved”, and the old server deletes its copy without being told."""
+    """A game in which the old server deletes its copy without being told."""
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the laptop's read and the order to delete, neither of which can affect the outcome."""
-        return isinstance(message, sharding.Read | sharding.Drop)
-
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Hide the laptop's button once it could only retry the read."""
-        return "" if name == "client" and _has_heard(world) else super().action(name, timer, world)
-
-    def figure(self, name: str, world: World) -> str:
-        """Show “Saved” in place of the laptop's button."""
-        return "“Saved”" if name == "client" and _has_heard(world) else super().figure(name, world)
+        """Hide the order to delete too, because it can't affect the outcome."""
+        return isinstance(message, sharding.Drop) or super().is_redundant(target, message)
 
     def explain(self, step: Happening) -> str:
         """Explain a step without mentioning the hidden messages."""
         if isinstance(step.subject, sharding.Taken) and step.name == "directory" and not step.is_ignored:
             return "It records the file’s new address."
-        if not isinstance(step.subject, sharding.Answer):
-            return super().explain(step)
-        if _has_heard(step.before):
-            return "Ann has already seen “Saved”, so this is old news."
-        return "The laptop shows “Saved”. Ann throws away her notes and goes to bed."
+        return super().explain(step)
 
 
 class _EagerMove(TrustedSave):
@@ -260,7 +255,7 @@ class _EagerMove(TrustedSave):
         Experiment(
             "In the post",
             "Get the old server to send the file with the essay in it.",
-            "The essay travels inside the file, so Ann never notices the move.",
+            "The only copy of the essay went into an envelope.",
             lambda step: disks_with_essay(step.before) and not disks_with_essay(step.after),
         ),
         Experiment(
@@ -281,6 +276,12 @@ class _EagerMove(TrustedSave):
         "The old server wiped its disk as it sent the file, so the only copy of the essay was in an envelope, and a "
         "network may lose any envelope. “Sent” doesn’t mean “safe”."
     )
+
+    def outlook(self, world: World) -> tuple[str, str]:
+        """Say so if the move can no longer put the essay at risk."""
+        if any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight):
+            return "The file left blank, so the essay isn’t at risk. Undo!", "good"
+        return super().outlook(world)
 
 
 class _SlowMove(_FullMove):

@@ -2,31 +2,38 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import Any, ClassVar
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any, ClassVar, Self
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
-from distlib.fault_tolerance.byzantine.protocol import Voter, Votes, count, same_decision
-from distlib.node import World
+from distlib.fault_tolerance.byzantine.protocol import Voter, count, same_decision
+from distlib.node import Step, World
 
 OWNERS = {"x": "Ann", "y": "Bob"}
 """The payee for each vote value."""
 VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
 """Everyone who may vote. Cat and Dan join only in the second round."""
+_TONES = {"x": "good", "y": "wait"}
 _MOODS = ("shameless", "keeps a straight face", "honest by accident", "not even blushing")
 """Mal's status before any payout, after one, after two that agree, and after two that don't."""
+
+
+@dataclass(frozen=True)
+class RememberingVoter(Voter):
+    """A voter that keeps its votes after deciding. The board shows them, but no handler depends on them any more."""
+
+    def on_vote(self, source: str, value: str) -> Step[Self]:
+        node, effects = super().on_vote(source, value)
+        if node.decided and not self.decided:
+            node = replace(node, votes=self.votes | {(source, value)})
+        return node, effects
 
 
 def _payees(world: World) -> list[str]:
     """Return each server's payee, omitting undecided servers."""
     return [OWNERS[server.decided] for server in world.of(Voter) if server.decided]
-
-
-def _known_votes(server: Voter) -> Votes:
-    """Return a server's votes. If it discarded them when it decided, they were those of the payee and the liar."""
-    payee = "a" if server.decided == "x" else "b"
-    return server.votes or frozenset({(payee, server.decided), ("liar", server.decided)})
 
 
 def _pays_the_rival(step: Happening) -> bool:
@@ -84,6 +91,9 @@ class Liar(Story):
     top: Sequence[str] = ("liar",)
     names: ClassVar = {"a": "Ann’s server", "b": "Bob’s server", "liar": "Mal"}
 
+    def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
+        return {name: RememberingVoter(**vars(node)) if type(node) is Voter else node for name, node in nodes.items()}
+
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
         if not isinstance(node, Voter):
@@ -100,29 +110,30 @@ class Liar(Story):
         return f"Pays {OWNERS[node.decided]}" if node.decided else "Pays …"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a slot for each voter, with ticks on the votes that have made a majority."""
+        """Return a slot for each voter, with ticks on the votes that have made a majority and the others dimmed."""
         node = world.nodes[name]
         if not isinstance(node, Voter):
             return None
         slots = []
         for voter in sorted(world.nodes):
-            values, tag = [str(value) for each, value in _known_votes(node) if each == voter], f"{VOTERS[voter]} says"
+            values, tag = [str(value) for each, value in node.votes if each == voter], f"{VOTERS[voter]} says"
             if len(values) > 1:
-                slots.append(Entry("Both", tag, 2))
+                slots.append(Entry("✓Both" if node.decided else "Both", tag, 2))
             elif values:
                 tick = "✓" if node.decided == values[0] else ""
-                slots.append(Entry(tick + OWNERS[values[0]], tag, [*OWNERS].index(values[0])))
-            elif node.decided:  # the server has discarded its tally, so this vote may or may not have arrived
+                is_firm = node.decided in ("", values[0])
+                slots.append(Entry(tick + OWNERS[values[0]], tag, [*OWNERS].index(values[0]), is_firm))
+            elif node.decided:  # the polls closed before this vote arrived
                 slots.append(Entry("–", tag, 2, is_firm=False))
             else:
                 slots.append(Entry("?", tag, 2, is_firm=False))
         return slots
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return self.message(message).text if source == "liar" else ""
+        return f"Tell both “{OWNERS[message.value]}”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
-        return Label(f"Vote for {OWNERS[message.value]}")
+        return Label(f"Vote for {OWNERS[message.value]}", _TONES[message.value])
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]

@@ -366,7 +366,7 @@ class _ImpatientBank(Payment):
     plays_on = True
     story = _SETTING + "A bank that hears no decision times out, and assumes that the payment is off."
     verdict = "{idle} cancelled, but its yes made {moved} commit."
-    bank_timer = "Keep it waiting"
+    bank_timer = "Time out: cancel"
     experiments = (
         Experiment(
             "Cold feet",
@@ -421,7 +421,7 @@ class _AgreeingBanks(Payment):
     title = "Everybody in doubt"
     story = _SETTING + (
         "After voting yes, a bank is “in doubt” until it hears the decision. "
-        "A bank in doubt cancels if it learns that the other bank is in doubt too."
+        "These banks play it safe: they compare notes, and cancel only when both are in doubt."
     )
     asked = OWNERS
     question = ALSO_IN_DOUBT
@@ -455,7 +455,7 @@ class _AgreeingBanks(Payment):
     hint = "Suppose neither bank has heard a decision. Does that mean that the coordinator hasn’t made one?"
     why = (
         "A bank cancelled because the other was in doubt too. But neither of them could know what the coordinator "
-        "would do, and with two yes votes it committed."
+        "would do. The coordinator got two yes votes and committed."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
