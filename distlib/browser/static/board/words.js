@@ -84,9 +84,9 @@ dsBoard.WORDS = {
 
   // Playing
   stepTaken: "Step {count}",
-  freeMove: "Not counted",
+  freeMove: "Free move",
   flawFound: "Flaw found at step {count}",
-  exploitIt: "Further moves aren’t counted. Now do some real damage.",
+  exploitIt: "Further moves are free. Now do some real damage.",
   begin: "Tap an envelope to deliver it.",
   coach: "Tap to deliver",
   beginWithoutMail: "Nothing is in flight yet. Use the buttons on the cards.",
