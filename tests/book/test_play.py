@@ -184,6 +184,14 @@ def test_the_stake_counts_a_payment_as_soon_as_the_to_do_list_has_saved_it(page)
     expect(board.locator(".db-amount").first).to_have_text("Paid for 1")
 
 
+def test_a_message_that_can_be_overtaken_says_that_it_was_sent_first(page):
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=everyone-has-acknowledged]")
+    board.scroll_into_view_if_needed()
+    press(board, "deliver cat>bob")
+    expect(board.locator(".db-envelope", has_text="Sent first").locator("b")).to_have_text(["Pizza", "Pizza"])
+
+
 def test_the_step_count_stops_at_the_flaw_and_the_diagram_marks_it(page):
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=one-yes]")
