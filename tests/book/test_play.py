@@ -217,7 +217,7 @@ def test_the_same_attack_earns_the_same_stars_in_either_order_and_leaves_the_sec
     board.scroll_into_view_if_needed()
     press(board, "deliver customer", "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     press(board, "deliver coordinator>p1", "timer p2")  # the model checker times out first, and so is a step sooner
-    expect(board.locator(".db-facts")).to_contain_text("Broken in 7 steps. No win does its damage sooner.")
+    expect(board.locator(".db-facts")).to_have_text("Broken in 7 steps.")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")
     press(board, "reset")
     expect(board.get_by_role("button", name="Round 2")).to_be_visible()

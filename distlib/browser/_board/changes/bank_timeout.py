@@ -134,7 +134,7 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Take the yes back first",
         symbol="undo",
-        rule="A bank that times out asks to withdraw its yes, and cancels only when the coordinator crosses it out.",
+        rule="A bank that times out asks to withdraw its yes, and cancels once the coordinator has agreed to that.",
         so_far=VOTES_IN_FLIGHT,
         why=(
             "The coordinator crossed out the yes but kept the vote open, so a duplicate of that yes counted again. "

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from importlib import import_module
 from typing import Any, ClassVar, NamedTuple
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -113,9 +112,8 @@ class Branches(Story):
     )
     hint = "News that travels through Hull can beat the $10 to York. But which letter makes York’s count final?"
     why = (
-        "“I’ve counted” splits a branch’s mail in two, because mail stays in order. The recipient counts the money "
-        "ahead of it, and the sender has counted the money behind it. This is the Chandy–Lamport snapshot, and that "
-        "letter is its marker."
+        "Mail stays in order, so a payment sent before “I’ve counted” goes into the recipient’s count, and one sent "
+        "after it is already in the sender’s. This is the Chandy–Lamport snapshot, and that letter is its marker."
     )
     triumph = "Every dollar counted once"
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
@@ -147,14 +145,11 @@ class Branches(Story):
         return Label("count is final", "good")
 
     def figure(self, name: str, world: World) -> str:
-        """Return a branch's count, including the payments that it has added. The counts sum to the audit's total."""
+        """Return the money in a branch's till or, once it has counted, its count with any payments added since."""
         node: Any = world.nodes[name]
-        return "?" if node.recorded is None else f"${node.recorded + node.in_flight}"
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return the money in a branch's till."""
-        node: Any = world.nodes[name]
-        return [Entry(f"${node.balance}", "in the till", [*self.names].index(name), is_firm=False)]
+        if node.recorded is None:
+            return f"Till holds ${node.balance}"
+        return f"Counted ${node.recorded + node.in_flight}"
 
     def message(self, message: Any) -> Label:
         """Return the label of a payment or a marker."""

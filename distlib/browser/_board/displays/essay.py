@@ -280,7 +280,7 @@ class _EagerMove(TrustedSave):
     def outlook(self, world: World) -> tuple[str, str]:
         """Say so if the move can no longer put the essay at risk."""
         if any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight):
-            return "The file was sent blank, so the essay is safe. Undo!", "good"
+            return "The file was sent blank, so the essay isn’t at risk.", "good"
         return super().outlook(world)
 
 

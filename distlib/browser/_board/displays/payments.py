@@ -294,7 +294,7 @@ class DeafPayment(Payment):
         Experiment(
             "Frozen assets",
             "Leave both banks in doubt about an aborted payment, with nobody to ask.",
-            "Alice can’t spend her $40, and the only machine that knows the outcome is down.",
+            "One crash froze Alice’s $40, because only the coordinator knew the outcome.",
             lambda step: _is_frozen(step.after),
         ),
     )
@@ -305,8 +305,6 @@ class DeafPayment(Payment):
     )
 
     def status(self, name: str, world: World) -> Label:
-        if name == "coordinator" and state_of(name, world) == tpc.ABORTED:
-            return Label("aborted for good", "bad")
         is_deaf = name in OWNERS and not state_of(name, world)
         return Label("not asked yet") if is_deaf else super().status(name, world)
 

@@ -51,7 +51,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Bob is locked out": [("Bob", "I could have walked to the stadium by now.")],
     "Bob waits forever": [("Bob", "Never mind the score. Who won the league?")],
     "Bob gets his score": [("Bob", "2–1! And the season isn’t even over.")],
-    "Saved by the lease": [("Bob", "Whatever Ann does, I get my turn in the end.")],
+    "Saved by the lease": [("Bob", "You can stall me, but there’s always another chance.")],
     "Saved by the lease again": [("Bob", "Slow, but it beats tomorrow’s paper.")],
     "An endless tea break": [("Bob", "How big is that teapot?")],
     "Everybody is banned": [("Bob", "It’s a very safe cache, now that it has no users.")],

@@ -334,7 +334,7 @@ class Locked(Scores):
     plays_on = True
     story = _SETTING + (
         "Only the database knows the score, and one query is enough for both fans. The cache puts one fan in charge "
-        "of that query, and locks itself until the score arrives."
+        "of fetching the score, and locks itself until the score arrives."
     )
     experiments = (
         Experiment(
@@ -479,7 +479,11 @@ class Leased(Scores):
             return "Bob has lost his lease, but has that stopped him?"
         if _has_ann_walked_off(world):
             is_refused = "Bob" in _told(world, site.Wait)
-            return "Bob is shut out. Can you make it last?" if is_refused else "Ann is in charge, but she has left!"
+            return (
+                "Bob is shut out, but delaying him isn’t enough."
+                if is_refused
+                else "Ann is in charge, but she has left!"
+            )
         if self._is_up_for_grabs(world):
             has_left = _node("r1", world).state == "gone"
             return "Can Ann’s old request beat Bob to the next lease?" if has_left else "Who will win the next lease?"

@@ -165,8 +165,8 @@
     const isScored = options.isPuzzle && !options.run && (proof || shortest);
     const mayEarnStar = isScored && !game.wasGuided && lacksBonus(game) && game.experiments.list.length > 0;
     const shorter = mayEarnStar ? "starEitherWay" : "shorter";
-    const best = count === shortest?.toFlaw ? "shortest" : "soonest";
-    const record = isScored && (won ? text(game.isShortest ? best : shorter, { count: shortest.toFlaw }) : mayEarnStar && text("anotherStar"));
+    const length = () => (game.isShortest ? count === shortest.toFlaw && text("shortest") : text(shorter, { count: shortest.toFlaw }));
+    const record = isScored && (won ? length() : mayEarnStar && text("anotherStar"));
     return [
       el(".headline", {}, text(!won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && stars(game)),
       level.why && el(".said", {}, level.why),
@@ -251,10 +251,11 @@
     const { finale } = run.now;
     const finalEnvelope = (message) => dsBoard.scriptedEnvelope(view, message, finale.event, () => game.act(() => game.deliverFinale()));
     const isFresh = run.frames.length === 1 && !run.job;
+    const isDareOver = scene.stake?.tone === "wait" && (proof || game.isPlayedOut); // the stake would still egg the player on
     view.draw({
       mode: "play",
       mood: hasEnded ? (won ? "won" : "held") : isFresh ? "fresh" : "",
-      scene,
+      scene: isDareOver ? { ...scene, stake: { ...scene.stake, note: text("noDanger") } } : scene,
       flying: hasEnded ? [] : flying,
       working: hasEnded ? undefined : (run.job ?? run.now).event?.node,
       isLively,

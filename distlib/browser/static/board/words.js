@@ -14,6 +14,7 @@ dsBoard.WORDS = {
   reachable: "Still possible",
   unreachable: "Now impossible",
   atRisk: "Everything now depends on one envelope.",
+  noDanger: "The danger has passed.",
   crashesLeft: "Crashes left: {count}",
 
   // Cards and envelopes
@@ -152,7 +153,6 @@ dsBoard.WORDS = {
   wonInOne: "Broken in 1 step.",
   wonIn: "Broken in {count} steps.",
   shortest: "No win is shorter.",
-  soonest: "No win does its damage sooner.",
   shorter: "Can you do it in {count}?",
   stars: "Stars: {count} of 3",
   violated: "The claim “{name}” no longer holds.",
@@ -197,6 +197,7 @@ dsBoard.WORDS = {
   wrongPatch: "*Don’t ship this one.* The model checker breaks it in {count} steps. Can you find out how?",
   harmlessRule: "*Not this one.* Surprisingly, it still holds in all {count} states.",
   fatalRule: "*Good pick!* The model checker now breaks it in {count} steps. Can you match that?",
+  newGoal: "*New goal:* {goal}",
   youBrokeIt: "You broke it",
   breakable: "Can be broken",
   breakItYourself: "Break it yourself",

@@ -159,12 +159,13 @@
       const { chosen, words } = this;
       if (!chosen) return this.open.length > 0 && el(".said", {}, say("checkerWaits"));
       if (!chosen.level) return el(".said", {}, this.message);
-      const { search, rematch, why } = chosen.level;
+      const { search, rematch, why, goal } = chosen.level;
       const praise = rematch && words === PATCHING && chosen.isFirstChoice && [el("b", {}, text("firstTry")), " "];
       const verdict = rematch ? say(words.holds, { count: statesIn(search).toLocaleString("en") }) : say(words.breaks, { count: search.distance });
       const begin = button("begin", () => this.begin(), { look: "primary", symbol: "next" }, text(rematch ? words.rematch : "breakItYourself"));
       const spoiler = !rematch && button("show", () => this.begin({ isShown: true }), {}, text("showAttack"));
-      return [el(".said", {}, praise, verdict, rematch && [" ", why]), el(".actions", {}, begin, spoiler)];
+      const detail = rematch ? why : goal !== this.game.level.goal && say("newGoal", { goal });
+      return [el(".said", {}, praise, verdict, detail && [" ", detail]), el(".actions", {}, begin, spoiler)];
     }
 
     draw() {
