@@ -59,7 +59,7 @@ def test_a_figure_opens_as_a_replay_from_which_the_reader_can_take_over(page: Pa
     figure = page.locator(".draws_a_run").last
     figure.get_by_role("button", name="Watch and play this run").click()
     figure.get_by_role("slider").press("End")
-    figure.get_by_role("button", name="Back to the result").click()
+    figure.get_by_role("button", name="What went wrong?").click()
     figure.get_by_text(WON, exact=True).wait_for()
     figure.get_by_role("button", name="Undo").press("Enter")
     figure.locator(".db-verdict").wait_for(state="detached")

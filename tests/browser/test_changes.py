@@ -40,7 +40,7 @@ def test_one_of_three_patches_works_and_two_of_three_safeguards_are_needed(name)
 
 
 @every_game
-def test_a_character_reacts_to_every_ending(name):
+def test_a_character_reacts_to_every_ending_of_a_second_round(name):
     for level in levels(name):
         assert {reaction["title"] for reaction in with_reactions(level)["reactions"]} == headlines(level)
 

@@ -13,6 +13,7 @@ from distlib.browser._board import precomputed, standalone
 from distlib.browser._board.board import Board
 from distlib.browser._board.cell_to_board import PUZZLE
 from distlib.browser._board.displays.puzzles import DISPLAYS
+from distlib.browser._board.displays.reactions import REACTIONS
 from distlib.browser._board.scene import Json
 from distlib.puzzles import PUZZLES, puzzle
 from tests.repository import ROOT
@@ -63,6 +64,12 @@ def test_a_display_has_a_story_named_actors_and_a_stake(name):
     assert all([display.title, display.story, display.goal, display.hint, display.why])
     assert all(display.name(node) != node for node in puzzle(name)["nodes"])
     assert all(scene["stake"]["note"] for scene in tour(name).scenes)
+
+
+@pytest.mark.parametrize("name", PUZZLES)
+def test_a_character_reacts_to_every_ending_of_a_first_round(name):
+    headlines = {scene["won"]["harm"] for scene in tour(name).wins} or {DISPLAYS[name].triumph}
+    assert headlines <= REACTIONS.keys()
 
 
 @pytest.mark.parametrize("name", PUZZLES)
