@@ -37,7 +37,7 @@ class _Reordered(Branches):
         return [count, ("Your loot", "$10") if self.mistake(world) else loot]
 
     def tempting_double(self, world: World) -> str:
-        """Describe a counted payment without a dare, because counting it twice isn't the shortest attack."""
+        """Describe a counted payment. Don't suggest counting it twice, because a shorter attack exists."""
         return "The $10 is in the mail, but Leeds has already counted it." if super().tempting_double(world) else ""
 
     def mistake(self, world: World) -> str:
@@ -97,7 +97,7 @@ class _Greedy(Branches):
         return ""
 
     def tempting_theft(self, world: World) -> str:
-        return "Only money its sender has counted can be counted twice." if super().tempting_theft(world) else ""
+        return "To count money twice, have its sender count it first." if super().tempting_theft(world) else ""
 
     def last_wait(self, world: World) -> str:
         return "The total is right so far, but York and Hull are still adding."

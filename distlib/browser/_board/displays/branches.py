@@ -85,7 +85,7 @@ class Branches(Story):
         "Three branches are auditing their $300, but money in the mail is in nobody’s till. "
         "Mail between two branches stays in order. "
         "Leeds counts its till and tells the others “I’ve counted”. "
-        "York and Hull each count when they first hear that from any branch, and tell each other. "
+        "York and Hull each count when any branch first tells them, and then tell each other. "
         "After counting, a branch adds any payment that arrives before the sender’s “I’ve counted”."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
@@ -196,7 +196,7 @@ class Branches(Story):
         return f"It counts ${node.recorded} and tells {told}. Only {payer} pays it, so this letter ends its count."
 
     def told_by(self, name: str) -> str:
-        """Return the recipient of the only marker from York or Hull that the board shows."""
+        """Return Hull for York and York for Hull, because markers to Leeds are hidden."""
         return self.name("c" if name == "b" else "b")
 
     def explain_second_marker(self, step: Happening) -> str:

@@ -130,7 +130,7 @@ class Liar(Story):
         return slots
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return f"Tell both “{OWNERS[message.value]}”" if source == "liar" else ""
+        return f"Announce “{OWNERS[message.value]}”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
         return Label(f"Vote for {OWNERS[message.value]}", _TONES[message.value])

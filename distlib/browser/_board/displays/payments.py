@@ -419,7 +419,7 @@ class _AgreeingBanks(Payment):
     title = "Everybody in doubt"
     story = _SETTING + (
         "After voting yes, a bank is “in doubt” until it hears the decision. "
-        "These banks play it safe: they compare notes, and cancel only when both are in doubt."
+        "These banks play it safe: they compare notes, and cancel if both are in doubt."
     )
     asked = OWNERS
     question = ALSO_IN_DOUBT

@@ -367,7 +367,7 @@ class Locked(Scores):
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         if self.harm(world) and not _has_queried("r1", world):
-            return stake._replace(note="Bob is stuck. Too easy? Next time, make Ann leave but still save him.")
+            return stake._replace(note="Bob is stuck. Too easy? Next time, save him even though Ann leaves.")
         return stake
 
     def outlook(self, world: World) -> str:
@@ -383,7 +383,7 @@ class Locked(Scores):
         if self.holder(world) == "Bob":
             return "Bob is in charge, and “Resend” can always rescue him."
         if self.holder(world) == "Ann" and _node("r1", world).state == "waiting" and not _has_queried("r1", world):
-            return "If Ann’s “You’re in charge” is lost, it can be resent."
+            return "The cache can resend a lost “You’re in charge” to Ann."
         return super().outlook(world)
 
     def is_conceded(self, world: World) -> bool:
