@@ -125,7 +125,8 @@ def add_board(app: Sphinx) -> None:
     """Add the board's scripts and styles to the page that is being written."""
     for script in standalone.SCRIPTS:
         app.add_js_file(f"board/{script}.js", priority=890, loading_method="defer")
-    app.add_css_file("board/board.css", priority=890)
+    for sheet in standalone.STYLES:
+        app.add_css_file(f"board/{sheet}.css", priority=890)
 
 
 def add_static_files(app: Sphinx, config: Any) -> None:

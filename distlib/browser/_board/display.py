@@ -139,6 +139,12 @@ class Display:
     """The explanation that is shown once the puzzle is solved."""
     triumph: str = ""
     """The headline for a protocol that nobody can break, such as "Saved by the lease"."""
+    boast: str = ""
+    """What the protocol's engineer says before the first move. Without it, the board has no opponent."""
+    last_word: str = ""
+    """What the engineer says once the protocol has been broken, or has been shown to hold."""
+    scenery: str = ""
+    """The picture behind the stage, by its name in `static/board/scenery.js`."""
     plays_on: bool = False
     """Whether a precomputed game continues after a violation, until the player has made the harm visible.
 

@@ -34,4 +34,5 @@ def levels(name: str) -> Iterator[Json]:
     first, changes = board(name), CHANGES.get(name, ())
     level = {**first.level(), "scenes": required_scenes(first), "search": search(first)}
     yield with_reactions({**level, "changes": [each.card() for each in changes]})
-    yield from (with_reactions(each.level(arguments(name))) for each in changes)
+    for change in changes:
+        yield with_reactions({**change.level(arguments(name)), "scenery": level["scenery"]})

@@ -18,7 +18,7 @@ from distlib.node import CancelTimer, Complete, Invoke, Save, Send, SetTimer, Wo
 Json: TypeAlias = dict[str, Any]
 
 PROSE = {"title", "story", "goal", "normal", "hint", "why", "name", "text", "detail", "note", "harm", "label"}
-PROSE |= {"caption", "value", "disk", "tag", "figure", "triumph", "finding", "offer", "prompt"}
+PROSE |= {"caption", "value", "disk", "tag", "figure", "triumph", "finding", "offer", "prompt", "boast", "lastWord"}
 """The keys whose values a reader sees, and which a translated edition therefore translates."""
 _LISTS = (list, tuple)
 
@@ -52,8 +52,9 @@ class Painter:
         experiments = [
             {"title": each.title, "text": each.text, "finding": each.finding} for each in display.experiments
         ]
-        texts["prompt"] = display.opening
-        return {**texts, "experiments": experiments, "top": [*top], "keySentence": display.key_sentence}
+        texts |= {"prompt": display.opening, "boast": display.boast, "lastWord": display.last_word}
+        layout = {"top": [*top], "keySentence": display.key_sentence, "scenery": display.scenery}
+        return {**texts, "experiments": experiments, **layout}
 
     def scene(self, world: World, timers: Mapping[str, Iterable[Any]]) -> Json:
         """Return the scene for a state, given each node's pending timers."""
@@ -115,6 +116,7 @@ class Painter:
             "id": name,
             "symbol": display.symbol(name, world),
             "name": display.name(name),
+            "portrait": display.name(name),  # unlike the name, it isn't translated
             "isUp": node is not None,
             "status": (Label("") if node is None else display.status(name, world))._asdict(),
             "figure": display.figure(name, world),

@@ -15,11 +15,12 @@ from distlib.browser._board.precomputed import required_scenes
 from distlib.browser._board.scene import Json, pack
 
 SCRIPTS = (
-    *("words", "dom", "cast", "cards", "trays", "mail", "diagram", "view", "watch"),
-    *("run", "adviser", "experiments", "panels", "play"),
+    *("words", "dom", "faces", "scenery", "cast", "cards", "trays", "mail", "diagram", "view", "watch"),
+    *("run", "adviser", "experiments", "opponent", "panels", "play"),
     *("search", "rematch", "workshop"),
 )
 """The scripts in `static/board`, in the order in which they must run."""
+STYLES = ("board", "faces", "scenery", "opponent")
 
 PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>The board</title>
 <meta name="viewport" content="width=device-width, initial-scale=1"><link rel="icon" href="data:,">
@@ -36,8 +37,8 @@ def script() -> str:
 
 
 def styles() -> str:
-    """Return the board's style sheet."""
-    return _read("board.css")
+    """Return the board's style sheets as one."""
+    return "\n".join(_read(f"{name}.css") for name in STYLES)
 
 
 def page(shown: Board | Json, width: int = 1180) -> str:

@@ -42,6 +42,12 @@ class Change:
     """The new rule, which gives no sign of whether it works. It is the only story that the second round shows."""
     why: str
     """The explanation that is shown once the result has been played out."""
+    boast: str = ""
+    """What the engineer says before the player attacks the changed protocol."""
+    last_word: str = ""
+    """What the engineer says once that attack has succeeded or failed."""
+    is_hotfix: bool = False
+    """Whether the engineer ships this patch as soon as the puzzle is broken. If so, it must be breakable too."""
     display: Display
     """Draws the changed protocol. Its `goal` and `triumph` are used, and its other texts are not."""
     arguments: Mapping[str, Any]
@@ -57,12 +63,13 @@ class Change:
         """Return the board of the changed protocol, given the puzzle's arguments for `explore`."""
         display = copy(self.display)
         display.title, display.story, display.why, display.hint = self.title, self.rule, self.why, self.hint
+        display.boast, display.last_word = self.boast, self.last_word
         display.opening, display.normal, display.experiments, display.plays_on = self.so_far, "", (), False
         return Board(display=display, **{**original, **self.arguments})
 
     def card(self) -> Json:
         """Return what the player sees before choosing this change."""
-        return {"title": self.title, "text": self.rule, "symbol": self.symbol}
+        return {"title": self.title, "text": self.rule, "symbol": self.symbol, "isHotfix": self.is_hotfix}
 
     def level(self, original: Mapping[str, Any]) -> Json:
         """Return the level, with the model checker's result and either every scene or the frames of the rematch."""

@@ -93,5 +93,5 @@ def with_reactions(level: Json) -> Json:
     for headline in sorted(headlines(level) & REACTIONS.keys()):
         remarks = REACTIONS[headline]
         speaker, words = remarks[crc32(level["title"].encode()) % len(remarks)]
-        reactions.append({"title": headline, "name": speaker, "text": words})
+        reactions.append({"title": headline, "name": speaker, "portrait": speaker, "text": words})
     return {**level, "reactions": reactions}

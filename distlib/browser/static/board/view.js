@@ -36,11 +36,11 @@
   };
 
   /* Return what a character says when a level ends with this headline, or nothing. */
-  dsBoard.reactionTo = (headline, { reactions = [], opening }) => {
+  dsBoard.reactionTo = (headline, { reactions = [], triumph }) => {
     const reaction = reactions.find(({ title }) => title === headline);
     if (!reaction) return null;
-    const symbol = opening.nodes.find(({ name }) => name === reaction.name)?.symbol ?? "person";
-    return el(".reaction", {}, el("span.speaker", {}, dsBoard.icon(symbol), reaction.name), el("span.bubble", {}, reaction.text));
+    const face = dsBoard.face(reaction.portrait, headline === triumph ? "happy" : "shocked");
+    return el(".reaction", {}, el("span.speaker", {}, face, reaction.name), el("span.bubble", {}, reaction.text));
   };
 
   dsBoard.View = class {
@@ -54,7 +54,7 @@
         const ids = isTop ? level.top : this.cast.ids.filter((id) => !level.top.includes(id));
         return el(".row", { "data-count": ids.length }, ids.map((id) => this.cards.get(id).element));
       };
-      for (const part of ["brief", "stake", "experiments", "stamp", "note", "tools"]) this[part] = el(`.${part}`);
+      for (const part of ["brief", "stake", "opponent", "experiments", "stamp", "note", "tools"]) this[part] = el(`.${part}`);
       this.todo = el(".todo", { role: "group", hidden: "" });
       this.sheet = el(".sheet", {
         role: "dialog",
@@ -65,9 +65,9 @@
       this.reader = el(".reader", { role: "status" });
       this.diagram = el(".diagram", { role: "group", "aria-label": text("spacetime"), tabindex: 0 });
       this.network = el(".network", { role: "group", "aria-label": text("messages") }, this.stamp);
-      this.stage = el(".stage", {}, row(true), this.network, row(false));
+      this.stage = el(".stage", {}, dsBoard.scenery(level.scenery), row(true), this.network, row(false));
       const arena = el(".arena", {}, this.stage, this.diagram, this.sheet);
-      this.table = el(".table", {}, el(".gauges", {}, this.stake, this.experiments), arena, this.note, this.todo, this.tools);
+      this.table = el(".table", {}, el(".gauges", {}, this.stake, el(".sidelines", {}, this.opponent, this.experiments)), arena, this.note, this.todo, this.tools);
       this.root = el(".layout", {}, this.brief, this.table, this.reader);
       const habits = { mayReorder: ["set", "multiset"].includes(level.network), isGame: Boolean(level.opening) };
       this.mail = new Mail(this.stage, this.network, this.cast, (id) => this.cards.get(id).element, habits);
@@ -138,7 +138,7 @@
     }
 
     /* Draw everything. The focus stays on the same button if that still exists, and otherwise moves to a likely one. */
-    draw({ mode, mood = "", scene, flying, working, isLively, buttons, envelope, goal, stamp, note, todo, tools, history, experiments, badge }) {
+    draw({ mode, mood = "", scene, flying, working, isLively, buttons, envelope, goal, stamp, note, todo, tools, history, opponent, experiments, badge }) {
       const { root, level } = this;
       const focused = root.contains(document.activeElement) ? document.activeElement : null;
       if (focused) this.wanted = focused.dataset.do ?? "";
@@ -150,6 +150,7 @@
         this.mail.loosen();
       }
       drawStake(this.stake, scene, level.claims ?? [], isLively);
+      fill(this.opponent, opponent);
       fill(this.experiments, experiments);
       for (const node of scene.nodes) {
         const result = badge?.node === node.id && badge.content;

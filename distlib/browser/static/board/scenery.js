@@ -1,0 +1,3 @@
+/* The pictures behind the stage. */
+"use strict";
+dsBoard.scenery = (name) => null;
