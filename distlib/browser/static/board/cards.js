@@ -4,6 +4,7 @@
   const { el, icon, isIcon, text, fill, isStill } = dsBoard;
   const SHADES = 6;
   const FEW_TOKENS = 3; // this many fit between the two figures of a stake
+  const MOODS = new Map(Object.entries({ good: "happy", bad: "shocked", wait: "worried" })); // by the tone of a status
 
   const flash = (element, scale = 1.1) => {
     if (!isStill()) element.animate({ scale: [scale, 1] }, { duration: 450, easing: "ease-out" });
@@ -16,6 +17,12 @@
     shade < 0
       ? el("span.blank", {}, words)
       : el(isFirm ? "span.entry.firm" : "span.entry", { "data-hue": shade % SHADES }, tag && el("span.tag", {}, tag), isIcon(symbol) && icon(symbol), words);
+
+  /* Return a node's badge: a person's face, whose mood follows their status, or a machine's icon. */
+  dsBoard.badge = ({ symbol, portrait, name, status, isUp }) => {
+    if (symbol !== "person" && symbol !== "mask") return el("span.badge", {}, icon(isIcon(symbol) ? symbol : "server"));
+    return el("span.badge.portrait", {}, dsBoard.face(portrait ?? name, MOODS.get(isUp === false ? "bad" : status?.tone)));
+  };
 
   dsBoard.Card = class {
     constructor(name, hue) {
@@ -34,8 +41,7 @@
       this.element.classList.toggle("db-working", isWorking);
       const others = [buttons ?? []].flat(2).filter(Boolean);
       const plug = others.at(-1)?.matches(".db-crash") && others.pop();
-      const badge = el("span.badge", {}, icon(isIcon(node.symbol) ? node.symbol : "server"));
-      fill(head, badge, el(".who", {}, el("span.name", {}, node.name), pill(status)), plug);
+      fill(head, dsBoard.badge(node), el(".who", {}, el("span.name", {}, node.name), pill(status)), plug);
       // A person who is waiting for an unknown figure sees a spinner.
       const isLoading = node.symbol === "person" && status.tone === "wait" && node.figure?.startsWith("?");
       fill(controls, node.figure && el(isLoading ? "span.figure.loading" : "span.figure", {}, node.figure), others);
