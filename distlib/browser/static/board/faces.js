@@ -18,7 +18,7 @@
 
   /* Each cut has the hair that frames the face, and may have more behind the head. */
   const CUTS = {
-    quiff: ["M16 33c-4-9-3-16 2-19l-2-4 6 1c3-5 10-7 17-5l5-3v5c8 3 9 14 4 25l-2-12-4-4c-6 3-14 3-20 1l-4 4z"],
+    swept: ["M16 33c-4-10-2-18 5-21h22c7 3 9 11 5 21l-2-11-4-4H22l-4 4z"],
     parted: ["M16 33C10 17 18 8 30 8c6-1 11 1 13 4 8 2 8 12 5 21l-2-10-5-6c-6 4-15 4-21 3l-2 4z"],
     crop: ["M16 32c-4-16 2-24 16-24s20 8 16 24l-2-11q-1-3-5-3H23q-4 0-5 3z"],
     bald: ["M16 34c-4-6-3-13 3-16 1 5-1 10-3 16zm32 0c4-6 3-13-3-16-1 5 1 10 3 16z"],
@@ -37,7 +37,8 @@
   const shirt = () => shape("M24 51l8 4 8-4-4 13h-8z", WHITE);
   const tie = () => [shirt(), shape("M29.5 55h5l-1 3 2 6h-7l2-6z", RED)];
   const bowTie = () => [shirt(), shape("M25 53l14 7v-7l-14 7z", INK)];
-  const hoodie = () => [line("M21 51q11 11 22 0", "#e8743b", 5), pair(line("M28 58v5", WHITE, 1.3))];
+  const hoodie = () => [line("M20 50q12 12 24 0", "#f08442", 6), pair(line("M28 58v5", WHITE, 1.3))];
+  const stripes = () => line("M15 56q17 5 34 0M9 61q23 5 46 0", WHITE, 2.2);
   const scarf = (colour) => () => line("M24 52q8 6 16 0M38 55l2 9", colour, 5);
   const pearls = () => pair(svg("g", {}, dot(25, 53.5, 1.6, WHITE), dot(27.3, 56, 1.6, WHITE), dot(30.4, 57.3, 1.6, WHITE)));
 
@@ -45,33 +46,34 @@
   const glasses = (colour) => () => pair(svg("g", {}, dot(24.5, 33.5, 6, WHITE, 0.3), line("M30.5 33.5a6 6 0 1 0 0 .01M30.5 32.5H32M18.5 32.5l-2-1", colour, 1.5)));
   const earrings = () => pair(dot(15, 40.5, 2.3, GOLD));
   const freckles = () => pair(line("M20 39h.01M23 40h.01M21 41.5h.01", "#c9774a", 1.1));
-  const beard = (hair) => shape("M16 34l4 6q5 1 12-1 7 2 12 1l4-6c1 13-6 20-16 20s-17-7-16-20zm8 9c0 8 16 8 16 0q-8-4-16 0z", hair);
+  const beard = (hair) => shape("M16 33l3 8c4 10 22 10 26 0l3-8c2 14-6 23-16 23s-18-9-16-23z", hair);
   const moustache = (hair) => pair(shape("M32 39c-4-2-7 0-10 3q7 2 10-1z", hair));
   const mask = () => shape("M15 28q9-3 17 1 8-4 17-1v7q-7 8-17 1-10 7-17-1z", INK);
   const beanie = () => [shape("M15 20C14 0 50 0 49 20z", "#3d3553"), line("M16 20q16-7 32 0", "#574c78", 5)];
   const beret = () => [shape("M17 19C3 17 15 4 33 5c14 0 20 10 14 14q-15-6-30 0z", RED), line("M32 5l1-2", RED, 2)];
   const pillbox = () => [shape("M20 17l1-11q11-4 22 0l1 11q-12-3-24 0z", RED), line("M21 15q11-3 22 0", GOLD, 2.2)];
   const visor = () => [line("M16 20q16-9 32 0", "#17694a", 3), shape("M11 24q21-17 42 0-21-6-42 0z", "#2fa873")];
-  const headphones = () => [line("M13 31C9 0 55 0 51 31", NAVY, 3), pair(line("M13.5 31v7", NAVY, 7)), pair(line("M11.5 32v5", GOLD, 2))];
+  const headphones = () => [line("M13 31C9 2 55 2 51 31", WHITE, 3), pair(line("M14 31v7", NAVY, 7)), pair(line("M11.5 32v5", WHITE, 4))];
+  const quiff = (hair) => [shape("M19 21c-3-8 3-14 11-15 5-.5 8-1 10-3q2 3 0 5 4 0 7-2c2 9-6 14-16 13q-7-1-12 2z", hair), line("M24 14q4-4 12-3.5", "#8c5a3a", 1.3)];
   const headset = () => [line("M14 32C10 2 54 2 50 32M14 38q1 8 7 8", INK, 2), line("M14 32v5", INK, 6), dot(21, 46, 2.2, INK)];
 
   /* Each character has a backdrop, skin, cut, hair colour, top, something on the body and things on the head. */
   const CHARACTERS = new Map(
     Object.entries({
-      Engineer: [TEAL, FAIR, "quiff", BROWN, "#c9552a", hoodie, headphones, glasses(INK)],
+      Engineer: [TEAL, FAIR, "swept", BROWN, "#c9552a", hoodie, headphones, quiff, glasses(INK)],
       Alice: [SUN, TAN, "long", BLACK, "#7a45c2", null, earrings],
       Bob: [SKY, PALE, "parted", BLOND, "#25855a", collar],
       Ann: [MINT, PALE, "long", GINGER, "#2f5fd0", collar, freckles],
       Cat: [ROSE, FAIR, "bob", BLACK, "#14808a", scarf(GOLD)],
       Dan: [SUN, DARK, "crop", BLACK, "#2f5fd0", collar],
       Mia: [LILAC, DARK, "bunches", BLACK, "#f2a929", null, earrings],
-      Mal: ["#f58f7c", FAIR, "crop", BLACK, "#3d3553", scarf(WHITE), beanie, mask],
+      Mal: ["#f58f7c", FAIR, "crop", BLACK, "#3d3553", stripes, beanie, mask],
       Auditor: [LILAC, PALE, "bun", "#8b8a9c", "#4b5068", collar, visor, glasses("#8a3050")],
       "Bank manager": [MINT, TAN, "bald", GREY, NAVY, tie, moustache],
       "Stage manager": [ROSE, OLIVE, "curls", BROWN, BLACK, null, headset],
       Usher: [SKY, OLIVE, "crop", BROWN, RED, bowTie, pillbox],
       "Head office": ["#8fb0e8", DARK, "curls", GREY, NAVY, pearls, earrings],
-      Director: [SUN, FAIR, "crop", "#77737f", BLACK, scarf(RED), beard, beret],
+      Director: [SUN, FAIR, "crop", "#8a5a3c", BLACK, scarf(RED), beard, beret],
     }),
   );
 
@@ -79,7 +81,7 @@
   const stranger = (name) => {
     let seed = [...name].reduce((sum, letter) => (sum * 31 + letter.codePointAt(0)) % 65521, 7);
     const pick = (...options) => {
-      seed = (seed * 16807 + 1) % 2147483647;
+      seed = (seed * 48271 + 1) % 2147483647;
       return options[(seed >> 8) % options.length];
     };
     const head = [pick(...SKINS), pick("parted", "crop", "long", "bob", "bun", "curls"), pick(BLACK, BROWN)];
@@ -90,17 +92,18 @@
   const EYES = {
     open: (look) => [dot(24.5, 33.5, 3.9, WHITE), dot(24.5 + look, 33.6, 2.6, INK), dot(25.3 + look, 32.6, 0.8, WHITE)],
     wide: () => [dot(24.5, 33.2, 5, WHITE), dot(24.8, 33.2, 1.7, INK)],
-    narrow: (look) => [shape("M20.3 32.5a4.2 4.2 0 0 0 8.4 0z", WHITE), shape(`M${22.2 + look} 32.5v.8a2.3 2.3 0 0 0 4.6 0v-.8z`, INK), line("M20.3 32.5h8.4")],
+    narrow: (look, colour) => [shape("M20.3 32.5a4.2 4.2 0 0 0 8.4 0z", WHITE), shape(`M${22.2 + look} 32.5v.8a2.3 2.3 0 0 0 4.6 0v-.8z`, INK), line("M20.3 32.5h8.4", colour)],
     shut: (look, colour) => line("M21 34.5q3.5-5 7 0", colour, 2.1),
   };
   const BROWS = {
     level: "M21 26q3.5-2 7-.5",
-    high: "M20.5 24q3.5-4 7.5-1.5",
+    high: "M20.5 23.8q3.5-4.3 7.5-1.6",
+    flat: "M20.5 26.3h8",
     low: "M20.5 25.5l8.5 2.5",
     sad: "M20 26.5q5 0 8.5-4",
   };
   const grin = () => [shape("M24.5 41h15c0 10-15 10-15 0z", "#6b1f2e"), shape("M26 41.5h12l-1 2.2H27z", WHITE), shape("M28 47.5q4-3.5 8 0-4 2-8 0z", "#f2788a")];
-  const smirk = () => [shape("M26 43q8 1 14-3c-1 7-10 9-14 3z", WHITE), line("M26 43q8 1 14-3c-1 7-10 9-14 3zM39 39l2.2 1.2", INK, 1.3)];
+  const smirk = () => line("M26.5 44q8 3 13-3.5M38.3 39.5l2.7 1.6", INK, 1.9);
   const gasp = () => [shape("M32 40c6 0 6 9.5 0 9.5s-6-9.5 0-9.5z", "#4d1524"), shape("M29 48q3-3 6 0-3 2.5-6 0z", "#f2788a")];
   const stroke = (d) => () => line(d, INK, 1.8);
   const sweat = () => svg("path.sweat", { d: "M46 17c6 8 4 11.5 0 11.5s-6-3.5 0-11.5z", fill: "#56bfff", stroke: WHITE, "stroke-width": 1.1 });
@@ -110,26 +113,26 @@
   const MOODS = {
     calm: { eyes: ["open", "open"], brows: ["level", "level"], mouth: stroke("M27.5 43q4.5 3.5 9 0") },
     happy: { eyes: ["shut", "shut"], brows: ["high", "high"], mouth: grin, tilt: 4 },
-    smug: { eyes: ["narrow", "narrow"], brows: ["level", "high"], mouth: smirk, look: 1, tilt: -7 },
+    smug: { eyes: ["narrow", "narrow"], brows: ["flat", "high"], mouth: smirk, look: 1, tilt: -7 },
     suspicious: { eyes: ["narrow", "open"], brows: ["low", "high"], mouth: stroke("M28 45q4-2 8-.5"), look: -1.2, tilt: 5 },
     worried: { eyes: ["open", "open"], brows: ["sad", "sad"], mouth: stroke("M26.5 45.5q2-3 4-1.5t3.5 0 3.5 1.5"), extra: sweat },
     shocked: { eyes: ["wide", "wide"], brows: ["high", "high"], mouth: gasp },
     sheepish: { eyes: ["open", "open"], brows: ["sad", "sad"], mouth: stroke("M28 44.5q5 2 8.5-2"), extra: blush, look: -1.3, tilt: 9 },
   };
 
-  /* Return the portrait of `who`, an untranslated name, in one of the MOODS. */
+  /* Return the portrait of `who`, an untranslated name, in one of the MOODS. “Ann’s laptop” gets Ann’s face. */
   dsBoard.face = (who, wanted) => {
-    const [backdrop, [skin, shadow], cut, hair, top, garment, ...accessories] = CHARACTERS.get(who) ?? stranger(String(who));
+    const [owner] = String(who).split("’s ");
+    const [backdrop, [skin, shadow], cut, hair, top, garment, ...accessories] = CHARACTERS.get(owner) ?? stranger(owner);
     const mood = Object.hasOwn(MOODS, wanted) ? wanted : "calm";
     const { eyes, brows, mouth, extra, look = 0, tilt = 0 } = MOODS[mood];
     const [fringe, mane] = CUTS[cut];
     const tilted = (...parts) => moved(`rotate(${tilt} 32 42)`, parts);
     const lashes = accessories.includes(mask) ? WHITE : INK;
-    const brow = (name) => line(BROWS[name], INK, who === "Engineer" ? 2.6 : 1.9);
-    return svg(
-      "svg.face",
-      { viewBox: "0 0 64 64", "aria-hidden": true, "data-mood": mood, "stroke-linecap": "round", "stroke-linejoin": "round" },
-      shape("M0 0h64v64H0z", backdrop),
+    const brow = (name) => line(BROWS[name], INK, owner === "Engineer" ? 2.6 : 1.9);
+    const bust = svg(
+      "g.bust",
+      { "stroke-linecap": "round", "stroke-linejoin": "round" },
       mane && tilted(shape(mane, hair)),
       shape("M6 66c1-11 10-15 26-15s25 4 26 15z", top),
       shape("M26 45h12v7c-2 5-10 5-12 0z", shadow),
@@ -147,5 +150,6 @@
         extra?.(),
       ),
     );
+    return svg("svg.face", { viewBox: "0 0 64 64", "aria-hidden": true, "data-mood": mood }, shape("M0 0h64v64H0z", backdrop), bust);
   };
 })();
