@@ -1,3 +1,249 @@
-/* The pictures behind the stage. */
+/* The pictures behind the stage.
+ *
+ * The origin is the middle of the horizon, and y grows downwards. A picture reaches 500 units to either side, but a phone
+ * shows only 250, and cards may cover anything above -280 or below 40. The colours are named in scenery.css. */
 "use strict";
-dsBoard.scenery = (name) => null;
+(() => {
+  const { el, svg } = dsBoard;
+
+  /* Outlines, as path data. Each stands on (x, y) and extends to the right, except a disc, which is centred there. */
+  const box = (x, y, w, h) => `M${x} ${y}v${-h}h${w}v${h}z`;
+  const gable = (x, y, w, h) => `M${x} ${y}l${w / 2} ${-h}l${w / 2} ${h}z`;
+  const arch = (x, y, w, h) => `M${x} ${y}v${w / 2 - h}a1 1 0 0 1 ${w} 0v${h - w / 2}z`;
+  const disc = (x, y, r, ry = r) => `M${x - r} ${y}a${r} ${ry} 0 0 1 ${2 * r} 0a${r} ${ry} 0 0 1 ${-2 * r} 0z`;
+  const below = (y) => box(-520, 900, 1040, 900 - y);
+  const hills = (...heights) => {
+    const step = 1040 / (heights.length - 1);
+    const slope = (h, i) => `c${step / 2} 0 ${step / 2} ${heights[i] - h} ${step} ${heights[i] - h}`;
+    return `M-520 900V${-heights[0]}${heights.slice(1).map(slope).join("")}V900z`;
+  };
+
+  /* Repetition. `noise` looks random, between 0 and 1, but gives the same picture every time. */
+  const times = (count, draw) => Array.from({ length: count }, (_, i) => draw(i));
+  const across = (step, draw) => times(2 * Math.ceil(520 / step) + 1, (i) => draw((i - Math.ceil(520 / step)) * step, i));
+  const grid = (columns, rows, draw) => times(rows, (row) => times(columns, (column) => draw(column, row))).flat();
+  const noise = (seed) => Math.abs(Math.sin(seed * 12.99 + 1) * 437.58) % 1;
+  const spoke = (turns, radius) => [Math.sin(turns * 2 * Math.PI) * radius, -Math.cos(turns * 2 * Math.PI) * radius];
+
+  /* Elements */
+  const path = (outlines, attributes) => svg("path", { d: outlines.flat(Infinity).join(""), ...attributes });
+  const fill = (paint, ...outlines) => path(outlines, { "data-paint": paint, fill: "currentColor" });
+  const line = (paint, width, ...outlines) => path(outlines, { "data-paint": paint, stroke: "currentColor", "stroke-width": width });
+  const at = (x, y, scale, ...parts) => svg("g", { transform: `translate(${x} ${y}) scale(${scale})` }, parts);
+  const mirrored = (draw) => [draw(), svg("g", { transform: "scale(-1 1)" }, draw())];
+  const BRIGHT = ["red", "gold", "blue", "green"];
+  const motley = (outlines) => BRIGHT.map((paint, turn) => fill(paint, outlines.filter((_, i) => i % 4 === turn)));
+
+  /* Out of doors */
+  const sun = (x, y, r = 30) => [fill("beam", disc(x, y, r * 1.9)), fill("beam", disc(x, y, r * 1.4)), fill("sun", disc(x, y, r))];
+  const cloud = (x, y, size) => at(x, y, size, fill("cloud", "M-60 0a16 16 0 0 1 20-17a27 27 0 0 1 51-9a19 19 0 0 1 29 10a15 15 0 0 1 20 16z"));
+  const sky = (x, y, r) => [
+    fill("star", times(70, (i) => disc(noise(i) * 1000 - 500, -120 - noise(i + 99) * 380, 0.8 + noise(i + 7)))),
+    sun(x, y, r), cloud(x > 0 ? -170 : 130, -262, 0.9), cloud(-x * 0.2, -350, 0.7), cloud(335, -205, 0.7), cloud(-350, -190, 0.6),
+  ];
+  const birds = (x, y) => at(x, y, 1, line("near", 1.6, ["M0 0", "M26-14", "M38 8"].map((start) => `${start}q5-5 9 1q4-6 9-1`)));
+  const tree = (x, y, size = 1) =>
+    at(x, y, size, fill("green", disc(0, -66, 23), disc(-16, -45, 19), disc(16, -46, 20)), line("deep", 3, "M0 0v-52M0-28l11-13"));
+  const pine = (x, y, size) => at(x, y, size, fill("deep", box(-2, 0, 4, 12), times(3, (i) => gable(i * 4 - 20, -10 - i * 17, 40 - i * 8, 32))));
+  const lamppost = (x, y) => at(x, y, 1, fill("beam", disc(0, -78, 20)), line("deep", 3, "M0 0v-70M-7-86h14"), fill("glow", "M-4-70l-3-15h14l-3 15z"));
+  const panes = (x, y, columns, rows) => grid(columns, rows, (c, r) => box(x + c * 22, y - r * 30, 11, 17));
+  const house = (x, y, size, roof = "red") => at(x, y, size,
+    fill("pale", box(-36, 0, 72, 42)), fill(roof, "M-43-40l15-30h56l15 30z", box(12, -66, 9, 14)),
+    fill("near", arch(-7, 0, 14, 28)), fill("lit", box(-27, -15, 12, 14), box(15, -15, 12, 14)));
+  const terrace = (x, floors, paint) => at(x, 0, 1,
+    fill(paint, box(-38, 0, 76, floors * 30 + 16)), fill("near", gable(-42, -floors * 30 - 16, 84, 30)), fill("glow", panes(-27, -18, 3, floors)));
+  const skyline = (paint, step, height) =>
+    fill(paint, across(step, (x, i) => box(x, 0, step + 1, height * (0.45 + 0.55 * noise(i + step)))));
+  const street = () => [
+    fill("mid", below(0)), fill("ground", below(22)), line("near", 2, "M-520 22H520"), line("pale", 4, across(80, (x) => `M${x - 18} 84h36`)),
+  ];
+  const bank = (x, paint) => at(x, 0, 1,
+    fill("near", box(-72, 0, 144, 112)), fill("lit", arch(-11, -12, 22, 52)), fill(paint, gable(-88, -118, 176, 46), box(-86, 0, 172, 7)),
+    fill("pale", [-70, -36, 20, 54].map((left) => box(left, -12, 16, 94)), box(-80, -104, 160, 14), box(-79, -7, 158, 7)), fill("gold", disc(0, -136, 10)));
+  const awning = (paint) => [paint, "pale"].map((stripe, odd) =>
+    fill(stripe, times(5 - odd, (i) => `M${(2 * i + odd) * 18 - 81}-90h18v22a9 9 0 0 1-18 0z`)));
+  const shop = (x, wall, ...details) => at(x, 0, 1.15,
+    fill(wall, box(-76, 0, 152, 150)), fill("glow", box(-64, -16, 84, 52)), fill("deep", box(32, 0, 30, 66)), fill("glow", box(38, -32, 18, 28)), details);
+  const van = (x, y, size, paint) => at(x, y, size,
+    fill(paint, "M-44-8v-38q0-6 6-6h54l14 21l15 5v18z"), fill("pale", "M4-46h9l10 15h-19z", box(-33, -23, 26, 18)), line(paint, 2, "M-33-41l13 10l13-10"),
+    fill("deep", disc(-24, -7, 9), disc(26, -7, 9)), fill("pale", disc(-24, -7, 3), disc(26, -7, 3)));
+  const bike = (x, y, size) => at(x, y, size,
+    line("deep", 2.5, disc(-22, -15, 15), disc(22, -15, 15)), line("red", 3, "M-22-15l13-22h25l-18 22zM-2-15l-9-28h-5M22-15l-8-31h8"));
+  const boat = (x, y, size, paint) => at(x, y, size,
+    fill("pale", "M2-16v-92q38 42 46 92z"), fill(paint, "M-3-16v-76l-36 76z"), fill("deep", "M-46-11h100l-16 17h-72z"), line("pale", 2, "M-34 14h66M-16 23h34"));
+  const cactus = (x, y, size) => at(x, y, size, line("green", 15, "M0 0v-84"), line("green", 10, "M0-30q-23 2-23-16v-16M0-44q22 2 22-14v-14"));
+  const sheep = (x, y) => at(x, y, 1, line("deep", 2, "M-5 0v9M5 0v9"), fill("pale", disc(0, 0, 11, 7)), fill("deep", disc(11, -3, 4, 3)));
+  const bunting = (y) => {
+    const sag = (x) => y + 44 * Math.abs(Math.sin((x * Math.PI) / 520));
+    return [line("near", 1.5, "M", across(26, (x) => `${x} ${sag(x)} `)), motley(across(26, (x) => `M${x + 3} ${sag(x + 3)}l10 25L${x + 23} ${sag(x + 23)}z`))];
+  };
+
+  /* Indoors */
+  const room = () => [
+    fill("far", below(-64)), line("mid", 3, "M-520-64H520"), fill("ground", below(0)), line("near", 4, "M-520 0H520"),
+    line("mid", 1.5, across(70, (x) => `M${x} 3L${x * 3} 400`)),
+  ];
+  const books = (x, y, count) => times(count, (i) => box(x + i * 12, y, 10.5, 24 + 13 * noise(x + y + i)));
+  const bookcase = (x, shelves) => [
+    fill("near", box(x - 68, 0, 136, shelves * 48 + 10), box(x - 73, -shelves * 48 - 6, 146, 8)),
+    fill("mid", times(shelves, (i) => box(x - 61, -8 - i * 48, 122, 42))),
+    motley(times(shelves, (i) => books(x - 59, -8 - i * 48, 7 + Math.round(3 * noise(x + i)))).flat()),
+  ];
+  const casement = (x, y, w, h, ...view) => [
+    fill("outside", arch(x - w / 2, y, w, h)), view,
+    line("near", 5, arch(x - w / 2, y, w, h), `M${x} ${y}v${-h}M${x - w / 2} ${y - h + w / 2}h${w}M${x - w / 2 - 8} ${y + 2}h${w + 16}`),
+  ];
+  const desk = (x, w) => fill("deep", box(x - w / 2, -56, w, 9), box(x - w / 2 + 10, 16, 8, 74), box(x + w / 2 - 18, 16, 8, 74), box(x - w / 2 + 10, -42, w - 20, 16));
+  const lamp = (x, size) => at(x, -65, size,
+    fill("beam", disc(30, -56, 58)), fill("beam", "M18-58L0 0h96L52-66z"), line("deep", 4, "M-24-2h28M-10-2l-14-44l46-34"), fill("green", "M12-56a22 22 0 1 1 44-12z"));
+  const pendant = (x, y) => at(x, y, 1, line("near", 2, "M0-16V-600"), fill("beam", disc(0, 4, 36)), fill("sun", disc(0, 2, 8)), fill("deep", "M-24 0a24 20 0 0 1 48 0z"));
+  const plant = (x) => at(x, 10, 1, fill("green", "M0-28q-38-14-34-52q28 14 34 52q-18-44 2-76q16 36-2 76q8-38 36-46q0 36-36 46"), fill("red", "M-17-30h34l-5 30h-24z"));
+  const stack = (x, y, count) => motley(times(count, (i) => box(x + 9 * noise(x + i), y - i * 10, 46, 9)));
+  const cabinet = (x, drawers) => [
+    fill("near", box(x, 6, 62, drawers * 42 + 6)), fill("mid", times(drawers, (i) => box(x + 5, -i * 42, 52, 37))),
+    line("pale", 3, times(drawers, (i) => `M${x + 23} ${-22 - i * 42}h16`)),
+  ];
+  const balloons = (x, y) => at(x, y, 1,
+    line("near", 1.2, `M-26 20L0 ${-y}L0-20M28 14L0 ${-y}`), motley([disc(0, -34, 22, 27), disc(-27, 0, 21, 26), disc(28, -6, 21, 26)]),
+    line("pale", 3, "M-12-42q1-7 7-10M-39-7q1-7 7-10M16-13q1-7 7-10"));
+
+  const PLACES = {
+    town: () => [
+      sky(150, -235), skyline("far", 52, 150),
+      fill("mid", box(-21, 0, 42, 190), gable(-27, -190, 54, 52)), fill("glow", disc(0, -164, 14), arch(-6, -96, 12, 30)), line("deep", 2, "M0-173v9l6 4"),
+      mirrored(() => [terrace(278, 3, "red"), terrace(356, 4, "mid"), terrace(434, 3, "gold"), terrace(512, 4, "blue")]),
+      bank(-142, "blue"), bank(142, "red"), street(), tree(0, 10, 0.85), lamppost(-240, 14), lamppost(240, 14),
+    ],
+    harbour: () => [
+      sky(-110, -150, 36), birds(20, -220), fill("far", hills(130, 100, 50, 30, 60, 110, 80)), fill("ground", below(-44)),
+      line("pale", 2, times(46, (i) => `M${noise(i) * 1000 - 500} ${i * 6 - 34}h${14 + i}`)),
+      fill("near", "M110-14l24-30l40-14h346v44z"), fill("beam", disc(185, -204, 46)), fill("beam", disc(185, -204, 30)),
+      fill("pale", "M161-56l10-132h28l10 132z"), fill("red", "M163-80l2-28h40l2 28zM167-134l2-28h32l2 28z", gable(167, -214, 36, 20), box(164, -186, 42, 7)),
+      fill("lit", box(174, -193, 22, 21)), house(262, -56, 0.8), house(336, -56, 0.95, "blue"), house(420, -56, 0.8),
+      boat(-165, 4, 1.15, "red"), boat(20, -24, 0.7, "gold"), boat(-320, -30, 0.5, "blue"),
+    ],
+    village: () => [
+      sky(-160, -205), fill("far", hills(90, 140, 90, 120, 160, 100)), fill("mid", hills(70, 40, 70, 50, 80, 40)),
+      at(172, -56, 1, fill("pale", "M-24 0l9-92h30l9 92z"), fill("red", arch(-17, -90, 34, 20)), fill("near", arch(-6, 0, 12, 22)),
+        line("deep", 2.5, "M-48-146l96 96M48-146l-96 96"), fill("near", "M-48-146l-11 11l35 35l11-11zM48-146l-11-11l-35 35l11 11zM48-50l11-11l-35-35l-11 11zM-48-50l11 11l35-35l-11-11z")),
+      at(-50, -24, 1, fill("pale", box(-19, 0, 38, 112), box(0, 0, 88, 48)), fill("blue", gable(-24, -112, 48, 72), "M19-46v-30h60l15 30z"),
+        fill("lit", arch(-6, -76, 12, 24), times(3, (i) => arch(28 + i * 19, -14, 9, 22)))),
+      fill("ground", hills(10, 26, 16, 30, 14, 20)), fill("sand", "M-58-24C-80 30 60 40-70 300H130C150 40-40 30-42-24z"),
+      tree(-110, -18, 0.9), house(-182, 2, 1.15), house(92, 6, 1.05, "gold"), house(300, -6, 1), house(-330, -10, 0.9, "gold"),
+      tree(222, 14), tree(-262, 8, 1.1), tree(390, 0, 1.2), line("pale", 3, "M-240 24h140", times(11, (i) => `M${i * 13 - 235} 34v-18`)),
+    ],
+    desert: () => [
+      sky(60, -165, 48), fill("far", hills(60, 90, 50, 80, 50, 90)),
+      fill("red", "M-330-30l44-66l8-74h84l6 46h14l4-30h16l8 62l52 62zM130-30l42-50l6-62h22l4 22h62l10 44l60 46z"),
+      line("far", 2, "M-278-140h60M-250-112h84M182-98h56"), fill("mid", hills(30, 64, 30, 56, 24, 60)), fill("ground", hills(20, -10, 24, -14, 20)),
+      fill("sand", hills(-90, -40, -90, -50)), cactus(-170, 22, 1.2), cactus(196, 30, 0.9), cactus(40, -26, 0.45), cactus(-330, 20, 0.7), birds(-70, -205),
+    ],
+    mountains: () => [
+      sky(160, -240, 24), fill("far", "M-520 0v-120l130-110l120 100l90-60l230 60l70-50l90 30l130-80l180 120V0z"),
+      [[-330, 0.65], [350, 0.7], [150, 0.75], [-70, 1.05]].map(([x, size]) => at(x, 0, size,
+        fill("mid", gable(-220, 0, 440, 250)), fill("near", "M0-250L220 0H50L8-90l16-50z"), fill("pale", "M0-250l66 75l-30-10l-14 22l-22-24l-28 20l-8-18l-32 12z"))),
+      fill("far", hills(50, 26, 40, 14, 44, 30)), fill("ground", hills(10, 20, -10, 14, 0)), house(120, 4, 0.75),
+      [-400, -340, -300, -232, -196, -160, 190, 228, 290, 330, 420].map((x) => pine(x, 20 * noise(x), 0.8 + 0.6 * noise(x + 1))),
+    ],
+    city: () => [
+      sky(-150, -245, 24), skyline("far", 38, 230), skyline("mid", 56, 150),
+      [[-430, 3, 5], [-320, 2, 6], [-225, 3, 4], [-100, 2, 5], [-10, 3, 7], [90, 2, 4], [165, 3, 6], [290, 3, 4], [400, 2, 6]].map(([x, columns, rows], i) => [
+        fill(i % 2 ? "blue" : "near", box(x, 0, columns * 22 + 7, rows * 30 + 20), box(x + 12, 0, columns * 22 - 17, rows * 30 + 34), box(x + columns * 11 + 2, 0, 3, rows * 35 + 30)),
+        fill("glow", panes(x + 9, -22, columns, rows).filter((_, pane) => noise(pane + x) > 0.3))]),
+      fill("ground", below(0)), line("glow", 2, times(30, (i) => `M${noise(i) * 800 - 400} ${44 + i * 6}h30`)),
+      fill("deep", across(90, (x) => `M${x} -10h91v46h-9a36 32 0 0 0-73 0h-9z`)),
+      fill("red", times(3, (i) => box(i * 62 - 170, -12, 59, 20)), "M16-12v-20q26 0 36 20z"), fill("glow", times(12, (i) => box(i * 15.5 - 166, -20, 9, 7))),
+    ],
+    countryside: () => [
+      sky(150, -220), birds(-60, -210), fill("far", hills(120, 190, 130, 170, 110)), fill("mid", hills(130, 80, 130, 70, 120, 90)),
+      house(-130, -112, 0.6, "deep"), tree(-90, -112, 0.5), tree(215, -92, 0.55),
+      line("near", 3, "M-60-123q50 30 56 100M200-88Q120-60 0-66M-230-101q40 20 30 60"), fill("green", hills(40, 70, 30, 76, 50)),
+      fill("ground", hills(0, 14, -4, 10)),
+      line("sand", 34, "M-520 40C-300-10-160 14 0 22S300 0 520 20"), line("pale", 2, times(7, (i) => `M${i * 44 + 30} ${23 - i * 1.7}h18`)),
+      [[110, -34], [210, -44], [250, -26], [-200, -42], [30, -76]].map(([x, y]) => sheep(x, y)), van(-80, 22, 1.15, "red"), tree(-262, -6, 1.2), tree(330, -6),
+    ],
+    restaurants: () => [
+      sky(20, -235, 24), skyline("far", 60, 190), mirrored(() => [terrace(272, 4, "mid"), terrace(350, 3, "blue"), terrace(428, 4, "mid")]),
+      shop(-128, "gold", awning("red"), fill("green", box(-81, -146, 162, 9)), fill("pale", disc(0, -134, 36)), fill("gold", "M-22-150q22-12 44 0L0-104z"),
+        line("red", 5, "M-21-151q21-11 42 0"), fill("red", disc(-7, -141, 4), disc(8, -138, 4), disc(0, -124, 4))),
+      shop(128, "mid", fill("deep", "M-94-150q24-2 34-26h120q10 24 34 26l-10 7h-168z"), fill("blue", times(5, (i) => box(i * 29 - 71, -58, 27, 26))),
+        [-38, 0, 38].map((x) => [fill("deep", disc(x, -113, 16)), fill("pale", disc(x, -113, 12)), fill("red", disc(x, -113, 5))]),
+        mirrored(() => [line("deep", 1.5, "M85-146v26"), fill("red", disc(85, -110, 10, 14))])),
+      street(), lamppost(0, 12),
+    ],
+    saloon: () => [
+      sky(190, -205, 36), fill("far", "M-520 0v-90h90l30 40h80l24-90h80l30 100h340l30-80h110l30 70h196V0z"),
+      mirrored(() => [fill("mid", box(270, 0, 120, 104), box(298, 0, 64, 122)), fill("glow", panes(291, -40, 4, 1))]),
+      fill("near", box(-140, 0, 280, 186), box(-92, 0, 184, 212), disc(0, -210, 48, 28)), line("mid", 1.5, times(11, (i) => `M-139 ${-14 - i * 16}h278`)),
+      fill("gold", `M${times(10, (i) => spoke(i / 10, i % 2 ? 9 : 22).map((v, axis) => v - axis * 206)).join(" ")}z`),
+      fill("glow", [-100, -16, 68].map((x) => arch(x, -126, 32, 46)), box(-112, -30, 50, 44), box(62, -30, 50, 44), box(-28, 0, 56, 80)),
+      fill("red", "M-162-90l18-22h288l18 22z"), fill("ground", below(0)), fill("deep", box(-162, 8, 324, 9)),
+      mirrored(() => [fill("red", "M2-18v-34q14-2 26-14v48z"), line("deep", 4, "M150 0v-88M46 0v-88M46-26h104M87-32v-40")]),
+      cactus(-205, 20, 1), at(196, -8, 1, line("deep", 3, disc(0, 0, 26), times(10, (i) => `M0 0L${spoke(i / 10, 26)}`))),
+    ],
+    party: () => [
+      fill("ground", below(0)), fill("far", grid(16, 6, (c, r) => ((c + r) % 2 ? "" : box(c * 70 - 560, r * 44 + 44, 70, 44)))),
+      [-330, -120, 120, 330].map((x) => fill("beam", `M0-190L${x - 55} 0h110z`)), bunting(-285),
+      motley(times(60, (i) => disc(noise(i) * 900 - 450, -noise(i + 70) * 250 - 10, 2.5))),
+      line("near", 2, "M0-600v380"), fill("near", disc(0, -190, 38)),
+      line("pale", 1.5, disc(0, -190, 38), disc(0, -190, 26, 38), disc(0, -190, 9, 38), "M-37-198h74M-37-182h74M-29-214h58M-29-166h58"),
+      mirrored(() => [balloons(178, -140), fill("near", box(262, 8, 64, 112)), fill("deep", disc(294, -28, 22), disc(294, -78, 13)), balloons(410, -160)]),
+      desk(0, 170), fill("pale", box(-36, -65, 72, 24), box(-24, -89, 48, 20)), line("red", 4, "M-34-88h68M-22-108h44M-12-112v-8M0-112v-8M12-112v-8"),
+    ],
+    study: () => [
+      room(), casement(105, -96, 150, 176, fill("moon", "M146-244a20 20 0 1 0 12 34a19 19 0 0 1-12-34", times(14, (i) => disc(42 + noise(i) * 126, -130 - noise(i + 5) * 100, 1.4))),
+        fill("near", times(5, (i) => box(30 + i * 30, -96, 30, 16 + 28 * noise(i))))),
+      bookcase(-320, 5), line("near", 5, "M-220-206h130"), motley(books(-210, -209, 8)), fill("near", disc(-20, 26, 230, 22)), desk(-30, 350), lamp(-160, 1.15),
+      fill("pale", "M-122-66l6-12q18-6 34 4q16-10 34-4l6 12z"), stack(60, -65, 3), fill("blue", box(-10, -65, 18, 22)), line("blue", 3, disc(10, -77, 6)), plant(228),
+    ],
+    library: () => [
+      room(), casement(0, -84, 124, 186, cloud(-8, -150, 0.7)), [-450, -304, -158, 158, 304, 450].map((x) => bookcase(x, 5)),
+      line("deep", 4, "M150 14l36-240M182 14l36-240", times(8, (i) => `M${153 + i * 4.2} ${-8 - i * 28}h32`)), desk(0, 150), stack(-52, -65, 3), pendant(0, -300),
+    ],
+    stadium: () => [
+      sky(20, -260, 20), fill("mid", "M-520 0v-190q520 90 1040 0V0z"), line("near", 9, "M-520-190q520 90 1040 0"),
+      motley(times(5, (row) => across(17, (x, i) => disc(x + (row % 2) * 8, -56 - row * (17 + (x * x) / 34000) + 3 * noise(i + row), 4.5))).flat()),
+      mirrored(() => [fill("beam", "M180-250L-110-40H200l30-210z"), line("near", 5, "M205-156v-84"), fill("near", box(176, -234, 58, 36)), fill("sun", grid(3, 2, (c, r) => disc(188 + c * 17, -244 - r * 16, 6)))]),
+      fill("near", below(-42)), fill("ground", below(-26)), fill("green", times(5, (i) => box(-520, i * i * 12 + i * 30, 1040, 12 + i * 9))),
+      line("pale", 1, times(13, (i) => `M${i * 13 - 78}-82v68`), times(5, (i) => `M-88 ${i * 13 - 72}h176`)), line("pale", 5, "M-90-12v-72h180v72"),
+      line("pale", 2.5, "M-520-12H520M-190-12l-50 74h480l-50-74M-70 62q70 40 140 0"), fill("pale", disc(130, 18, 13)), fill("deep", disc(130, 18, 4), times(5, (i) => disc(130 + spoke(i / 5, 10)[0], 18 + spoke(i / 5, 10)[1], 2.6))),
+    ],
+    office: () => [
+      room(), cabinet(-236, 4), cabinet(-170, 3), cabinet(172, 4), cabinet(238, 4), cabinet(-302, 4), stack(-166, -126, 3), stack(178, -168, 2),
+      line("near", 5, "M-80-150h216"), motley(times(11, (i) => box(i * 18 - 70, -153, 16, 48))), fill("pale", times(11, (i) => [disc(i * 18 - 62, -163, 3), box(i * 18 - 66, -176, 8, 17)])),
+      fill("glow", disc(-140, -228, 26)), line("deep", 3, disc(-140, -228, 26), "M-140-244v16l11 7"),
+      desk(32, 240), lamp(-50, 0.75), stack(84, -65, 5), plant(340), plant(-345), pendant(190, -256),
+    ],
+    fairground: () => [
+      sky(190, -225, 24), fill("far", hills(50, 80, 40, 70, 40)),
+      at(-112, -146, 1, line("near", 2, disc(0, 0, 76), times(12, (i) => `M0 0L${spoke(i / 12, 108)}`)), line("near", 4, disc(0, 0, 108)), line("deep", 6, "M-52 146L0 0l52 146"),
+        motley(times(12, (i) => `M${spoke(i / 12, 108)}m-14 4h28a14 16 0 0 1-28 0z`)), fill("lit", disc(0, 0, 10))),
+      fill("ground", below(0)), [[135, 1], [335, 0.65], [-320, 0.65]].map(([x, size]) => at(x, 6, size,
+        fill("pale", box(-88, 0, 176, 72), "M-100-70Q-30-104 0-156Q30-104 100-70z"), line("deep", 2, "M0-156v-26"), fill("gold", "M0-184l26 8l-26 8z"),
+        fill("red", times(4, (i) => box(i * 50.3 - 88, 0, 25, 70)), "M-100-70Q-30-104 0-156Q-18-104-60-70zM-20-70L0-156L20-70zM60-70Q18-104 0-156Q30-104 100-70z"),
+        line("gold", 6, "M-100-70h200"), fill("lit", "M-26 0q20-24 26-58q6 34 26 58z"))),
+    ],
+    theatre: () => [
+      sun(60, -190, 22), fill("far", hills(60, 110, 60, 100, 70, 90)), tree(-70, -36, 1.1), fill("sand", below(-38)),
+      mirrored(() => fill("beam", "M170-420L-90-24q70 22 150 0z")), fill("ground", below(-4)), fill("sun", across(44, (x) => arch(x - 6, -4, 12, 7))),
+      mirrored(() => [fill("red", "M90-600V-290Q110-160 208-112Q184-70 180-20H520V-600z"),
+        line("near", 3, "M130-290Q146-180 218-116M180-290Q190-190 228-120M222-100q-14 40-14 78M250-290V-22M300-290V-22M360-290V-22M430-290V-22"), line("gold", 7, "M206-110l38-8")]),
+      fill("red", box(-520, -280, 1040, 500), across(104, (x) => disc(x, -282, 54, 26))), line("near", 2, across(104, (x) => `M${x - 52}-278V-700`)),
+      line("gold", 4, across(104, (x) => `M${x - 52}-276a54 26 0 0 0 104 0`)),
+      times(5, (row) => fill(row % 2 ? "deep" : "red", across(52, (x) => arch(x + (row % 2) * 26 - 23, 62 + row * 46, 46, 50)))),
+    ],
+    road: () => [
+      sky(10, -205), fill("far", hills(80, 130, 70, 110, 140, 80)), tree(-14, 2, 0.9), tree(-268, 2, 1.2), tree(-350, 2), tree(350, 2, 1.1),
+      shop(-148, "gold", awning("green"), fill("deep", box(-81, -146, 162, 8)), bike(0, -96, 1), bike(-22, -18, 0.8)),
+      fill("blue", `M50 0v-128${"l60-34v34".repeat(4)}V0z`), fill("glow", panes(66, -98, 10, 1)), fill("near", box(70, 0, 84, 80), box(176, 0, 84, 80)),
+      line("mid", 2, times(6, (i) => `M72 ${-10 - i * 12}h80`)), fill("gold", box(184, 0, 28, 26), box(215, 0, 28, 26), box(198, -28, 28, 24)),
+      street(), van(30, 44, 1.05, "red"),
+    ],
+  };
+
+  /* Return the backdrop of this name, or null if there is none. It fills its parent, which must be positioned. */
+  dsBoard.scenery = (name) => {
+    if (!Object.hasOwn(PLACES, name)) return null;
+    return el("span.scenery", { "aria-hidden": true, "data-scenery": name }, svg("svg", { viewBox: "-500 -500 1000 1000" }, PLACES[name]()));
+  };
+})();
