@@ -4,11 +4,14 @@
 "use strict";
 book.levels = {};
 {
-  const [SOLVED, TRIED] = ["solved ", "tried "];
+  const [SOLVED, TRIED, STARRED] = ["solved ", "tried ", "starred "];
+  const STARS = 3; // for each puzzle
   const folder = new URL("../boards/", document.currentScript.src);
   const places = [...document.querySelectorAll(".board-place")];
   const screens = new Map(); // on a phone, each place has one
   const namesOf = (place) => place.dataset.boards.split(" ");
+
+  const starredIn = (place) => [book.store.get(STARRED + namesOf(place)[0]) ?? []].flat();
 
   const load = (name) =>
     book.levels[name] ??
@@ -47,6 +50,7 @@ book.levels = {};
     const chapter = place.closest("section").querySelector(".why a[href*='chapters/']");
     return {
       isSolved: Boolean(place.closest(".solved")),
+      starred: starredIn(place),
       onward: others[0] && { label: "Next puzzle", go },
       aside: chapter && { label: "Read the chapter", go: () => chapter.click() },
     };
@@ -126,11 +130,17 @@ book.levels = {};
     const solved = sections.filter((section) => anchors(section).some((id) => book.store.get(SOLVED + id)));
     for (const section of solved) {
       section.classList.add("solved");
-      document.querySelector(`.page-toc a[href="#${section.id}"]`)?.classList.add("is-solved");
       section.append(...section.querySelectorAll(":scope > .why")); // above the board, it would push the buttons off the screen
     }
+    let total = 0;
+    for (const section of sections) {
+      const stars = Math.min(STARS, Number(solved.includes(section)) + starredIn(section.querySelector(".board-place")).length);
+      const marked = [section.querySelector("h2, h3"), document.querySelector(`.page-toc a[href="#${section.id}"]`)];
+      for (const element of marked) element?.setAttribute("data-stars", "★".repeat(stars).padEnd(STARS, "☆"));
+      total += stars;
+    }
     const [count] = document.getElementsByClassName("solved-count");
-    if (count) count.textContent = `You have solved ${solved.length} of ${sections.length}.`;
+    if (count) count.textContent = `You have solved ${solved.length} of ${sections.length}. ★ ${total} / ${STARS * sections.length}`;
   };
   document.addEventListener("boardwon", (event) => {
     const [target, { detail }] = [event.target.closest(".board-place"), event];
@@ -144,6 +154,11 @@ book.levels = {};
   document.addEventListener("boardticked", ({ target, detail }) => {
     const place = target.closest(".board-place");
     if (place) book.store.set(TRIED + place.dataset.shown, detail);
+  });
+  document.addEventListener("boardstarred", ({ target, detail }) => {
+    const place = target.closest(".puzzle .board-place");
+    if (place) book.store.set(STARRED + place.dataset.shown, detail);
+    mark();
   });
   mark();
 }

@@ -2,7 +2,7 @@
  * A poster tells a puzzle's story in the page, and opens that dialog. */
 "use strict";
 {
-  const { el, icon, isIcon, button, text, Cast } = dsBoard;
+  const { el, button, text, Cast } = dsBoard;
 
   book.Screen = class {
     static get isWanted() {
@@ -39,8 +39,7 @@
     advertise(level, start) {
       const { nodes } = level.opening;
       const cast = new Cast(nodes);
-      const actor = ({ id, name, symbol }) =>
-        el(".actor", { "data-hue": cast.hue(id) }, el("span.badge", {}, icon(isIcon(symbol) ? symbol : "server")), el("span.name", {}, name));
+      const actor = (node) => el(".actor", { "data-hue": cast.hue(node.id) }, dsBoard.badge(node), el("span.name", {}, node.name));
       let game;
       const play = () => {
         this.open();
@@ -54,7 +53,9 @@
         if (game.view.root.isConnected) game.showNormalRun().play();
       };
       const actions = [button("enter", play, { look: "primary", symbol: "play" }, text("enter")), level.normalRun.length > 0 && button("preview", watch, {}, text("normalRun"))];
-      const poster = el(".poster", {}, el(".actors", {}, nodes.map(actor)), dsBoard.storyOf(level), el(".goal", {}, dsBoard.goalOf(level)), el(".actions", {}, actions));
+      const actors = el(".actors", {}, dsBoard.scenery(level.scenery), nodes.map(actor));
+      const engineer = level.boast && el(".opponent", {}, dsBoard.drawEngineer({ mood: "smug", words: level.boast }));
+      const poster = el(".poster", {}, actors, dsBoard.storyOf(level), engineer, el(".goal", {}, dsBoard.goalOf(level)), el(".actions", {}, actions));
       this.place.prepend(el(".board", {}, poster));
       return play;
     }

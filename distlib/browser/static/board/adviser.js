@@ -43,13 +43,13 @@ dsBoard.Adviser = class {
     return best;
   }
 
-  /* Return a precomputed game's shortest win, and how many steps it takes to break the protocol and to do its harm. */
+  /* Return the steps of a precomputed game's shortest win. */
   async shortestWin() {
     const { source } = this.run;
     const { distance } = await source.advice("");
     let steps = "";
     for (let taken = 0; taken < distance; taken++) steps += (await source.advice(steps)).step;
-    return { steps, toFlaw: distance, toHarm: dsBoard.stepsToHarm(distance, (await source.scene(steps)).won) };
+    return steps;
   }
 
   /* Return the advice once the protocol is broken, and only the harm remains to be done. */

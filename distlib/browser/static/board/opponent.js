@@ -1,0 +1,61 @@
+/* The engineer who designed the protocol, and who comments on the player's attempts to break it.
+ *
+ * In a first round, nothing that the engineer says or does may depend on whether the protocol can be broken. */
+"use strict";
+(() => {
+  const { el, text } = dsBoard;
+  const MOVES_TO_READ = 3; // after this many, a complaint gives way to the boast again
+  const CLOSE_CALL_STEPS = 2;
+
+  /* The mood and the sentences, taken in turn, with which the engineer reacts to each of the player's tricks. */
+  const COMPLAINTS = {
+    medal: ["suspicious", "onMedal", "onAnotherMedal"],
+    lose: ["suspicious", "onLoss", "onAnotherLoss", "onYetAnotherLoss"],
+    crash: ["worried", "onCrash", "onAnotherCrash"],
+    duplicate: ["suspicious", "onDuplicate", "onAnotherDuplicate"],
+    overtake: ["suspicious", "onOvertaking", "onMoreOvertaking"],
+  };
+
+  const remark = (mood, key) => ({ mood, words: text(key) });
+
+  /* Return the trick that the player used to get from one frame to the next, or undefined. */
+  const trickOf = (before, frame, experiments) => {
+    const { kind, envelope, done } = frame.event;
+    if (experiments.completedBy(frame) !== undefined) return "medal";
+    if (kind === "crash" || done !== undefined) return "crash";
+    if (kind === "lose" || (kind === "duplicate" && !envelope.offer)) return kind;
+    const oldest = envelope && before.flying.find(({ from, to }) => from === envelope.from && to === envelope.to);
+    return kind === "deliver" && oldest && oldest.id !== envelope.id ? "overtake" : undefined;
+  };
+
+  const complaint = ({ run: { frames }, experiments }) => {
+    const tricks = frames.slice(1).map((frame, place) => trickOf(frames[place], frame, experiments));
+    const latest = tricks.slice(-MOVES_TO_READ).findLast(Boolean);
+    if (!latest) return undefined;
+    const [mood, ...keys] = COMPLAINTS[latest];
+    const count = latest === "medal" ? experiments.done.size : tricks.filter((trick) => trick === latest).length;
+    return remark(mood, latest === "medal" && experiments.areFinished ? "onAllMedals" : keys[(count - 1) % keys.length]);
+  };
+
+  /* Return the engineer's mood and words at the current point of a game. */
+  dsBoard.engineerIn = (game) => {
+    const { run, level, won, proof } = game;
+    const { scene } = run.now;
+    if (game.hasEnded) return { mood: won ? "sheepish" : "happy", words: level.lastWord };
+    if (proof) return remark("smug", "onVerdict");
+    if (won || scene.flaw) return remark("shocked", "onFlaw");
+    if (run.flawedFrame) return remark("sheepish", "onEscape");
+    if (game.message && game.isRefuted) return remark("sheepish", "onWrongVerdict");
+    if (run.job) return remark("worried", "onToDoList");
+    const { isKnownBreakable } = game;
+    if (isKnownBreakable ? scene.distance === null : game.isPlayedOut) return remark("happy", "onDeadEnd");
+    if (isKnownBreakable && run.length && scene.distance <= CLOSE_CALL_STEPS) return remark("worried", scene.distance === 1 ? "onLastStep" : "onCloseCall");
+    return complaint(game) ?? { mood: "smug", words: level.boast };
+  };
+
+  /* Return the engineer's face and speech bubble. */
+  dsBoard.drawEngineer = ({ mood, words }) => [
+    el("span.portrait", {}, dsBoard.face("Engineer", mood)),
+    el("span.speech", {}, el("span.job-title", {}, text("opponent")), " ", el("span", {}, words)),
+  ];
+})();

@@ -26,7 +26,7 @@
   /* Return what has happened before a second-round game begins, or null. */
   dsBoard.soFar = ({ isChange, prompt }) => (isChange && prompt ? el(".said", {}, el("b", {}, text("soFar")), " ", prompt) : null);
 
-  const secondRound = ({ workshop }, look) => workshop && button("round 2", () => workshop.show(), { look, symbol: "next" }, workshop.invitation);
+  const secondRound = ({ workshop }, look) => workshop && button("round 2", () => workshop.enter(), { look, symbol: "next" }, workshop.invitation);
 
   const cardButtons = (game, { id, name, timers }) => {
     const { run } = game;
@@ -118,10 +118,12 @@
     const hasClaims = level.claims.length > 0;
     const isStuck = !game.wasNudged && (game.movesMade >= MOVES_BEFORE_HELP || (game.advice?.verdict === "safe" && !options.isPuzzle));
     const price = level.hint && !game.wasNudged ? "freeHint" : "costlyHint";
-    const hintWord = options.isPuzzle && !game.wasGuided ? price : "hint";
+    const hintWord = game.stars !== undefined && !game.wasGuided ? price : "hint";
     // While it is too early for a verdict, the button looks disabled, but a press still explains why.
     const isSettled = isOver || Boolean(run.flawedFrame);
-    const declare = offer(game, "declare", () => isSettled || game.declare(), { symbol: game.needsAttempt ? "lock" : "shield", isOff: isSettled || game.needsAttempt }, text("nobodyCan"));
+    const count = isSettled ? 0 : game.movesBeforeVerdict;
+    const declare = offer(game, "declare", () => isSettled || game.declare(), { symbol: count ? "lock" : "shield", isOff: isSettled || count > 0 }, text("nobodyCan"));
+    if (count) declare.dataset.countdown = text(count === 1 ? "moveToUnlock" : "movesToUnlock", { count });
     const mayResend = run.resendable(game.advice?.resent).length > 0;
     return [
       back,
@@ -132,47 +134,45 @@
     ];
   };
 
-  /* Return whether the third star is still to be earned, by the shortest win or by all the experiments. */
-  const lacksBonus = ({ isShortest, experiments }) => !experiments.areFinished && !isShortest;
-
-  /* Return three stars, minus two for the gold ring, one for a wrong guess and one without the bonus, but at least one. */
-  const stars = (game) => {
-    const count = Math.max(1, 3 - 2 * game.wasGuided - game.hasGuessedWrongly - lacksBonus(game));
+  dsBoard.drawStars = (count) => {
     const star = (place) => el(place < count ? "span.star.earned" : "span.star", {}, icon("star"));
     return el("span.stars", { role: "img", "aria-label": text("stars", { count }) }, [0, 1, 2].map(star));
   };
 
-  /* Return the verdict on the stage, a character's reaction to it, and the invitation to the second round. */
+  /* Return the verdict on the stage, a character's reaction to it, and the invitation to the next round. */
   const stamp = (game) => {
-    const { won, level } = game;
+    const { won, level, options } = game;
     const headline = won ? won.harm || text("broken") : level.triumph || text("held");
-    return [el(won ? ".verdict" : ".verdict.held", {}, headline), dsBoard.reactionTo(headline, level), secondRound(game, "invitation")];
+    const onward = options.workshop && button("onward", options.onward.go, { look: "invitation", symbol: "next" }, options.onward.label);
+    return [el(won ? ".verdict" : ".verdict.held", {}, headline), dsBoard.reactionTo(headline, level), onward || secondRound(game, "invitation")];
   };
 
-  const ending = (game) => {
-    const { won, proof, level, options, run, shortest } = game;
+  /* Return the sentences that say how long a win was, or how thorough a proof was. */
+  const facts = ({ won, proof, level, options, run }) => {
+    if (proof) {
+      const assumes = run.keepsMessages && level.claims.some(({ isGoal }) => isGoal) && text("assumesDelivery");
+      return [text("checked", { count: proof.states.toLocaleString("en") }), assumes];
+    }
     const failure = (id) => {
       const { name, isGoal } = level.claims.find((claim) => claim.id === id);
       return text(isGoal ? "stuck" : "violated", { name });
     };
-    const count = run.stepsToFlaw;
-    const assumes = proof && run.keepsMessages && level.claims.some(({ isGoal }) => isGoal) && text("assumesDelivery");
-    const isTold = level.goal && won?.harm; // the story has its own goal, and never mentions the claims
-    const facts = won
-      ? [text(count === 1 ? "wonInOne" : "wonIn", { count }), ...(isTold ? [] : won.claims.map(failure))]
-      : [text("checked", { count: proof.states.toLocaleString("en") }), assumes];
-    const remark = game.message ?? (options.isPuzzle && game.wasGuided && !options.run && !options.par && text("usedHint"));
-    const isScored = options.isPuzzle && !options.run && (proof || shortest);
-    const mayEarnStar = isScored && !game.wasGuided && lacksBonus(game) && game.experiments.list.length > 0;
-    const shorter = mayEarnStar ? "starEitherWay" : "shorter";
-    const length = () => (game.isShortest ? count === shortest.toFlaw && text("shortest") : text(shorter, { count: shortest.toFlaw }));
-    const record = isScored && (won ? length() : mayEarnStar && text("anotherStar"));
+    const [count, least] = [run.stepsToFlaw, options.isPuzzle && level.search?.distance];
+    const isTold = level.goal && won.harm; // the story has its own goal, and never mentions the claims
+    return [text(count === 1 ? "wonInOne" : "wonIn", { count }), ...(isTold ? [] : won.claims.map(failure)), least && text(count > least ? "shorter" : "shortest", { count: least })];
+  };
+
+  const ending = (game) => {
+    const { won, level, options, stars } = game;
+    const isScored = stars !== undefined && !game.isBorrowed;
+    const progress = game.wasGuided && !game.isSolved ? "usedHint" : ["twoStarsLeft", "twoStarsLeft", "oneStarLeft", "noStarsLeft"][stars];
+    const remark = game.message ?? (isScored && text(progress));
     return [
-      el(".headline", {}, text(!won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && stars(game)),
+      el(".headline", {}, text(!won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && dsBoard.drawStars(stars)),
       level.why && el(".said", {}, level.why),
-      el(".facts", {}, [...facts, !mayEarnStar && record, isScored && game.hasGuessedWrongly && text("guessedWrongly")].filter(Boolean).join(" ")),
-      (remark || mayEarnStar) && el(".remark", {}, remark || record),
-      !game.workshop && dsBoard.exits(options), // otherwise the second round has them
+      el(".facts", {}, facts(game).filter(Boolean).join(" ")),
+      remark && el(".remark", {}, remark),
+      !game.workshop && !options.workshop && dsBoard.exits(options), // otherwise the stage has an invitation
     ];
   };
 
@@ -186,8 +186,7 @@
   const guidance = (game) => {
     const { advice, isGuided, run } = game;
     if (advice?.verdict === "safe" && (isGuided || !run.job)) {
-      const isKnownBreakable = game.options.showsDeadEnds || game.options.par || game.hasGuessedWrongly || Boolean(game.shortest);
-      if (!isGuided && !isKnownBreakable) return game.isPlayedOut && !game.message && el(".remark", {}, say("playedOut"));
+      if (!isGuided && !game.isKnownBreakable) return game.isPlayedOut && !game.message && el(".remark", {}, say("playedOut"));
       if (advice.isHopeless) return el(".remark", {}, text("noWay"));
       const rewind = offer(game, "rewind", () => game.rewind(), { look: "primary", symbol: "undo" }, text("rewind"));
       return el(".actions", {}, el(".remark", {}, el("b", {}, text("deadEnd")), " ", text("deadEndWhy")), rewind);
@@ -209,8 +208,8 @@
   /* Return the step counter, which stops at the flaw because a win is measured up to there. */
   const counter = (run) => {
     if (run.flawedFrame === run.now) return el("span.step.flawed", {}, text("flawFound", { count: run.length }));
-    const isStep = !run.flawedFrame && run.now.run !== run.frames.at(-2).run; // resending a message, for example, is free
-    return el("span.step", {}, text(isStep ? "stepTaken" : "freeMove", { count: run.length }));
+    const isStep = !run.flawedFrame && run.now.run !== run.frames.at(-2).run; // resending a message, for example, isn't one
+    return isStep && el("span.step", {}, text("stepTaken", { count: run.length }));
   };
 
   const commentary = (game) => {
@@ -266,6 +265,7 @@
       note: hasEnded ? ending(game) : commentary(game),
       todo: run.job && todo(game),
       tools: tools(game, isOver),
+      opponent: game.level.boast && dsBoard.drawEngineer(dsBoard.engineerIn(game)),
       experiments: game.options.par ? race(game) : experiments.draw(run.now, () => game.draw()),
       badge: !hasEnded && !run.job && experiments.badge(run.now),
     });

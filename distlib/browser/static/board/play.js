@@ -27,10 +27,10 @@
       this.message = null; // shown in place of the narration, until the next move
       this.advice = null;
       this.proof = null; // the search's result, once the player has rightly said that nobody can break it
-      this.shortest = null; // the lengths of the shortest win, which is looked up after a puzzle's first win
+      this.isSolved = Boolean(options.isSolved); // whether the player has ever finished without the gold ring
       this.isGuided = this.wasGuided = this.wasNudged = this.awaitsApplause = this.hasGuessedWrongly = this.hasFailed = false;
       this.isBorrowed = false; // whether the run on the board is somebody else's
-      this.isDecided = Boolean(options.isSolved); // whether the player knows if the protocol can be broken
+      this.isDecided = this.isSolved; // whether the player knows if the protocol can be broken
       this.movesMade = 0; // including those that have been undone
       this.workshop = options.load && level.changes?.length > 0 ? new dsBoard.Workshop(this) : null;
     }
@@ -49,9 +49,21 @@
       return Boolean(this.won || this.proof) && !this.isInAftermath && !this.run.now.finale;
     }
 
-    /* Whether a puzzle still needs an attempt before it accepts a verdict. */
-    get needsAttempt() {
-      return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT && !this.experiments.done.size && !this.hasFailed;
+    /* The number of moves that a puzzle still wants to see before it accepts a verdict. */
+    get movesBeforeVerdict() {
+      const hasTried = !this.options.isPuzzle || this.experiments.done.size > 0 || this.hasFailed;
+      return hasTried ? 0 : Math.max(0, MOVES_BEFORE_VERDICT - this.movesMade);
+    }
+
+    /* Whether the player knows that the protocol can be broken. */
+    get isKnownBreakable() {
+      const { options, level } = this;
+      return Boolean(options.showsDeadEnds || options.par || this.hasGuessedWrongly || (this.isDecided && level.search?.distance));
+    }
+
+    /* The number of stars that the whole puzzle has earned, or undefined if it awards none. */
+    get stars() {
+      return (this.workshop ?? this.options.workshop)?.stars;
     }
 
     /* Whether this run can't be won, and has neither an experiment to offer nor any suspense left. */
@@ -81,6 +93,7 @@
       this.waiting++;
       this.queue = this.queue.then(async () => {
         this.message = null;
+        this.isRefuted = false; // whether this action was a wrong verdict
         try {
           await action();
         } catch (error) {
@@ -98,23 +111,14 @@
       return this.queue;
     }
 
-    /* Mark the end of a game that the player has just finished, and find out whether a shorter win exists. */
-    async applaud() {
+    /* Mark the end of a game that the player has just finished. */
+    applaud() {
       if (this.view.isInSight) this.view.bringIntoView();
       this.view.celebrate();
       for (const [place, star] of this.view.note.querySelectorAll(".db-earned").entries()) {
         const pop = { scale: [1, 1.8, 1], rotate: ["0deg", "20deg", "0deg"] };
         if (!isStill()) star.animate(pop, { duration: 450, delay: 400 * (place + 1) }).onfinish = () => place === 2 && this.view.celebrate();
       }
-      if (!this.options.isPuzzle || !this.won || this.shortest) return;
-      this.shortest = await this.adviser.shortestWin();
-      this.draw();
-    }
-
-    /* Whether the run has broken the protocol, or done its harm, as soon as the model checker's shortest win does. */
-    get isShortest() {
-      const { run, won, shortest } = this;
-      return Boolean(won && shortest) && (run.stepsToFlaw === shortest.toFlaw || dsBoard.stepsToHarm(run.length, won) <= shortest.toHarm);
     }
 
     /* Whether to point out a dead end unasked. A puzzle waits until the player has had a fair try, and does so whether
@@ -258,6 +262,7 @@
 
     report() {
       this.awaitsApplause = this.isDecided = true;
+      this.isSolved ||= !this.wasGuided;
       const detail = { isSolved: !this.wasGuided, run: this.steps };
       this.place.dispatchEvent(new CustomEvent("boardwon", { bubbles: true, detail }));
     }
@@ -357,7 +362,7 @@
 
     /* Give the level's own hint first. After that, turn the countdown and the gold ring on or off. */
     hint() {
-      if (this.level.hint && !this.wasNudged) this.message = [this.level.hint, " ", say(this.options.isPuzzle ? "pressAgainAndPay" : "pressAgain")];
+      if (this.level.hint && !this.wasNudged) this.message = [this.level.hint, " ", say(this.stars === undefined ? "pressAgain" : "pressAgainAndPay")];
       else this.isGuided = !this.isGuided;
       this.wasNudged = true;
       this.wasGuided ||= this.isGuided;
@@ -366,7 +371,7 @@
     /* Judge the claim that nobody can break the protocol. The player's moves stay on the board either way. */
     async declare() {
       const { isPuzzle } = this.options;
-      if (this.needsAttempt) {
+      if (this.movesBeforeVerdict) {
         this.message = dsBoard.el("b.remark", {}, text("tryFirst"));
         return undefined;
       }
@@ -374,9 +379,8 @@
       const [advice] = await Promise.all([this.adviser.search(""), search && this.view.showSearch(search)]);
       this.message = null;
       if (advice.verdict === "breakable") {
-        const cost = isPuzzle && !this.hasGuessedWrongly && [text("lostStar"), " "];
-        this.message = [dsBoard.el("b.alarm", {}, text("wrong")), " ", cost, text("keepGoing")];
-        this.hasGuessedWrongly = true;
+        this.message = [dsBoard.el("b.alarm", {}, text("wrong")), " ", text("keepGoing")];
+        this.hasGuessedWrongly = this.isRefuted = true;
       }
       if (advice.verdict === "unknown") this.message = say("unknown", { count: advice.states.toLocaleString("en") });
       if (advice.verdict !== "safe") return undefined;
@@ -487,8 +491,7 @@
 
     /* Replay the model checker's shortest win. */
     async demonstrate() {
-      const { steps } = await this.adviser.shortestWin();
-      await this.restore(`.${steps}`);
+      await this.restore(`.${await this.adviser.shortestWin()}`);
     }
 
     /* Restore a run from a link. Steps after a dot haven't been taken yet, so they are offered as a replay. */
@@ -511,7 +514,7 @@
    * run            the steps to start with
    * opensNormally  whether to play the normal run first
    * showsDeadEnds  whether to point out a dead end without being asked
-   * isPuzzle       whether the game is scored, and a verdict needs an attempt first
+   * isPuzzle       whether a verdict needs an attempt first, and a win is compared with the shortest
    * ticks          the numbers of the experiments that have been done before
    * link           takes a run, and returns a promise of an address that shares it
    * onward         a button {label, go} to offer after a win
@@ -520,11 +523,14 @@
    * round          the number of this round, if it isn't the first
    * sequel         a button that replaces `onward` in the second round, once the change that holds has been found
    * isSolved       whether the second round is open from the start
+   * starred        the numbers of the changes that have earned a star before; without it, there are no stars
+   * workshop       the Workshop that has opened this game, if it is a later round
    * par            the length of the shortest win, if the player is to be told that there is one
    * back           a button that leaves such a game at any time
    *
    * Once its consequences have been shown, a win dispatches the event "boardwon", whose detail says whether
-   * it `isSolved` without hints. An experiment dispatches "boardticked", with the new `ticks`. */
+   * it `isSolved` without hints. An experiment dispatches "boardticked", with the new `ticks`, and a star in a later
+   * round dispatches "boardstarred", with the new `starred`. */
   dsBoard.play = (place, level, options = {}) => {
     const game = new Game(place, level, options);
     game.draw();

@@ -112,6 +112,7 @@
         goal: [el("b.role", {}, text("role")), " ", text("rematchGoal")],
         stamp: isOver && [el(".verdict.held", {}, level.triumph), dsBoard.reactionTo(level.triumph, level)],
         note: isOver ? ending() : [told ?? dsBoard.soFar(level), this.prompt()],
+        opponent: level.boast && dsBoard.drawEngineer(isOver ? { mood: "happy", words: level.lastWord } : { mood: "smug", words: level.boast }),
         todo: job && this.todo(),
         tools: [
           button("back", options.back.go, { symbol: "previous" }, options.back.label),

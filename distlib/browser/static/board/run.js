@@ -39,9 +39,6 @@
   /* Return a stake that doesn't report harm yet, because an envelope in flight may still undo it. */
   dsBoard.inSuspense = (stake) => (stake?.tone === "bad" ? { ...stake, tone: "wait", note: dsBoard.text("atRisk") } : stake);
 
-  /* Return how many steps a win takes to do its harm, given the number that it has taken so far. */
-  dsBoard.stepsToHarm = (taken, { aftermath }) => taken + aftermath.filter(({ event }) => event.kind !== "lose").length;
-
   dsBoard.Run = class {
     constructor(level, source) {
       this.source = source;

@@ -35,9 +35,8 @@
   dsBoard.statesIn = ({ layers }) => layers.reduce((sum, count) => sum + count, 0);
 
   /* Draw a level's `search` in `element`, a column at a time if `isLively`, and return a promise that is fulfilled when
-   * it is complete. A `cover` is an element that goes over the picture instead of the verdict. If the protocol
-   * `isOriginal`, the verdict says so, because the player is about to change it. */
-  dsBoard.drawSearch = async (element, { layers, distance }, { isLively = false, cover, isOriginal = false } = {}) => {
+   * it is complete. */
+  dsBoard.drawSearch = async (element, { layers, distance }, { isLively = false } = {}) => {
     const picture = svg("svg.tree", { "aria-hidden": true });
     const count = el("b");
     const frame = el(".search", {}, el(".caption", {}, text("checker"), count), picture, el(".legend", {}, text("searchLegend")));
@@ -54,7 +53,6 @@
     }
     frame.dataset.tone = distance === null ? "good" : "bad";
     if (distance !== null) picture.append(attack(columns[Math.min(distance, columns.length - 1)]));
-    const [holds, breaks] = isOriginal ? ["originalHolds", "originalBreaks"] : ["noAttack", "attackFound"];
-    frame.append(cover ?? (distance === null ? el(".verdict.held", {}, text(holds)) : el(".verdict", {}, text(breaks))));
+    frame.append(distance === null ? el(".verdict.held", {}, text("noAttack")) : el(".verdict", {}, text("attackFound")));
   };
 })();

@@ -1,8 +1,10 @@
-/* A puzzle's second round. The player chooses one of three changes to the protocol, and the model checker judges it.
- * A change that can be broken becomes a game of its own, and one that holds gets a rematch. */
+/* A puzzle's later rounds. The player chooses one of three changes to the protocol, and the model checker judges it.
+ * A change that can be broken becomes a game of its own, which is worth a star, and one that holds gets a rematch.
+ * If one of the changes is a hotfix, the player has to break that before choosing. */
 "use strict";
 (() => {
   const { el, icon, button, say, text, fill, drawSearch, statesIn, isStill } = dsBoard;
+  const BANNER_MILLISECONDS = 2200;
 
   /* The sentences that depend on whether the player is patching a broken protocol or sabotaging a correct one. */
   const PATCHING = {
@@ -16,7 +18,10 @@
     back: "patches",
     another: "anotherPatch",
     others: "breakOthers",
-    finished: "patchesDone",
+    last: "seeLastPatch",
+    before: "beforePatching",
+    during: "whilePatching",
+    after: "afterPatching",
   };
   const SABOTAGING = {
     title: "sabotageIt",
@@ -29,7 +34,10 @@
     back: "rules",
     another: "anotherRule",
     others: "anotherRule",
-    finished: "rulesDone",
+    last: "seeLastRule",
+    before: "beforeSabotage",
+    during: "whileSabotaging",
+    after: "afterSabotage",
   };
 
   dsBoard.Workshop = class {
@@ -37,9 +45,14 @@
     constructor(game) {
       this.game = game;
       this.words = game.level.search.distance === null ? SABOTAGING : PATCHING;
-      this.changes = game.level.changes.map((change) => ({ ...change, level: null, isPlayed: false, isBroken: false }));
+      this.changes = game.level.changes.map((change, place) => {
+        const hasStar = Boolean(game.options.starred?.includes(place));
+        return { ...change, level: null, isPlayed: hasStar, isBroken: hasStar, hasStar };
+      });
+      this.hotfix = this.changes.find(({ isHotfix }) => isHotfix);
       this.chosen = null;
-      this.number = (game.options.round ?? 1) + 1;
+      this.firstRound = game.options.round ?? 1;
+      this.number = this.firstRound + (this.hotfix ? 2 : 1);
       this.host = el("");
       for (const part of ["brief", "changes", "bench", "note", "tools"]) this[`${part}Part`] = el(`.${part}`);
       this.notePart.role = "status";
@@ -47,7 +60,17 @@
     }
 
     get invitation() {
-      return text(this.words.title, this);
+      return text(this.isHotfixDue ? "breakHotfix" : this.words.title, this);
+    }
+
+    get isHotfixDue() {
+      return Boolean(this.hotfix) && !this.hotfix.isPlayed;
+    }
+
+    /* A star for the first round, and one for each change that the player has broken unaided. */
+    get stars() {
+      const { options, isSolved } = this.game;
+      return options.starred && Number(isSolved) + this.changes.filter(({ hasStar }) => hasStar).length;
     }
 
     get open() {
@@ -60,22 +83,47 @@
       return (this.changes.some(({ level }) => level?.rematch) && sequel) || onward;
     }
 
+    /* Load a change's level, and return whether that worked. */
+    async load(change) {
+      change.loaded ??= await this.game.options.load(this.changes.indexOf(change) + 1).catch(() => undefined);
+      return Boolean(change.loaded);
+    }
+
+    /* Go on from the first round, to the hotfix if there is one to break, and otherwise to the choice. */
+    async enter() {
+      if (!this.isHotfixDue || !(await this.load(this.hotfix))) return this.show();
+      this.game.view.root.parentNode.replaceWith(this.host);
+      this.chosen = Object.assign(this.hotfix, { level: this.hotfix.loaded });
+      return this.announceHotfix(this.begin({ isOwnRound: true }).view.stage);
+    }
+
+    announceHotfix(stage) {
+      if (isStill()) return;
+      const banner = el(".banner", { "aria-hidden": true }, text("deployed"), el("b", {}, this.hotfix.title));
+      stage.firstChild.after(banner);
+      banner.animate({ opacity: [0, 1, 1, 0], scale: ["1 0", "1", "1", "1 0"], offset: [0, 0.1, 0.88, 1] }, BANNER_MILLISECONDS).onfinish = () => banner.remove();
+    }
+
     /* Show the three changes in place of the first round, or of a change's own board. */
     show() {
       this.game.view.root.parentNode.replaceWith(this.host);
-      this.host.replaceChildren(el(".board", { role: "group", "aria-label": this.invitation }, this.root));
+      this.host.replaceChildren(el(".board", { role: "group", "aria-label": text(this.words.title, this) }, this.root));
       this.chosen = null;
       this.draw();
-      if (this.open.length) drawSearch(this.benchPart, this.game.level.search, { isOriginal: true });
-      else this.applaud();
+      this.drawInterval();
       this.bringIntoView();
       this.focus(this.open.length ? `[data-do="change ${this.changes.indexOf(this.open[0])}"]` : "[data-do=onward]");
     }
 
-    applaud() {
-      const cover = el(".cover", {}, el(".verdict.held", {}, text("roundComplete", this)), el("span", {}, text(this.words.finished)));
-      drawSearch(this.benchPart, this.changes.find(({ level }) => level.rematch).level.search, { cover });
-      dsBoard.confetti(this.benchPart.firstChild);
+    /* Until a change is chosen, show the engineer where the model checker will be. */
+    drawInterval() {
+      const { words, stars, open } = this;
+      const hasStarted = this.changes.some(({ isPlayed, isHotfix }) => isPlayed && !isHotfix);
+      const key = !open.length ? words.after : hasStarted ? words.during : this.hotfix?.isPlayed ? "afterHotfix" : words.before;
+      const engineer = dsBoard.drawEngineer({ mood: !open.length ? "sheepish" : hasStarted ? "suspicious" : "smug", words: text(key) });
+      const verdict = !open.length && [el(".verdict.held", {}, text("roundComplete", this)), stars !== undefined && dsBoard.drawStars(stars)];
+      this.benchPart.replaceChildren(el(".interval", {}, dsBoard.scenery(this.game.level.scenery), verdict, el(".opponent", {}, engineer)));
+      if (verdict) dsBoard.confetti(this.benchPart.firstChild);
     }
 
     leave() {
@@ -99,51 +147,80 @@
       this.message = !change.level && text("checking");
       this.draw();
       this.focus(`[data-do="change ${place}"]`);
-      try {
-        const level = await this.game.options.load(place + 1);
-        if (this.chosen !== change) return;
-        await drawSearch(this.benchPart, level.search, { isLively: !change.level });
-        change.isFirstChoice ??= this.changes.every((other) => !other.level);
-        change.level = level;
-      } catch {
-        this.message = text("cannotLoad");
-      }
+      const isLoaded = await this.load(change);
+      if (this.chosen !== change) return;
+      if (isLoaded) await this.judge(change);
+      else this.message = text("cannotLoad");
       if (this.chosen !== change) return;
       this.draw();
       this.bringIntoView();
-      this.focus("[data-do=begin]");
+      this.focus(".db-note .db-primary");
       if (change.level?.rematch && this.words === PATCHING) dsBoard.confetti(this.benchPart.firstChild);
     }
 
-    /* Open the chosen change on a board of its own. If it `isShown`, the model checker plays instead of the player. */
-    begin({ isShown = false } = {}) {
+    /* Show the model checker's search, after which the player knows whether the change holds. */
+    async judge(change) {
+      await drawSearch(this.benchPart, change.loaded.search, { isLively: !change.level });
+      change.isFirstChoice ??= this.changes.every((other) => other.isHotfix || !(other.level || other.isPlayed));
+      change.level = change.loaded;
+      change.isPlayed ||= Boolean(change.level.rematch);
+    }
+
+    /* Record that the player has broken a change, unaided if it `isSolved`. */
+    credit(change, { isSolved }) {
+      change.isPlayed = change.isBroken = true;
+      change.hasStar ||= isSolved;
+      const detail = this.changes.flatMap(({ hasStar }, place) => (hasStar ? [place] : []));
+      this.host.dispatchEvent(new CustomEvent("boardstarred", { bubbles: true, detail }));
+    }
+
+    /* Return the button that leads on from the chosen change's own board. */
+    afterwards(isOwnRound) {
+      const { chosen, words } = this;
+      const left = this.open.filter((other) => other !== chosen);
+      const go = () => this.show();
+      if (isOwnRound) return { label: text(words.title, this), go };
+      if (!left.length) return { label: text("finishRound", this), go };
+      if (chosen.level.rematch) return { label: text(words.others), go };
+      const isFound = this.changes.some(({ level }) => level?.rematch);
+      if (left.length > 1 || isFound) return { label: text(words.another), go };
+      return { label: text(words.last), go: () => this.showJudged(left[0]) };
+    }
+
+    showJudged(change) {
+      this.show();
+      return this.choose(change);
+    }
+
+    /* Open the chosen change on a board of its own, and return that game. If it `isShown`, the model checker plays
+     * instead of the player. A hotfix `isOwnRound` the first time. */
+    begin({ isShown = false, isOwnRound = false } = {}) {
       const { chosen, words } = this;
       const place = el("");
       place.addEventListener("boardwon", (event) => {
-        event.stopPropagation(); // the page keeps track of first rounds only
-        chosen.isPlayed = chosen.isBroken = true;
+        event.stopPropagation(); // it would count as a win of the first round
+        this.credit(chosen, event.detail);
       });
       this.host.replaceChildren(place);
-      const back = { label: text(words.back), go: () => this.show() };
-      const isLast = this.open.every((other) => other === chosen);
-      const { level } = chosen;
-      chosen.isPlayed ||= Boolean(level.rematch) || isShown;
-      const another = level.rematch ? words.others : words.another;
-      const again = { ...back, label: text(isLast ? "finishRound" : another, this) };
+      const back = { label: text(isOwnRound ? "skipRound" : words.back), go: () => this.show() };
+      const level = chosen.isHotfix ? { ...chosen.level, title: text("hotfix", chosen) } : chosen.level;
+      chosen.isPlayed ||= isShown;
+      const again = this.afterwards(isOwnRound);
       const { sequel } = this.game.options;
-      const exits = sequel && level.rematch && !isLast ? { onward: sequel, aside: again } : { onward: again, aside: this.onward };
+      const exits = sequel && this.open.length ? { onward: sequel, aside: again } : { onward: again, aside: this.onward };
       const game = level.rematch
         ? dsBoard.rematch(place, level, { ...exits, back, headline: words.headline })
-        : dsBoard.play(place, level, { ...exits, back, isPuzzle: true, par: level.search.distance });
+        : dsBoard.play(place, level, { onward: again, back, isPuzzle: true, par: level.search.distance, workshop: this });
       if (isShown) game.act(() => game.demonstrate()).then(() => place.querySelector("[data-do=play]").focus({ preventScroll: true }));
       game.view.bringIntoView();
       place.querySelector(".db-pointed, button.db-letter, .db-card button")?.focus({ preventScroll: true });
+      return game;
     }
 
     card(change, place) {
-      const { title, text: rule, symbol, level, isBroken } = change;
-      const tone = level && (level.rematch ? "good" : "bad");
-      const result = level && (level.rematch ? text("holds") : text(isBroken ? "youBrokeIt" : "breakable"));
+      const { title, text: rule, symbol, level, isBroken, hasStar } = change;
+      const tone = level?.rematch ? "good" : "bad";
+      const result = isBroken ? text("youBrokeIt") : level && text(level.rematch ? "holds" : "breakable");
       const attributes = { type: "button", "data-do": `change ${place}`, "data-hue": place, "aria-pressed": change === this.chosen };
       return el(
         "button.change",
@@ -151,7 +228,7 @@
         el("span.badge", {}, icon(symbol)),
         el("b.name", {}, title),
         el("span.new-rule", {}, rule),
-        result && el("span.pill", { "data-tone": tone }, result),
+        result && el("span.pill", { "data-tone": tone }, hasStar && this.stars !== undefined && icon("star"), result),
       );
     }
 
@@ -162,23 +239,26 @@
       const { search, rematch, why, goal } = chosen.level;
       const praise = rematch && words === PATCHING && chosen.isFirstChoice && [el("b", {}, text("firstTry")), " "];
       const verdict = rematch ? say(words.holds, { count: statesIn(search).toLocaleString("en") }) : say(words.breaks, { count: search.distance });
-      const begin = button("begin", () => this.begin(), { look: "primary", symbol: "next" }, text(rematch ? words.rematch : "breakItYourself"));
+      // A player who has found the patch that works is sent on to a real challenge, rather than to the rematch.
+      const [next] = rematch && this.stars !== undefined && this.open.length === 1 ? this.open : [];
+      const challenge = next && button("challenge", () => this.choose(next), { look: "primary", symbol: "star" }, text("breakNext", next));
+      const begin = button("begin", () => this.begin(), { look: !next && "primary", symbol: "next" }, text(rematch ? words.rematch : "breakItYourself"));
       const spoiler = !rematch && button("show", () => this.begin({ isShown: true }), {}, text("showAttack"));
       const detail = rematch ? why : goal !== this.game.level.goal && say("newGoal", { goal });
-      return [el(".said", {}, praise, verdict, detail && [" ", detail]), el(".actions", {}, begin, spoiler)];
+      return [el(".said", {}, praise, verdict, detail && [" ", detail]), el(".actions", {}, challenge, begin, spoiler)];
     }
 
     draw() {
       const { words, changes, game } = this;
       const { onward } = this;
       const { aside } = game.options;
-      const goal = el(".goal", {}, el("b", {}, text(words.role)), " ", text(words.goal));
-      fill(this.briefPart, el(".title", {}, this.invitation), goal, !game.options.round && dsBoard.storyOf(game.level));
+      const goal = el(".goal", {}, el("b", {}, text(words.role)), " ", text(this.hotfix?.level || this.hotfix?.isPlayed ? "pickBetterPatch" : words.goal));
+      fill(this.briefPart, el(".title", {}, text(words.title, this)), goal, !game.options.round && dsBoard.storyOf(game.level));
       fill(this.changesPart, changes.map((change, place) => this.card(change, place)));
       fill(this.notePart, this.note());
       fill(
         this.toolsPart,
-        button("back", () => this.leave(), { symbol: "previous" }, text("round", { number: this.number - 1 })),
+        button("back", () => this.leave(), { symbol: "previous" }, text("round", { number: this.firstRound })),
         aside && button("aside", aside.go, {}, aside.label),
         onward && button("onward", onward.go, { look: !this.open.length && "primary", symbol: "next" }, onward.label),
       );
