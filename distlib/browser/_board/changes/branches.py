@@ -131,6 +131,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "Each branch still counts once and then sends “I’ve counted”, so rival counts merge into one snapshot. "
                 "Putting a branch in charge only settles when to count and where to send the results."
             ),
+            boast="Sack the boss, then. I never knew what Leeds did all day.",
+            last_word="It works with nobody in charge. Please don’t tell management.",
             display=Branches(),
             arguments={"nodes": {name: replace(node, looks=0.0) for name, node in _NODES.items()}},
             rematch=(
@@ -151,6 +153,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "“I’ve counted” separates earlier payments from later ones only on in-order (FIFO) links."
             ),
             hint="What if the $10 and Leeds’s “I’ve counted” swap places?",
+            boast="Shuffle the mail if you like. It all gets there in the end.",
+            last_word="Ah. My letter only means something if it keeps its place in the queue.",
             display=_Reordered(),
             arguments={
                 "nodes": {**_NODES, "b": replace(_NODES["b"], pays=())},
@@ -163,10 +167,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="lens",
             rule="To be safe, York and Hull never stop adding late money. The audit fails if it finds over $300.",
             why=(
-                "One branch counted its till and then sent money, which the next branch counted again. "
-                "Money behind a branch’s “I’ve counted” is already in its count, so the recipient must stop adding."
+                "One branch counted its till and then sent money, which the next branch counted again. Money behind "
+                "the marker (“I’ve counted”) is already in the sender’s count, so the recipient must stop adding."
             ),
             hint="Can the same $10 be in Leeds’s count and in York’s?",
+            boast="Keep adding, by all means. Nobody was ever sacked for finding more money.",
+            last_word="The sender had already counted that. I believe the technical term is “fraud”.",
             display=_Greedy(),
             arguments={"nodes": checkpointing.bank(mistakes.GreedyBranch), "always": {"adds up": _is_within_total}},
         ),

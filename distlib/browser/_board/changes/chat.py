@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.chat import DISHES, TONES, Chat, diners, dinner_of, has_seen, overtaking
 from distlib.consistency.broadcast.ordering import Ack, LamportMember
 from distlib.consistency.broadcast.protocol import Post
@@ -136,11 +135,6 @@ class _Numbers(Chat):
             return Label(f"needs {min(sender for sender, _ in phone.early).title()}’s text #1", "wait")
         return super().status(name, world)
 
-    def entries(self, name: str, world: World) -> Sequence[Entry]:
-        phone: Any = world.nodes[name]
-        early = {f"from {sender.title()}" for sender, _ in phone.early}
-        return [box._replace(text="#1?") if box.tag in early else box for box in super().entries(name, world)]
-
     def message(self, message: Any) -> Label:
         label = super().message(message.content)
         return Label(f"#{message.number} {label.text}", label.tone)
@@ -156,21 +150,10 @@ class _Numbers(Chat):
 
 
 class _Votes(Chat):
-    """Shows the ideas that each friend has seen, and the votes for them."""
+    """Shows votes in place of acknowledgements."""
 
     def status(self, name: str, world: World) -> Label:
-        return super().status(name, world) if dinner_of(world.nodes[name]) else Label("needs an “I’m in”", "wait")
-
-    def entries(self, name: str, world: World) -> Sequence[Entry]:
-        if dinner_of(world.nodes[name]):
-            return super().entries(name, world)
-        boxes = []
-        for shade, friend in enumerate(world.nodes):
-            if friend in DISHES:
-                is_seen = has_seen(world.nodes[name], friend)
-                tag = "my idea" if friend == name else f"from {friend.title()}"
-                boxes.append(Entry(DISHES[friend] if is_seen else "?", tag, shade, is_firm=is_seen))
-        return boxes
+        return super().status(name, world) if dinner_of(world.nodes[name]) else Label("needs an “I’m in”")
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Seconded):
@@ -207,6 +190,8 @@ class _Votes(Chat):
         }
         if "cat" in votes and not diners(world, "Sushi"):
             return stake._replace(note="A vote for sushi is in flight…", tone="wait")
+        if "bob" in votes and not diners(world, "Pizza") and not has_seen(world.nodes["ann"], "bob"):
+            return stake._replace(note="A vote for pizza is in flight…", tone="wait")
         if not votes and diners(world, "Sushi") == ["Bob", "Cat"]:
             return stake._replace(note="Bob and Cat agree on sushi, and Ann is still at home.", tone="good")
         return stake
@@ -217,12 +202,14 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Wait for a receipt",
             symbol="ticket",
-            rule="Bob sends no “Got it” until he has a receipt: a friend’s “Got it” for “Pizza”. Cat does likewise.",
+            rule="Bob holds back his “Got it” until a friend has acknowledged “Pizza”. Cat does the same for “Sushi”.",
             hint="One friend has acknowledged “Pizza”. What does that tell Bob about the other friend?",
             why=(
-                "“Pizza” had reached one friend, but Bob’s “Got it” overtook it on the way to the other. A receipt "
-                "from one friend says nothing about what the other has received."
+                "“Pizza” had reached one friend, but Bob’s “Got it” overtook it on the way to the other. An "
+                "acknowledgement from one friend says nothing about what the other has received."
             ),
+            boast="Bob won’t say another word until “Pizza” has been signed for. Airtight.",
+            last_word="So “delivered” meant “left with a neighbour”. How like a courier.",
             display=_Receipts(),
             arguments={"nodes": group(_ReceiptMember, RACE)},
         ),
@@ -234,10 +221,13 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "Sequence numbers make each link a FIFO channel, so Bob’s “Got it” can’t count before his “Pizza”. The "
                 "friends never split up, although a lost text could keep one waiting."
             ),
+            boast="Every text gets a number. These people can count, at least as far as two.",
+            last_word="Counting to two. All right, I wish I’d thought of that.",
             display=_Numbers(),
             arguments={"nodes": group(_NumberingMember, RACE)},
+            so_far="Ann has “Sushi”, so she only needs to hear from Bob.",
             rematch=(
-                Move("deliver cat>ann", "Now Ann only needs to hear from Bob, just as before."),
+                Move("deliver cat>ann"),
                 Move("deliver cat>bob", "Bob answers “Got it”. It’s his text #2, because “Pizza” was #1."),
                 Move(
                     "deliver bob>ann _Numbered(number 2",
@@ -256,14 +246,17 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Let the majority decide",
             symbol="person",
             rule=(
-                "A friend who likes an idea texts “I’m in”. That makes two friends out of three, so anyone who "
-                "gets that text leaves straight away."
+                "Friends now text “I’m in” for the best idea so far (pizza beats sushi). With its author, that’s "
+                "two out of three, so anyone who gets an “I’m in” leaves."
             ),
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(
                 "One friend backed sushi and then switched to pizza, so she counted in both majorities. A majority "
-                "settles a question only if each voter votes once."
+                "(a quorum) settles a question only if each voter votes once."
             ),
+            boast="I’ve abolished “Got it”, so it can’t overtake anything. We’re a democracy now.",
+            last_word="One friend, two votes. I may have skimmed the chapter on democracy.",
+            is_hotfix=True,
             display=_Votes(),
             arguments={"nodes": group(_VotingMember, RACE)},
         ),

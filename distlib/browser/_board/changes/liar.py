@@ -147,8 +147,12 @@ class _Comparing(Liar):
             return super().explain(step)
         if step.is_ignored:
             return "That’s nothing new."
+        if self.harm(step.after):
+            return f"The stories match here too! It pays {owner}, and congratulates itself on its diligence."
+        if all(server.decided for server in step.after.of(Voter)):
+            return f"It pays {owner} too. Mal has been consistent, and it has cost him dearly."
         if after.decided:
-            return f"The stories match, so Mal’s vote counts, and the server pays {owner}."
+            return f"The stories match, so Mal must be an honest man. The server pays {owner}."
         if after.heard and after.reported:
             return "The stories differ, so Mal’s vote doesn’t count. He’d better get them straight."
         if step.source != "liar":
@@ -159,7 +163,16 @@ class _Comparing(Liar):
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        return stake._replace(note="Mal’s stories matched, twice.") if self.harm(world) else stake
+        if self.harm(world):
+            return stake._replace(note="Mal’s stories matched, twice.")
+        paid = [OWNERS[server.decided] for server in world.of(Voter) if server.decided]
+        if len(paid) > 1:
+            return stake._replace(note=f"Both servers paid {paid[0]}. Undo, and keep one waiting.")
+        if paid:
+            return stake._replace(note=f"{paid[0]} has the coin. Can the other server be turned?")
+        if any(server.heard or server.reported for server in world.of(_ComparingVoter)):
+            return stake._replace(note="The servers are checking Mal’s story…", tone="wait")
+        return stake
 
 
 class _Crowd(Liar):
@@ -172,8 +185,8 @@ class _Crowd(Liar):
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
         if isinstance(node, _Newcomer):
-            return Label(f"for {OWNERS[node.value]}") if node.value else Label("undecided", "wait")
-        return Label("shameless", "bad") if name == "liar" else super().status(name, world)
+            return Label(f"for {OWNERS[node.value]}") if node.value else Label("undecided")
+        return Label("shameless") if name == "liar" else super().status(name, world)
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Plea):
@@ -265,13 +278,16 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Compare notes",
             symbol="lens",
-            rule="The servers tell each other what Mal last said. His vote counts only if the two stories match.",
+            rule="Each server now tells the other what Mal last said, and pays only when the two stories match.",
             hint="Mal must tell both servers the same story. Must he stick to it?",
             why=(
-                "Mal told both servers one story until one of them paid, and then told them both the opposite. "
-                "Checking up on a liar takes at least four voters."
+                "Mal changed his story, and each server paid as soon as it held a matching pair. Telling conflicting "
+                "stories is called equivocation, and servers that remember only the latest one can’t catch it."
             ),
-            so_far="Ann and Bob have voted for themselves, and Mal has yet to speak.",
+            so_far="Ann and Bob have voted for themselves, so Mal’s vote decides. Announce it.",
+            boast="Now the servers gossip. If Mal tells them different things, he gets nowhere.",
+            last_word="I checked that his stories matched. I never asked how many he had.",
+            is_hotfix=True,
             display=_Comparing(),
             arguments={"nodes": _with_servers(_ComparingVoter, quorum=2)},
         ),
@@ -279,14 +295,16 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Grow to four voters",
             symbol="person",
             rule=(
-                "Cat, who is honest, joins and backs whoever asks first. Winning takes three votes out of four, so "
-                "ties are possible."
+                "Cat, who is honest, backs whoever asks first. Winning takes three votes out of four, and Mal is "
+                "outnumbered three to one."
             ),
             why=(
-                "Any two majorities now share at least two voters, so they always share an honest one. Mal can still "
+                "Any two quorums now share at least two voters, so they always share an honest one. Mal can still "
                 "force a tie and stall the vote, which is why real protocols add more rounds."
             ),
             so_far="Ann and Bob have voted for themselves, and each is asking Cat for a vote.",
+            boast="One more honest voter, and a higher bar. Mal will hate Cat.",
+            last_word="He can stall it, but he can’t rob it. I’ll say that it was my idea.",
             display=_FourVoters(),
             arguments={"nodes": {**_with_servers(_Candidate, quorum=3, newcomers=("c",)), "c": _Newcomer()}},
             rematch=(
@@ -309,10 +327,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
             hint="Mal’s vote matters only in a close race. Who decides which request Cat and Dan see first?",
             why=(
-                "You split the honest voters 2–2, so the two majorities shared only Mal. What counts is the overlap, "
-                "not the size of the crowd: with five voters, a winner would need four votes."
+                "You split the honest voters 2–2, so the two majorities shared only Mal. What counts is how quorums "
+                "overlap, not the size of the crowd: with five voters, a winner would need four votes."
             ),
             so_far="Ann and Bob have voted for themselves, and each is asking Cat and Dan for a vote.",
+            boast="Four honest voters against one liar. I almost feel sorry for him.",
+            last_word="I hired two more honest people, and Mal still had the casting vote. Twice.",
             display=_FiveVoters(),
             arguments={"nodes": _five_voters()},
         ),

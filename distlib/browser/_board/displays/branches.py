@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from importlib import import_module
 from typing import Any, ClassVar, NamedTuple
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -83,10 +84,9 @@ class Branches(Story):
     title = "Money in flight"
     story = (
         "Three branches are auditing their $300, but money in the mail is in nobody’s till. "
-        "Mail between two branches stays in order. "
-        "Leeds counts its till and tells the others “I’ve counted”. "
-        "York and Hull each count when any branch first tells them, and then tell each other. "
-        "After counting, a branch adds any payment that arrives before the sender’s “I’ve counted”."
+        "Leeds counts first, and “I’ve counted” letters set off the others. "
+        "Mail stays in order, and after counting, a branch adds any money that arrives ahead of the sender’s "
+        "“I’ve counted”."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
     normal = "Hull counts before York’s $20 arrives, and then adds it to its count."
@@ -116,6 +116,9 @@ class Branches(Story):
         "after it is already in the sender’s. This is the Chandy–Lamport snapshot, and that letter is its marker."
     )
     triumph = "Every dollar counted once"
+    boast = "Count the tills, then add what was in the mail. I don’t even close the bank."
+    last_word = "Do come and rob us again. It keeps the auditors sharp."
+    scenery = "countryside"
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
     symbols: ClassVar = dict.fromkeys(names, "bank")
     timers: ClassVar = {"look": "Start the count", ("b", 10): "Pay York $10", ("c", 20): "Pay Hull $20"}
@@ -145,11 +148,22 @@ class Branches(Story):
         return Label("count is final", "good")
 
     def figure(self, name: str, world: World) -> str:
-        """Return the money in a branch's till or, once it has counted, its count with any payments added since."""
+        """Return the money in a branch's till or, once it has counted, that count and any payments added since."""
         node: Any = world.nodes[name]
         if node.recorded is None:
             return f"Till holds ${node.balance}"
-        return f"Counted ${node.recorded + node.in_flight}"
+        return f"${node.recorded} + ${node.in_flight} mail" if node.in_flight else f"Counted ${node.recorded}"
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Return a picture of what a branch would do with a payment now, or None if no branch pays it."""
+        if not (payer := _payer(name, world)):
+            return None
+        shade = [*self.names].index(name)
+        if name in uncounted(world):
+            return [Entry("Mail goes in the till", shade=shade, is_firm=False, symbol="send")]
+        if self.is_open(name, world):
+            return [Entry(f"Adds {self.name(payer)}’s mail", shade=shade, symbol="send")]
+        return [Entry("Adds no more mail", shade=shade, is_firm=False, symbol="lock")]
 
     def message(self, message: Any) -> Label:
         """Return the label of a payment or a marker."""

@@ -17,6 +17,7 @@ DISHES = {"bob": "Pizza", "cat": "Sushi"}
 TONES = {"bob": "wait", "cat": "good"}
 """The colour of each friend's suggestion on an envelope."""
 _RESTAURANTS = {"bob": "Pizzeria", "cat": "Sushi bar"}
+_LEANINGS = {"bob": "Pizza, so far", "cat": "Sushi, so far"}
 _PIZZA = "Post(sender bob, text X, vector {ann: 0, bob: 1, cat: 0}, past {}, time 1)"
 _SUSHI = "Post(sender cat, text Y, vector {ann: 0, bob: 0, cat: 1}, past {}, time 1)"
 
@@ -64,12 +65,12 @@ def _bob_misses_the_sushi(step: Happening) -> bool:
 
 
 class Chat(Story):
-    """Three phones, each with what it has heard from the other two."""
+    """Three friends, each with a picture of the best idea so far and the name of anyone still to be heard from."""
 
     title = "Everyone has acknowledged"
     story = (
-        "Bob texts “Pizza”, Cat texts “Sushi”, and phones reply “Got it”. The friends have agreed that pizza beats "
-        "sushi. Each friend waits to hear from the other two, then leaves for the best idea so far."
+        "Bob texts “Pizza”, Cat texts “Sushi”, and phones answer each idea with “Got it”. Each friend waits for any "
+        "text from both of the others, then leaves for the best idea so far (pizza beats sushi)."
     )
     goal = "Send the friends to different restaurants."
     normal = "Everyone gets “Pizza” before leaving, so all three friends meet at the pizzeria."
@@ -105,10 +106,13 @@ class Chat(Story):
     why = (
         "Bob’s “Got it” overtook his “Pizza”, so it looked as if he had suggested nothing. The friends were "
         "running Lamport’s total-order broadcast, with “pizza beats sushi” in place of timestamps. It works only if "
-        "each sender’s texts arrive in order."
+        "each sender’s texts arrive in order (FIFO)."
     )
+    boast = "Once you’ve heard from everyone, you’ve heard everything. Dinner is solved."
+    last_word = "But Bob sent “Pizza” first. Does the network have no manners?"
+    scenery = "restaurants"
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "cat": "Cat"}
-    symbols: ClassVar = dict.fromkeys(names, "phone")
+    symbols: ClassVar = dict.fromkeys(names, "person")
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
         return {
@@ -122,26 +126,18 @@ class Chat(Story):
             return Label("off for pizza" if dinner == "Pizza" else "off for sushi", "good")
         missing = _awaited(node)
         if not missing:
-            return Label("needs a suggestion", "wait")
-        return Label(f"needs a text from {missing[0]}" if len(missing) == 1 else "needs texts from both", "wait")
+            return Label("waiting for an idea", "wait")
+        return Label(f"waiting for {missing[0]}", "wait") if len(missing) == 1 else Label("waiting for both")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
-        """Return what this phone has heard from each of the others, or the restaurant once its owner has left."""
-        node: Any = world.nodes[name]
-        shades = {friend: shade for shade, friend in enumerate(world.nodes)}
-        if dinner := dinner_of(node):
-            author = _favourite(node)
-            return [Entry(_RESTAURANTS[author], shade=shades[author], symbol=dinner.lower())]
-        boxes = []
-        for friend in node.others:
-            tag, shade = f"from {friend.title()}", shades[friend]
-            if has_seen(node, friend):
-                boxes.append(Entry(DISHES[friend], tag, shade))
-            elif friend in node.heard:
-                boxes.append(Entry("Got it", tag, shade))
-            else:
-                boxes.append(Entry("?", tag, shade, is_firm=False))
-        return boxes
+        """Return a picture of a friend's favourite idea, which is filled in once the friend has left."""
+        phone = world.nodes[name]
+        author = _favourite(phone)
+        if not author:
+            return [Entry("No ideas yet", is_firm=False, symbol="phone")]
+        dish, has_left = DISHES[author].lower(), bool(dinner_of(phone))
+        text = _RESTAURANTS[author] if has_left else _LEANINGS[author]
+        return [Entry(text, shade=[*world.nodes].index(author), is_firm=has_left, symbol=dish)]
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -178,7 +174,8 @@ class Chat(Story):
     def stake(self, world: World) -> Stake:
         figures = [(_RESTAURANTS[author], str(len(diners(world, dish)))) for author, dish in DISHES.items()]
         plates = [
-            Token(DISHES[_favourite(phone)].lower(), is_missing=not dinner_of(phone)) for phone in world.nodes.values()
+            Token(DISHES.get(_favourite(phone), "phone").lower(), is_missing=not dinner_of(phone))
+            for phone in world.nodes.values()
         ]
         return Stake(*_outlook(world), figures, plates)
 
@@ -226,7 +223,7 @@ def _explain_leaving(step: Happening) -> str:
     if news := overtaking(step):
         cause = news
     elif not _awaited(step.before.nodes[step.name]):
-        cause = "A suggestion at last!"
+        cause = "An idea at last!"
     else:
         cause = "That’s a text from each friend."
     if dinner_of(phone) == "Sushi":
@@ -237,8 +234,8 @@ def _explain_leaving(step: Happening) -> str:
 
 
 def _favourite(phone: Any) -> str:
-    """Return the author of the suggestion that a friend prefers so far. By default, that is Bob."""
-    return next((post.sender for post in (*phone.delivered, *phone.held)), "bob")
+    """Return the author of the suggestion that a friend prefers so far, or an empty string."""
+    return next((post.sender for post in (*phone.delivered, *phone.held)), "")
 
 
 def dinner_of(phone: Any) -> str:

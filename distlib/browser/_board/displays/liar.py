@@ -16,7 +16,12 @@ OWNERS = {"x": "Ann", "y": "Bob"}
 VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
 """Everyone who may vote. Cat and Dan join only in the second round."""
 _TONES = {"x": "good", "y": "wait"}
-_MOODS = ("shameless", "keeps a straight face", "honest by accident", "not even blushing")
+_MOODS = (
+    Label("shameless"),
+    Label("keeps a straight face"),
+    Label("honest by accident", "bad"),
+    Label("not even blushing", "good"),
+)
 """Mal's status before any payout, after one, after two that agree, and after two that don't."""
 
 
@@ -58,8 +63,8 @@ class Liar(Story):
     title = "A majority with a liar"
     story = (
         "Mal owes his only coin to both Ann and Bob, so the three of them vote on who gets it. Ann and Bob vote for "
-        "themselves, so Mal’s vote is decisive, and he will do whatever you suggest. Ann and Bob each have a server, "
-        "which pays the first person to get two of the three votes."
+        "themselves, and you speak for Mal. Ann and Bob each have a server, which pays the first person to get two of "
+        "the three votes."
     )
     goal = "Get Mal’s one coin paid to both Ann and Bob."
     opening = "Cast Mal’s vote, which goes to both servers. Then deliver it."
@@ -86,8 +91,11 @@ class Liar(Story):
     hint = "Who says that Mal may vote only once, or that both servers must get the same envelope?"
     why = (
         "Each server saw two votes out of three, because Mal voted in both majorities. A node that tells different "
-        "stories to different peers is called Byzantine. That was the warm-up. How would you stop him?"
+        "stories to different peers is called Byzantine."
     )
+    boast = "Two out of three is a majority, and there can’t be two majorities. It’s maths."
+    last_word = "He voted both ways? But he has such an honest face."
+    scenery = "saloon"
     top: Sequence[str] = ("liar",)
     names: ClassVar = {"a": "Ann’s server", "b": "Bob’s server", "liar": "Mal"}
 
@@ -97,7 +105,7 @@ class Liar(Story):
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
         if not isinstance(node, Voter):
-            return Label(_MOODS[len(_payees(world)) + bool(self.harm(world))], "bad")
+            return _MOODS[len(_payees(world)) + bool(self.harm(world))]
         if node.decided:
             return Label("has a majority", "good")
         missing = node.quorum - max(count(node.votes, value) for value in OWNERS)
