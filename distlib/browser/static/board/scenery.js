@@ -39,7 +39,7 @@
   const cloud = (x, y, size) => at(x, y, size, fill("cloud", "M-60 0a16 16 0 0 1 20-17a27 27 0 0 1 51-9a19 19 0 0 1 29 10a15 15 0 0 1 20 16z"));
   const sky = (x, y, r) => [
     fill("star", times(70, (i) => disc(noise(i) * 1000 - 500, -120 - noise(i + 99) * 380, 0.8 + noise(i + 7)))),
-    sun(x, y, r), cloud(x > 0 ? -170 : 130, -262, 0.9), cloud(-x * 0.2, -350, 0.7), cloud(335, -205, 0.7), cloud(-350, -190, 0.6),
+    sun(x, y, r), cloud(x > 0 ? -170 : 130, -232, 0.85), cloud(-x * 0.2, -350, 0.7), cloud(335, -205, 0.7), cloud(-350, -190, 0.6),
   ];
   const birds = (x, y) => at(x, y, 1, line("near", 1.6, ["M0 0", "M26-14", "M38 8"].map((start) => `${start}q5-5 9 1q4-6 9-1`)));
   const tree = (x, y, size = 1) =>
@@ -136,7 +136,7 @@
       sky(60, -165, 48), fill("far", hills(60, 90, 50, 80, 50, 90)),
       fill("red", "M-330-30l44-66l8-74h84l6 46h14l4-30h16l8 62l52 62zM130-30l42-50l6-62h22l4 22h62l10 44l60 46z"),
       line("far", 2, "M-278-140h60M-250-112h84M182-98h56"), fill("mid", hills(30, 64, 30, 56, 24, 60)), fill("ground", hills(20, -10, 24, -14, 20)),
-      fill("sand", hills(-90, -40, -90, -50)), cactus(-170, 22, 1.2), cactus(196, 30, 0.9), cactus(40, -26, 0.45), cactus(-330, 20, 0.7), birds(-70, -205),
+      fill("sand", hills(-90, -40, -90, -50)), cactus(-170, 22, 1.2), cactus(196, 30, 0.9), cactus(40, -26, 0.45), cactus(-330, 20, 0.7), birds(-80, -190),
     ],
     mountains: () => [
       sky(160, -240, 24), fill("far", "M-520 0v-120l130-110l120 100l90-60l230 60l70-50l90 30l130-80l180 120V0z"),
