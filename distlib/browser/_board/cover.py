@@ -41,6 +41,9 @@ class CarefulBanks(Banks):
     )
     key_sentence = 1
     goal = "Make $40 vanish again, or decide that nobody can."
+    boast = "Now everything goes on disk before it goes in the post. Do your worst."
+    last_word = "Save, then send. I’ve always said so, ever since this morning."
+    scenery = "city"
     experiments = (
         Experiment(
             "Double dip",

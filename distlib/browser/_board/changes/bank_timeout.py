@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from collections.abc import Hashable
+from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.changes.payments import BOTH_VOTE, VOTES_IN_FLIGHT, voting
+from distlib.browser._board.changes.payments import ALICE_HAS_VOTED, BOTH_VOTE, VOTES_IN_FLIGHT, voting
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import OWNERS, TRANSFER, is_settled, state_of, tpc
+from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import Payment
-from distlib.node import Send, SetTimer, World
-from distlib.puzzles import banks as mistakes
+from distlib.node import Message, Send, SetTimer, World
 from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
 
@@ -34,25 +34,96 @@ class _WithdrawingBank(PoliteBank):
         return self, (Send("coordinator", MayICancel(transfer)), SetTimer(transfer, self.timeout))
 
 
-def _coordinator_times_out_first(world: World) -> bool:
-    """Check that no bank has timed out while the coordinator's shorter timer is still running."""
-    return is_settled("coordinator", world) or not any(is_settled(bank, world) for bank in OWNERS)
+@dataclass(frozen=True)
+class _PreCommit(Message):
+    """The coordinator's notice that every bank has voted yes."""
+
+    transfer: str
 
 
-class _LongTimeout(Payment):
-    bank_timer = "An hour passes"
-    verdict = "{idle} gave up before its “Commit” arrived."
+@dataclass(frozen=True)
+class _Ready(Message):
+    """A bank's acknowledgement of `_PreCommit`."""
+
+    transfer: str
+
+
+@dataclass(frozen=True)
+class _ThreePhaseCoordinator(tpc.Coordinator):  # type: ignore[misc]
+    """A coordinator that announces a unanimous vote, and commits once every bank has acknowledged it."""
+
+    has_warned: bool = False  # in memory; supports only one transfer
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if isinstance(message, _Ready):
+            return self.on_vote(source, message.transfer, "yes")
+        is_repeated = self.has_warned and isinstance(message, tpc.Vote)
+        return (self, ()) if is_repeated else super().on_message(source, message)
+
+    def decide(self, transfer: str, state: str) -> Any:
+        if self.has_warned or state == tpc.ABORTED:
+            return super().decide(transfer, state)
+        changes: dict[str, Any] = {"has_warned": True, "missing": self.missing | {transfer: frozenset(self.banks)}}
+        return replace(self, **changes), tuple(Send(bank, _PreCommit(transfer)) for bank in self.banks)
+
+
+@dataclass(frozen=True)
+class _ThreePhaseBank(tpc.Bank):  # type: ignore[misc]
+    """A bank that commits when it times out after `_PreCommit`, and aborts when it times out before it."""
+
+    is_ready: bool = False  # in memory; supports only one transfer
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if not isinstance(message, _PreCommit):
+            return super().on_message(source, message)
+        if message.transfer not in self.in_doubt():
+            return self, ()
+        return replace(self, is_ready=True), (Send(source, _Ready(message.transfer)),)
+
+    def on_timer(self, transfer: str) -> Any:
+        return self.settle(transfer, tpc.COMMITTED if self.is_ready else tpc.ABORTED)
+
+
+def _is_ready(name: str, world: World) -> bool:
+    """Return whether a node is a bank that would commit if it timed out."""
+    return state_of(name, world) == tpc.IN_DOUBT and getattr(world.nodes[name], "is_ready", False)
+
+
+class _ThreePhases(Payment):
+    bank_timer = "Time out: abort"
+    verdict = "{moved} was ready and guessed “Commit”, but {idle} cancelled."
+
+    def message(self, message: Any) -> Label:
+        return {_PreCommit: Label("Get ready"), _Ready: Label("Ready")}.get(type(message)) or super().message(message)
+
+    def status(self, name: str, world: World) -> Label:
+        return Label("ready", "wait") if _is_ready(name, world) else super().status(name, world)
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        return "Time out: commit" if _is_ready(name, world) else super().action(name, timer, world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        if step.name in OWNERS and step.kind is Kind.TIMER:
-            return "After a whole hour without news, it assumes that the payment is off and cancels its half."
+        match step.subject:
+            case _ if step.kind is Kind.TIMER and step.name not in OWNERS:
+                return "An answer is overdue, so it decides to abort."
+            case _ if step.kind is Kind.TIMER and after == tpc.COMMITTED:
+                return "It was told to get ready, so it takes the silence for a “Commit” and goes to lunch."
+            case _ if step.kind is Kind.TIMER:
+                return "It hasn’t been told to get ready, so it cancels its half and goes to lunch."
+            case _PreCommit() if before == tpc.ABORTED:
+                return "It has cancelled, so it won’t answer, and the coordinator can’t commit. Your old trick fails."
+            case _PreCommit() if before == tpc.IN_DOUBT:
+                return "It answers “Ready”. From now on, it will commit if it times out."
+            case _Ready() if not step.is_ignored:
+                return "Both banks are ready, so it commits." if after else "It still needs the other bank’s “Ready”."
+            case tpc.Vote() if not step.is_ignored and getattr(step.after.nodes[step.name], "has_warned", False):
+                return "It has two yes votes, but it tells both banks to get ready before it commits."
         return ""
 
     def warning(self, world: World) -> str:
-        if not state_of("coordinator", world):
-            return "No bank can time out until the coordinator decides."
-        if all(state_of(bank, world) == tpc.IN_DOUBT for bank in OWNERS):
-            return "The coordinator has decided, but neither bank knows."
+        ready = [owner for bank, owner in OWNERS.items() if _is_ready(bank, world)]
+        if all(state_of(bank, world) == tpc.IN_DOUBT for bank in OWNERS) and ready:
+            return "Both banks are ready." if len(ready) > 1 else f"Only {ready[0]}’s bank is ready."
         return super().warning(world)
 
 
@@ -94,31 +165,32 @@ class _AskAround(Payment):
 
 _A_BANK_TIMES_OUT = (
     Change(
-        title="Wait much longer",
+        title="Warn the banks first",
         symbol="timer",
-        rule="The coordinator always decides within a second, so a bank now waits a whole hour before it cancels.",
+        rule="Both banks must answer “Get ready” before a commit. On a timeout, a bank commits only if it’s ready.",
         so_far=VOTES_IN_FLIGHT,
         why=(
-            "The coordinator committed in time, but a bank cancelled before “Commit” reached it. A message can be "
-            "lost or delayed for any length of time, so no timeout is long enough."
+            "A ready bank timed out and committed, but the payment was cancelled elsewhere. This is three-phase "
+            "commit, which is safe only if every message arrives on time."
         ),
-        hint="Suppose the coordinator commits in time. Must both banks hear about it within the hour?",
-        display=_LongTimeout(),
-        arguments={
-            **voting(tpc.Coordinator, mistakes.ImpatientBank),
-            "crashes": 0,
-            "within": _coordinator_times_out_first,
-        },
+        hint="Suppose only one bank hears “Get ready”. What will each bank do when it times out?",
+        boast="Fixed it in the lift. A bank that’s at lunch can’t say “Ready”, so no commit.",
+        last_word="Now they guess “Commit” too soon. I’ve only moved the problem, and I’m late.",
+        is_hotfix=True,
+        display=_ThreePhases(),
+        arguments={**voting(_ThreePhaseCoordinator, _ThreePhaseBank), "crashes": 0},
     ),
     Change(
         title="Ask the other bank",
         symbol="bank",
         rule="A bank that times out asks for news. If the other bank hasn’t voted yet, they both cancel.",
-        so_far="Alice’s bank has voted yes. Its vote is still in flight, and so is the “Prepare” for Bob’s bank.",
+        so_far=ALICE_HAS_VOTED,
         why=(
             "A bank that hasn’t voted cancels when asked, so a commit becomes impossible. If both have voted, "
             "they wait for the decision. This is called cooperative termination."
         ),
+        boast="If they must wait, they can at least pester each other. Are we done?",
+        last_word="Nobody guesses, and nothing breaks. Sometimes they just wait. How ghastly.",
         display=_AskAround(),
         arguments={"nodes": chapter.banks(2)},
         rematch=(
@@ -141,6 +213,8 @@ _A_BANK_TIMES_OUT = (
             "It must abort the whole payment before releasing a bank."
         ),
         hint="Suppose the coordinator crosses out a yes. What happens if you resend that yes?",
+        boast="The bank takes its yes back, I cross it out, and we all go to lunch. Next!",
+        last_word="I crossed that yes out! Who has time to check whether it came back?",
         display=_Withdrawal(),
         arguments={**voting(_StrikingCoordinator, _WithdrawingBank), "crashes": 0},
     ),

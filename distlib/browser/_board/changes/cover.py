@@ -142,6 +142,8 @@ _PATCHES = (
             "An empty disk can also mean that the vote never finished. One bank had missed “Prepare”, and “Commit” "
             "carries no amount, so only half of the payment happened."
         ),
+        boast="Nothing on the disk? Then I was probably about to commit. I usually am.",
+        last_word="It seems an empty disk can also mean that we hadn’t finished voting.",
         display=_HopefulBanks(dollars_per_unit=1),
         arguments=payment(_HopefulCoordinator),
     ),
@@ -155,6 +157,8 @@ _PATCHES = (
             "The question overtook “Commit”, so Alice’s bank truthfully said no, and the coordinator aborted. But a "
             "crash doesn’t erase messages in flight, and the old “Commit” still arrived."
         ),
+        boast="No more guessing. Alice’s bank knows whether it has paid, so I’ll just ask.",
+        last_word="The bank told me the truth. I just forgot that I’d already sent “Commit”.",
         display=_InquiringBanks(dollars_per_unit=1),
         arguments=_last_vote(_InquiringCoordinator, _ReportingBank),
     ),
@@ -164,6 +168,8 @@ _PATCHES = (
         rule="The coordinator keeps the banks waiting until it has written its decision to disk.",
         so_far=_AT_LAST_VOTE,
         why="The decision is on disk before any bank hears it, so no crash can change the answer. Save, then send.",
+        boast="The same two steps in the other order? Fine. Try your crash now.",
+        last_word="Your patch works. I’ll be presenting it as a team effort.",
         display=CarefulBanks(dollars_per_unit=1),
         arguments=payment(tpc.Coordinator),
         rematch=(
@@ -263,6 +269,8 @@ _SABOTAGES = (
             "The coordinator changed its mind, but it couldn’t take back the “Abort” that it had sent, so each bank "
             "obeyed a different decision. A decision must be final."
         ),
+        boast="Go ahead. A yes is a yes, and I never liked turning one away.",
+        last_word="I changed my mind. Unfortunately, I’d already posted the old one.",
         display=_RelentingBanks(dollars_per_unit=1),
         arguments={**_last_vote(_RelentingCoordinator), "crashes": 0},
     ),
@@ -275,6 +283,8 @@ _SABOTAGES = (
             "An empty disk already means “Abort”, a shortcut called presumed abort. It is safe here because nobody "
             "retries the payment. The puzzle “A short log” shows what a retry can do."
         ),
+        boast="Take it out, then. I never enjoyed keeping a list of my failures.",
+        last_word="No record means “Abort” anyway. Thanks for speeding up my code.",
         display=CarefulBanks(dollars_per_unit=1),
         arguments=payment(mistakes.ThriftyCoordinator),
         rematch=(
@@ -300,6 +310,8 @@ _SABOTAGES = (
             "The network duplicated “Commit”, so $40 moved twice. A bank must check whether it has already acted. A "
             "request that is safe to repeat is called idempotent."
         ),
+        boast="Drop the check if you like. I only send each bank one “Commit”.",
+        last_word="I sent it once! Nobody told me that the network makes copies.",
         display=_OBEDIENT,
         arguments={
             **_last_vote(tpc.Coordinator, _ObedientBank),

@@ -103,12 +103,14 @@ _DEAF_BANK = (
     Change(
         title="Stop asking for news",
         symbol="timer",
-        rule="A bank that has voted yes no longer asks for the decision. Leaving it waiting forever would be a win.",
+        rule="After voting yes, a bank waits in silence. It never asks what was decided.",
         hint="These banks still ignore a decision that comes before “Prepare”. Who will tell them again?",
         why=(
             "The bank ignored an early “Abort”, then voted yes and waited for a decision that had already come and "
             "gone. A deaf bank gets away with it only because it asks again."
         ),
+        boast="By all means. Every bank is told once, and I do dislike enquiries.",
+        last_word="It missed the notice and may not enquire. It’s a very orderly queue, at least.",
         display=_Patient(),
         arguments={
             "nodes": chapter.banks(2, bank=_PatientBank),
@@ -118,15 +120,17 @@ _DEAF_BANK = (
         },
     ),
     Change(
-        title="Answer off the record",
+        title="Say “Abort”, then forget",
         symbol="send",
-        rule="Banks also ask each other for news. One that hasn’t voted answers “Abort”, but no longer records it.",
+        rule="A bank that hasn’t voted answers the other bank’s “Any news?” with “Abort”, and keeps no record of it.",
         so_far="The coordinator has a yes from Bob’s bank. The “Prepare” for Alice’s bank is still in flight.",
         hint="Suppose Alice’s bank tells Bob’s bank “Abort”. What stops it from voting yes afterwards?",
         why=(
             "Bob’s bank cancelled on the word of Alice’s bank, which kept no record and then voted yes. Before it "
             "votes, a bank may ignore an “Abort” that it receives, but it must stand by one that it sends."
         ),
+        boast="Skip the form, then. It’s only a chat between branches.",
+        last_word="It said “Abort”, filed nothing and voted yes. This is why we have forms.",
         display=_Offhand(),
         arguments={**voting(tpc.Coordinator, _OffhandBank, counted=["p2"]), "crashes": 0, "timers": {"p1": 0}},
     ),
@@ -139,6 +143,8 @@ _DEAF_BANK = (
             "Alice’s bank forgot and voted yes again, but the coordinator remembered the abort, so no money moved. "
             "The bank’s own record would only have spared it a pointless promise."
         ),
+        boast="Shred them if you must. Cancelled files only gather dust.",
+        last_word="The coordinator keeps the original. You only shredded the carbon copy.",
         display=Payment(),
         arguments={"nodes": chapter.banks(2, bank=_ForgetfulBank)},
         rematch=(

@@ -100,6 +100,8 @@ _EVERYBODY_IN_DOUBT = (
             "Only the coordinator decides, so the request either beats the last yes or changes nothing. The price is "
             "that while the coordinator is down, both banks are blocked."
         ),
+        boast="The banks raise their concerns, and the coordinator decides. Very inclusive.",
+        last_word="Everybody gets a say, and only one of them gets to decide. I call it teamwork.",
         display=_AbortRequest(),
         arguments={"nodes": chapter.banks(2, coordinator=RequestedCoordinator, bank=_RequestingBank)},
         rematch=(
@@ -126,6 +128,9 @@ _EVERYBODY_IN_DOUBT = (
             "guaranteeing one, so banks that are in doubt can’t safely guess either way."
         ),
         hint="What if the two yes votes are late? Can the coordinator still abort?",
+        boast="I hear your feedback. No more cancelling: two banks in doubt means two yeses!",
+        last_word="Both banks were on board. Nobody checked whether the coordinator had given up.",
+        is_hotfix=True,
         display=_Optimism(),
         arguments={**voting(tpc.Coordinator, _OptimisticBank), "crashes": 0},
     ),
@@ -139,6 +144,8 @@ _EVERYBODY_IN_DOUBT = (
             "so it is safe to act on only if it can’t change."
         ),
         hint="Suppose the coordinator says “Not yet”. How long does that stay true?",
+        boast="Now we loop in the coordinator before we cancel. It’s all about communication.",
+        last_word="It said “Not yet”. As a team, we chose to hear “Never”.",
         display=_StatusCheck(),
         arguments={**voting(_ReportingCoordinator, _CheckingBank), "crashes": 0},
     ),

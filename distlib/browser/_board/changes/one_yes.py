@@ -8,11 +8,13 @@ from typing import Any
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.changes.payments import (
+    ALICE_HAS_VOTED,
     AmountBank,
     AmountCoordinator,
     WithAmount,
     is_yes,
     same_outcome,
+    voting,
 )
 from distlib.browser._board.display import Happening
 from distlib.browser._board.displays.banks import NO_AMOUNT, OWNERS, state_of, tpc
@@ -94,6 +96,8 @@ _ONE_YES = (
             "One yes arrived twice and counted twice. Only “Prepare” carries the amount, and the other bank missed it, "
             "so it couldn’t do its half. Count voters, not votes."
         ),
+        boast="One yes, then another yes. Even I can count to two.",
+        last_word="Two yes votes! It seemed rude to ask who they were from.",
         display=_Counting(),
         arguments={"nodes": chapter.banks(2, coordinator=_CountingCoordinator), "crashes": 0},
     ),
@@ -106,6 +110,8 @@ _ONE_YES = (
             "A bank votes yes only after saving the amount, and then it can’t back out. With a yes from each bank, "
             "“Commit” can’t take either of them by surprise."
         ),
+        boast="Hear from both banks? How gloomy. I’m sure it’ll be lovely, though.",
+        last_word="It holds! I always said that things would turn out fine.",
         display=Payment(),
         arguments={"nodes": chapter.banks(2)},
         rematch=(
@@ -121,15 +127,19 @@ _ONE_YES = (
     Change(
         title="Put the amount in “Commit”",
         symbol="send",
-        rule="One yes is still enough, but “Commit” now carries the amount, in case a bank has missed “Prepare”.",
+        rule="“Commit” now carries the amount. One yes is still enough, and a bank that hasn’t voted may still cancel.",
+        so_far=ALICE_HAS_VOTED,
         hint="One bank can ask the other for news. What if the other has never heard of the payment?",
         why=(
             "One bank hadn’t voted, so it was free to cancel, and did. “Prepare” does more than deliver the "
             "amount: it asks for a promise, and a commit needs one from every bank."
         ),
+        boast="Good news! “Commit” now names the amount, so no bank will move $0 again.",
+        last_word="A bank that never said yes can back out? What a negative attitude.",
+        is_hotfix=True,
         display=_EagerWithAmount(),
         arguments={
-            "nodes": chapter.banks(2, coordinator=_EagerAmountCoordinator, bank=AmountBank),
+            **voting(_EagerAmountCoordinator, AmountBank, voted=["p1"]),
             "always": {"all or nothing": same_outcome},  # a bank may now commit without having prepared
             "crashes": 0,
         },

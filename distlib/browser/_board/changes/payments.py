@@ -17,18 +17,20 @@ from distlib.runtimes.trace import Kind
 AMOUNTS = Map(p1=-1, p2=1)
 BOTH_VOTE = (Move("deliver customer"), Move("deliver coordinator>p1 Prepare"), Move("deliver coordinator>p2 Prepare"))
 VOTES_IN_FLIGHT = "Both banks have voted yes, but neither vote has reached the coordinator."
+ALICE_HAS_VOTED = "Alice’s bank has voted yes. Its vote is still in flight, and so is the “Prepare” for Bob’s bank."
 
 
-def voting(coordinator: Any, bank: Any, *, counted: Sequence[str] = ()) -> dict[str, Any]:
+def voting(coordinator: Any, bank: Any, *, voted: Sequence[str] = (), counted: Sequence[str] = ()) -> dict[str, Any]:
     """Return nodes of the given classes in the middle of the vote.
 
-    By default, both yes votes are in flight. If some banks are `counted`, the rest have yet to receive `Prepare`.
+    By default, both yes votes are in flight. If only some banks have `voted`, or have had their votes `counted`, the
+    rest have yet to receive `Prepare`.
     """
     nodes = chapter.banks(2, coordinator=coordinator, bank=bank)
     del nodes["customer"]
     counting, (*requests, timer) = nodes["coordinator"].on_begin("customer", TRANSFER, AMOUNTS)
     start = {}
-    for name in counted or OWNERS:
+    for name in [*voted, *counted] or OWNERS:
         start[name] = nodes[name].on_prepare("coordinator", TRANSFER, AMOUNTS[name])
     for name in counted:
         counting, _ = counting.on_vote(name, TRANSFER, "yes")

@@ -81,19 +81,20 @@ class _NumberingBank(tpc.Bank):  # type: ignore[misc]
         )
 
 
-def _after_abort(coordinator: Any, bank: Any, saved: Map, yes: Any) -> dict[str, Any]:
-    """Return a game that starts with both banks' yes votes and the coordinator's aborts in flight.
+def _after_abort(coordinator: Any, bank: Any, saved: Map, *, replies: Sequence[Any] = ()) -> dict[str, Any]:
+    """Return a game that starts after both banks have voted yes and the coordinator has aborted.
 
-    `coordinator` is the class of a coordinator that starts from `saved`, and `bank` is the class of the banks.
+    `coordinator` is the class of a coordinator that starts from `saved`, and `bank` is the class of the banks. By
+    default, the aborts are in flight. With `replies`, each bank has cancelled, and has those messages in flight.
     """
     nodes = chapter.banks(2, coordinator=coordinator, bank=bank)
     restarted, effects = nodes["coordinator"].on_start(saved)
     saves = [effect for effect in effects if isinstance(effect, Save)] or [Save(saved)]
-    aborts = [Send(name, tpc.Decision(TRANSFER, tpc.ABORTED)) for name in OWNERS]
+    aborts = [] if replies else [Send(name, tpc.Decision(TRANSFER, tpc.ABORTED)) for name in OWNERS]
     start = {"coordinator": (restarted, (*saves, *aborts))}
     for name in OWNERS:
-        log = Map({TRANSFER: tpc.Entry(tpc.IN_DOUBT, AMOUNTS[name])})
-        start[name] = replace(nodes[name], log=log), (Save(log), Send("coordinator", yes))
+        log = Map({TRANSFER: tpc.Entry(tpc.ABORTED if replies else tpc.IN_DOUBT, AMOUNTS[name])})
+        start[name] = replace(nodes[name], log=log), (Save(log), *(Send("coordinator", each) for each in replies))
     return {"nodes": nodes, "start": start, "timers": 0}
 
 
@@ -110,8 +111,6 @@ class _Numbered(_AfterAbort):
     verdict = "{idle} obeyed the old “Abort”, and {moved} obeyed the new “Commit”."
 
     def message(self, message: Any) -> Label:
-        if isinstance(message, _NumberedVote) and message.attempt == 1:
-            return Label("Stale yes", detail="attempt 1")
         label = super().message(message)
         is_numbered = isinstance(message, _NumberedPrepare | _NumberedVote)
         return label._replace(detail=f"attempt {message.attempt}") if is_numbered else label
@@ -123,8 +122,6 @@ class _Numbered(_AfterAbort):
         match step.subject:
             case tpc.Begin() if not step.is_ignored:
                 return "It has forgotten this payment, so it calls another vote: attempt 2."
-            case _NumberedVote(attempt=1):
-                return "This yes is from attempt 1, so it no longer counts."
             case _NumberedVote() if (before, after) == ("", tpc.COMMITTED):
                 return "That makes two fresh yes votes, so it commits a payment that it has already aborted!"
             case _NumberedPrepare() if after == tpc.IN_DOUBT:
@@ -218,8 +215,7 @@ class _Tidy(_AfterAbort):
     def warning(self, world: World) -> str:
         if not state_of("coordinator", world):
             return "The coordinator has erased the abort."
-        is_unheard = all(state_of(bank, world) == tpc.IN_DOUBT for bank in OWNERS)
-        return "Neither bank has heard “Abort”." if is_unheard else super().warning(world)
+        return super().warning(world) or "The abort is on disk, for now."
 
 
 class _JournalCoordinator(mistakes.ThriftyCoordinator):  # type: ignore[misc]
@@ -243,15 +239,17 @@ _SHORT_LOG = (
         title="Count only fresh votes",
         symbol="ticket",
         rule="After each restart, voting gets a new attempt number. A yes from an earlier attempt doesn’t count.",
-        so_far="Both yes votes were late, so the coordinator aborted, crashed and forgot. Alice’s app has retried.",
+        so_far="In attempt 1, both banks voted yes, but the coordinator aborted, crashed and forgot.",
         hint="The old yes votes are harmless now. What else is left over from attempt 1?",
         why=(
             "The votes were fresh, but the old “Abort” was still in flight, and a bank obeyed it after voting yes "
             "again. The coordinator can’t take back a decision by forgetting it."
         ),
+        boast="Old yes votes are now worthless, and all it cost me was one small number.",
+        last_word="I numbered the votes, but not the “Abort”. Numbers don’t grow on trees.",
         display=_Numbered(),
         arguments={
-            **_after_abort(_NumberingCoordinator, _NumberingBank, Map(attempt=1), _NumberedVote(TRANSFER, "yes", 1)),
+            **_after_abort(_NumberingCoordinator, _NumberingBank, Map(attempt=1)),
             "crashes": 0,
         },
     ),
@@ -259,16 +257,22 @@ _SHORT_LOG = (
         title="Save aborts, then tidy up",
         symbol="reset",
         rule="The coordinator writes each abort to disk, and erases it only when both banks have acknowledged it.",
-        so_far="Both yes votes were late, so the coordinator saved and sent “Abort”. Alice’s app has retried.",
+        so_far="Both yes votes were late, so the coordinator aborted. Both banks have cancelled, and sent “Got it”.",
         hint="Once the abort has been erased, how would the coordinator recognize Alice’s request, or an old yes?",
         why=(
             "With the abort erased, a duplicate request looked new, and two stale yes votes committed it. Tidying "
             "up is safe only if a retry, and every message about it, carries a new ID."
         ),
+        boast="Crash away: I save aborts now. Once both banks know, I get my bytes back.",
+        last_word="I erased the only proof that we’d aborted. It was taking up five bytes.",
+        is_hotfix=True,
         display=_Tidy(),
         arguments={
             **_after_abort(
-                _TidyCoordinator, _AcknowledgingBank, Map({TRANSFER: tpc.ABORTED}), tpc.Vote(TRANSFER, "yes")
+                _TidyCoordinator,
+                _AcknowledgingBank,
+                Map({TRANSFER: tpc.ABORTED}),
+                replies=(tpc.Vote(TRANSFER, "yes"), _Acknowledgement(TRANSFER)),
             ),
             "crashes": {"coordinator": 1},
         },
@@ -277,18 +281,20 @@ _SHORT_LOG = (
         title="Save the request instead",
         symbol="disk",
         rule="Aborts still stay in memory, but the coordinator writes “started” to disk before it calls a vote.",
-        so_far="The coordinator has saved “started” and called a vote. Both yes votes are still in flight.",
+        so_far="Both yes votes were late, so the coordinator aborted. Its disk just says “started”.",
         why=(
             "After a crash, “started” without “commit” can only mean abort, so the coordinator never calls a second "
             "vote. That one record does the same job as saving the abort."
         ),
+        boast="One word on disk, up front, and I still don’t pay for a single abort.",
+        last_word="It holds. It also costs me a write for every payment. I need to sit down.",
         display=Payment(),
         arguments={"nodes": chapter.banks(2, coordinator=_JournalCoordinator)},
         rematch=(
             Move("deliver customer"),
             Move("deliver coordinator>p1 Prepare"),
             Move("deliver coordinator>p2 Prepare"),
-            Move("timer coordinator", "It aborts, in memory only. Its disk just says “started”."),
+            Move("timer coordinator"),
             Move("crash coordinator", "Your old trick: the crash erases the abort."),
             Move("start coordinator", "It finds “started” but no “commit”, so it counts the payment as aborted."),
             Move("deliver customer", "This time it recognizes the duplicate."),

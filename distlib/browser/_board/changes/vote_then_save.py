@@ -17,7 +17,7 @@ from distlib.browser._board.changes.payments import (
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import NO_AMOUNT, OWNERS, is_settled, state_of, tpc
 from distlib.browser._board.displays.payments import Payment, has_sent_yes
-from distlib.node import Message, Send, World
+from distlib.node import Map, Message, Save, Send, World
 from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
@@ -27,43 +27,61 @@ _BOB_HAS_VOTED = "The coordinator has a yes from Bob’s bank. The “Prepare”
 
 @dataclass(frozen=True)
 class _Check(Message):
-    """The coordinator's ping before it commits."""
+    """The coordinator's query about whether a bank has crashed."""
 
     transfer: str
 
 
 @dataclass(frozen=True)
-class _Checked(Message):
+class _Health(Message):
     """A bank's answer to `_Check`."""
 
     transfer: str
+    has_crashed: bool
 
 
 @dataclass(frozen=True)
 class _CheckingCoordinator(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator that pings the banks after a unanimous vote, and commits once they have all replied."""
+    """A coordinator that follows `Prepare` with a health check, and counts a yes only from a bank that passes it."""
 
-    is_checking: bool = False  # in memory; supports only one transfer
+    voted: frozenset[str] = frozenset()  # in memory; supports only one transfer
+    healthy: frozenset[str] = frozenset()
+
+    def on_begin(self, customer: str, transfer: str, amounts: Map) -> Any:
+        node, effects = super().on_begin(customer, transfer, amounts)
+        if not effects:
+            return node, ()
+        *requests, timer = effects
+        return node, (*requests, *(Send(bank, _Check(transfer)) for bank in self.banks), timer)
 
     def on_message(self, source: str, message: Any) -> Any:
-        if isinstance(message, _Checked):
-            return super().on_vote(source, message.transfer, "yes")
-        is_repeated = self.is_checking and isinstance(message, tpc.Vote) and message.answer == "yes"
-        return (self, ()) if is_repeated else super().on_message(source, message)
+        if not isinstance(message, _Health | tpc.Vote) or source not in self.missing.get(message.transfer, ()):
+            return (self, ()) if isinstance(message, _Health) else super().on_message(source, message)
+        match message:
+            case _Health(has_crashed=False):
+                node = replace(self, healthy=self.healthy | {source})
+            case tpc.Vote(answer="yes"):
+                node = replace(self, voted=self.voted | {source})
+            case _:
+                return self.decide(message.transfer, tpc.ABORTED)
+        return node.on_vote(source, message.transfer, "yes") if source in node.voted & node.healthy else (node, ())
 
-    def decide(self, transfer: str, state: str) -> Any:
-        if self.is_checking or state == tpc.ABORTED:
-            return super().decide(transfer, state)
-        changes: dict[str, Any] = {"is_checking": True, "missing": self.missing | {transfer: frozenset(self.banks)}}
-        return replace(self, **changes), tuple(Send(bank, _Check(transfer)) for bank in self.banks)
 
+@dataclass(frozen=True)
+class _CheckedBank(mistakes.HastyBank):  # type: ignore[misc]
+    """A bank that votes before saving, and tells the coordinator whether it has ever restarted."""
 
-class _PingedBank(mistakes.HastyBank):  # type: ignore[misc]
-    """A bank that answers the coordinator's ping whenever it is up."""
+    has_crashed: bool = False
+
+    def on_start(self, saved: Map | None) -> Any:
+        if saved is None:
+            return self, (Save(Map()),)  # an empty log marks every later start as a restart
+        node, effects = super().on_start(saved)
+        return replace(node, has_crashed=True), effects
 
     def on_message(self, source: str, message: Any) -> Any:
         if isinstance(message, _Check):
-            return self, (Send(source, _Checked(message.transfer)),)
+            return self, (Send(source, _Health(message.transfer, self.has_crashed)),)
         return super().on_message(source, message)
 
 
@@ -102,29 +120,28 @@ class _Forgetful(_Promising):
         return super().warning(world)
 
 
-class _Ping(_Forgetful):
-    verdict = "{idle} was up, but had forgotten its yes."
-
+class _HealthCheck(_Forgetful):
     def message(self, message: Any) -> Label:
-        if isinstance(message, _Check):
-            return Label("Ping", detail="are you up?")
-        return Label("Pong", detail="I’m up") if isinstance(message, _Checked) else super().message(message)
-
-    def status(self, name: str, world: World) -> Label:
-        node = world.nodes[name]
-        is_checking = isinstance(node, _CheckingCoordinator) and node.is_checking and node.missing
-        return Label("checking", "wait") if is_checking else super().status(name, world)
+        if isinstance(message, _Health):
+            return Label("I crashed", "bad") if message.has_crashed else Label("All fine", detail="no crashes")
+        return Label("Any crashes?") if isinstance(message, _Check) else super().message(message)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.is_ignored:
-            return "It isn’t waiting for this answer." if isinstance(step.subject, _Checked) else ""
+            return "It isn’t waiting for this answer." if isinstance(step.subject, _Health) else ""
         match step.subject:
-            case _Check() if step.kind is Kind.DELIVER:
-                return "It is up, and says so." if after else "It is in perfect health, and doesn’t remember a thing."
-            case _Checked() if step.kind is Kind.DELIVER:
-                return "Both banks are up, so it commits." if after else "One bank is up. What about the other?"
-            case tpc.Vote(answer="yes") if step.kind is Kind.DELIVER:
-                return "It has two yes votes, but it pings both banks before it commits."
+            case _Check() if getattr(step.after.nodes[step.name], "has_crashed", False):
+                return "It owns up to its crash."
+            case _Check():
+                return "It hasn’t crashed, and says so. That’s the truth, for now."
+            case _Health(has_crashed=True):
+                return "A bank that has crashed may have forgotten its yes, so the coordinator aborts."
+            case _Health() | tpc.Vote() if after == tpc.COMMITTED:
+                return "It has a yes and an “All fine” from each bank, so it commits."
+            case _Health():
+                return "Alice’s bank has passed the health check. Now the coordinator needs its yes."
+            case tpc.Vote(answer="yes"):
+                return "A yes is no longer enough. It also needs an “All fine” from Alice’s bank."
             case _ if step.name == "coordinator" and step.kind is Kind.TIMER:
                 return "An answer is overdue, so it decides to abort."
         return super().twist(step, before, after)
@@ -154,6 +171,8 @@ _VOTE_THEN_SAVE = (
             "A yes is now sent only after the promise and the amount are on disk. A crash can stop a bank from voting, "
             "but can’t make it forget a vote that it has sent."
         ),
+        boast="Wait for the disk? That’s five whole milliseconds. I can’t watch.",
+        last_word="It never forgets a yes. It’s slow, it’s right, and I hate it.",
         display=_SaveFirst(),
         arguments={"nodes": chapter.banks(2)},
         rematch=(
@@ -168,18 +187,21 @@ _VOTE_THEN_SAVE = (
         ),
     ),
     Change(
-        title="Ping before committing",
+        title="Add a health check",
         symbol="bolt",
-        rule="After two yes votes, the coordinator pings both banks. If either is down, it doesn’t commit.",
-        so_far=_BOB_HAS_VOTED,
+        rule="After “Prepare”, the coordinator asks “Any crashes?” It commits only on a yes and an “All fine”.",
+        so_far="Bob’s bank has sent both answers. Alice’s bank has yet to hear either question.",
         why=(
-            "Alice’s bank restarted in time to answer the ping, but it had forgotten the amount, so it paid $0. A "
-            "health check shows that a machine is up, not that it remembers."
+            "The health check overtook “Prepare”, so Alice’s bank said “All fine” before it voted, crashed and forgot. "
+            "A check describes the past, and only a durable promise covers the future."
         ),
-        hint="A bank that is down can’t answer a ping. Does it have to stay down?",
-        display=_Ping(),
+        hint="The health check is sent after “Prepare”. Does it have to arrive after it?",
+        boast="Crash all you like. Now I ask about crashes, and it costs me no time at all.",
+        last_word="The bank was fine when it answered. I may have asked a little too fast.",
+        is_hotfix=True,
+        display=_HealthCheck(),
         arguments={
-            **voting(_CheckingCoordinator, _PingedBank, counted=["p2"]),
+            **voting(_CheckingCoordinator, _CheckedBank, counted=["p2"]),
             "crashes": {"p1": 1},
             "timers": {"p1": 0, "p2": 0},
         },
@@ -194,6 +216,8 @@ _VOTE_THEN_SAVE = (
             "cancel. It needed to remember its promise, not just the amount."
         ),
         hint="One bank can ask the other for news. What will a bank with an empty disk say?",
+        boast="Let them forget! “Commit” will remind them, and I keep my lap record.",
+        last_word="I reminded it of the amount. It was the promise that it had forgotten.",
         display=_Reminder(),
         arguments={
             **voting(AmountCoordinator, _RemindedBank, counted=["p2"]),

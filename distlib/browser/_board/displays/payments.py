@@ -145,6 +145,11 @@ class Payment(Banks):
         """Explain a step that applies this puzzle's own rule, given the node's state before and after it."""
         return ""
 
+    def _verdict(self, world: World) -> str:
+        if _bank_states(world) == {tpc.COMMITTED} and state_of("coordinator", world) == tpc.ABORTED:
+            return "Both banks committed, but the coordinator has recorded an abort."
+        return super()._verdict(world)
+
     def harm(self, world: World) -> str:
         if harm := super().harm(world):
             return harm
@@ -158,6 +163,7 @@ class Payment(Banks):
 
 class _TellThenWrite(Payment):
     title, story, hint, why = HastyBanks.title, HastyBanks.story, HastyBanks.hint, HastyBanks.why
+    boast, last_word, scenery = HastyBanks.boast, HastyBanks.last_word, HastyBanks.scenery
     verdict = HastyBanks.verdict
     asked = ("coordinator", *OWNERS)
 
@@ -171,6 +177,9 @@ class _OneYes(Payment):
     plays_on = True
     story = _SETTING_WITH_AMOUNT + "This coordinator is an optimist: it commits after a single yes."
     commit_detail = NO_AMOUNT
+    boast = "Why wait for two votes? In my experience, nobody ever says no."
+    last_word = "I took the other bank’s silence for enthusiasm."
+    scenery = "town"
     verdict = "{moved} said yes, but {idle} had promised nothing."
     experiments = (
         Experiment(
@@ -197,7 +206,7 @@ class _OneYes(Payment):
     hint = "What if one bank is told to commit without ever getting “Prepare”?"
     why = (
         "One yes made the coordinator commit, although the other bank had promised nothing. That bank may not even "
-        "know the amount, and until it votes yes, it is free to cancel."
+        "know the amount, and is free to cancel. An atomic commit needs a unanimous vote."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -221,6 +230,9 @@ class _VoteThenSave(Payment):
     plays_on = True
     story = _SETTING_WITH_AMOUNT + "These banks send their yes first, and write to disk afterwards."
     commit_detail = NO_AMOUNT
+    boast = "Disks are slow, so my banks vote first and save later. Seen my benchmarks?"
+    last_word = "The yes was so fast that it never reached the disk. Lovely benchmarks, though."
+    scenery = "harbour"
     verdict = "{idle} forgot its yes and cancelled, but {moved} committed."
     shows_bank_memory = True
     experiments = (
@@ -250,7 +262,7 @@ class _VoteThenSave(Payment):
     hint = "A crash erases memory, but not the disk. Is there a moment when a yes is sent but not yet saved?"
     why = (
         "A bank voted yes, and then a crash erased its promise and the amount. Its yes still counted, but “Commit” "
-        "carries no amount, so the bank couldn’t do its half."
+        "carries no amount, so the bank couldn’t do its half. A promise must be durable before it is sent."
     )
 
     def pauses(self, step: Happening) -> bool:
@@ -270,8 +282,12 @@ class DeafPayment(Payment):
 
     title = "A deaf bank"
     story = _SETTING + (
-        "If “Abort” arrives before a bank is asked to vote, the bank ignores it and later votes yes anyway."
+        "These banks are deaf until “Prepare” arrives: they ignore an early “Abort”, and then vote yes anyway."
     )
+    goal = "Get a bank to ignore “Abort”, and then to move the money."
+    boast = "No “Prepare”, no file. No file, nothing to abort. We have procedures here."
+    last_word = "Vote all you like. No money moves without a “Commit”, properly stamped."
+    scenery = "village"
     asked = ("coordinator",)
     experiments = (
         Experiment(
@@ -334,6 +350,8 @@ class DeafPayment(Payment):
         return ""
 
     def warning(self, world: World) -> str:
+        if getattr(world.nodes["coordinator"], "missing", None) and "" in _bank_states(world):
+            return "If the coordinator times out now, “Abort” can overtake “Prepare”."
         if state_of("coordinator", world) != tpc.ABORTED:
             return super().warning(world)
         if _is_frozen(world):
@@ -341,7 +359,7 @@ class DeafPayment(Payment):
         for bank, other in permutations(OWNERS):
             match state_of(bank, world), state_of(other, world):
                 case "", "":
-                    return "The payment is off, but neither bank would listen."
+                    return "The payment is off. Can you still get a bank to vote yes?"
                 case tpc.IN_DOUBT, "":
                     return "That’s one yes for an aborted payment. Can you get two?"
                 case tpc.IN_DOUBT, tpc.IN_DOUBT:
@@ -364,7 +382,10 @@ class _ImpatientBank(Payment):
     plays_on = True
     story = _SETTING + "A bank that hears no decision times out, and assumes that the payment is off."
     verdict = "{idle} cancelled, but its yes made {moved} commit."
-    bank_timer = "Time out: cancel"
+    boast = "My banks don’t hang about. No news means no payment, and off they go to lunch."
+    last_word = "So a yes is still a promise, even at lunchtime. Can we wrap this up?"
+    scenery = "desert"
+    bank_timer = "Time out: abort"
     experiments = (
         Experiment(
             "Cold feet",
@@ -396,7 +417,7 @@ class _ImpatientBank(Payment):
     hint = "A yes can still be in flight after its sender has timed out. What will the coordinator do with it?"
     why = (
         "A bank voted yes and then cancelled, but the coordinator counted that yes and committed. A yes is a promise, "
-        "and a timeout doesn’t release a bank from it."
+        "and no timeout releases a bank from it, because “Commit” can be delayed for any length of time."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -422,6 +443,9 @@ class _AgreeingBanks(Payment):
         "These banks play it safe: they compare notes, and cancel if both are in doubt."
     )
     asked = OWNERS
+    boast = "I believe in teamwork. If neither bank has heard a decision, there isn’t one."
+    last_word = "It was such a good meeting. Perhaps we should have invited the coordinator."
+    scenery = "mountains"
     question = ALSO_IN_DOUBT
     verdict = "{idle} guessed “Abort”, but {moved} heard “Commit”."
     experiments = (
@@ -453,7 +477,7 @@ class _AgreeingBanks(Payment):
     hint = "Suppose neither bank has heard a decision. Does that mean that the coordinator hasn’t made one?"
     why = (
         "A bank cancelled because the other was in doubt too. But neither of them could know what the coordinator "
-        "would do. The coordinator got two yes votes and committed."
+        "would do, and it committed. Banks that are all in doubt have to wait, which is called blocking."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -468,9 +492,12 @@ class _AgreeingBanks(Payment):
 class _ShortLog(Payment):
     title = "A short log"
     story = _SETTING + (
-        "You can resend any old message. This coordinator writes commits to disk, but keeps aborts only in memory."
+        "This coordinator saves commits to disk but keeps aborts only in memory, and you can resend any old message."
     )
     verdict = "The coordinator told {idle} “Abort”, forgot, and told {moved} “Commit”."
+    boast = "An abort means that nothing happened. I’m not paying to store nothing."
+    last_word = "One forgotten abort: $40. But think what I saved on disk space."
+    scenery = "city"
     goal = HastyBanks.goal
     experiments = (
         Experiment(
