@@ -13,19 +13,18 @@ from distlib.node import Map, Message, Send, Step, World
 from distlib.transactions.isolation import runs
 from distlib.transactions.isolation.mistakes import ForgetfulShard
 from distlib.transactions.isolation.protocol import OPENING, Ok
-from distlib.transactions.isolation.sharded import (
-    CommitAt,
-    Prepare,
-    PreparedAt,
-    ReadAt,
-    Reader,
-    Shard,
-    consistent_snapshot,
-    read_finished,
-)
+from distlib.transactions.isolation.sharded import CommitAt, Prepare, PreparedAt, ReadAt, Reader, Shard, read_finished
 
 _NODES: dict[str, Any] = runs.shards(ForgetfulShard)
 _AUDIT_TIMESTAMP = _NODES["reader"].timestamp
+
+
+def _bobs_bank_is_ready(nodes: dict[str, Any]) -> dict[str, Any]:
+    """Return the nodes once Bob's bank is ready and the app has its vote."""
+    bank, (vote,) = nodes["y"].on_prepare("writer", nodes["writer"].writes["y"])
+    writer, _ = nodes["writer"].on_message("y", vote.message)
+    return {**nodes, "y": bank, "writer": writer}
+
 
 # Freeze after answering -----------------------------------------------------------------------------------------------
 
@@ -37,29 +36,21 @@ class _Release(Message):
 
 @dataclass(frozen=True)
 class _FreezingShard(ForgetfulShard):
-    """A shard that holds a read lock from the moment it answers a read until the reader has finished."""
+    """A shard that answers a read immediately, and then holds up the writer until the reader has finished."""
 
     is_frozen: bool = False
-    held: tuple[str, int] | None = None  # the coordinator and the value of a write that waits for the lock
+    held: tuple[str, Message] | None = None  # the writer's message that waits for the lock, with its sender
 
     def on_read_at(self, reader: str, timestamp: int) -> Step[Self]:
-        node, answers = super().on_read_at(reader, timestamp)
-        return replace(node, is_frozen=bool(answers)), answers
-
-    def on_commit_at(self, coordinator: str, timestamp: int) -> Step[Self]:
-        node, answers = super().on_commit_at(coordinator, timestamp)
-        return replace(node, is_frozen=bool(answers)), answers
-
-    def on_prepare(self, coordinator: str, value: int) -> Step[Self]:
-        if self.is_frozen:
-            return replace(self, held=(coordinator, value)), ()
-        return super().on_prepare(coordinator, value)
+        return replace(self, is_frozen=True), (self.answer(reader, timestamp),)
 
     def on_message(self, source: str, message: Message) -> Step[Self]:
-        if not isinstance(message, _Release):
-            return super().on_message(source, message)
-        node = replace(self, is_frozen=False, held=None)
-        return node.on_prepare(*self.held) if self.held else (node, ())
+        if isinstance(message, _Release):
+            node = replace(self, is_frozen=False, held=None)
+            return node.on_message(*self.held) if self.held else (node, ())
+        if self.is_frozen:
+            return replace(self, held=(source, message)), ()
+        return super().on_message(source, message)
 
 
 class _ReleasingReader(Reader):
@@ -71,85 +62,51 @@ class _ReleasingReader(Reader):
         return node, tuple(Send(each, _Release()) for each in self.shards if is_finished)
 
 
-def _no_deadlock(world: World) -> bool:
-    """The payment and the audit aren't each waiting for the other."""
-    banks = world.of(_FreezingShard)
-    return not (any(bank.held for bank in banks) and any(bank.delayed for bank in banks))
-
-
-def _wait_cycle(world: World) -> dict[str, str]:
-    """Return the node that each node waits for in a deadlock, or nothing if there is no deadlock."""
-    if _no_deadlock(world):
-        return {}
-    bank: Any = world.nodes["x"]
-    frozen, ready = ("x", "y") if bank.held else ("y", "x")
-    return {"writer": frozen, frozen: "reader", "reader": ready, ready: "writer"}
+def _before_the_freeze() -> dict[str, Any]:
+    """Return a game that starts when only Bob's bank is ready, and neither bank has heard from the auditor."""
+    nodes: dict[str, Any] = {**runs.shards(_FreezingShard), "reader": _ReleasingReader(("x", "y"), _AUDIT_TIMESTAMP)}
+    later = _bobs_bank_is_ready(nodes)
+    request = Send("x", Prepare(nodes["writer"].writes["x"]))
+    return {"nodes": nodes, "start": {"y": (later["y"], ()), "writer": (later["writer"], (request,))}}
 
 
 class _Frozen(Audit):
     """Shows banks that freeze after answering the auditor."""
 
-    goal = "Get the payment and the audit stuck forever."
-
     def status(self, name: str, world: World) -> Label:
-        """Return whom a node waits for. In a deadlock, the box on its card says that instead."""
-        if _wait_cycle(world):
-            return Label("stuck", "bad")
-        node: Any = world.nodes[name]
-        if name in self.top:
-            banks: dict[str, Any] = {bank: world.nodes[bank] for bank in ("x", "y")}
-            blocking = [bank for bank, state in banks.items() if (state.held if name == "writer" else state.delayed)]
-            if len(blocking) == 1:
-                return Label("waits for Alice’s bank" if blocking == ["x"] else "waits for Bob’s bank", "wait")
-        elif node.is_frozen:
-            return Label("waits for auditor" if node.held else "frozen", "wait")
-        elif node.delayed:
-            return Label("waits for app", "wait")
+        node = world.nodes[name]
+        if isinstance(node, _FreezingShard) and node.is_frozen:
+            return Label("frozen", "wait")
         return super().status(name, world)
-
-    def figure(self, name: str, world: World) -> str:
-        return "" if _wait_cycle(world) else super().figure(name, world)
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if awaited := _wait_cycle(world).get(name):
-            return [Entry(self.name(awaited), "Waiting for", [*world.nodes].index(awaited), is_firm=False)]
-        return super().entries(name, world)
 
     def message(self, message: Any) -> Label:
         return Label("Audit over", "good") if isinstance(message, _Release) else super().message(message)
 
     def explain(self, step: Happening) -> str:
-        old: Any = step.before.nodes[step.name]
-        node: Any = step.after.nodes[step.name]
-        match step.subject:
-            case Prepare() if node.held:
-                return "It is frozen, so it won’t get ready until the audit is over."
-            case Prepare() if read_finished(step.before):
-                return "The audit is over, so it gets ready as usual."
-            case ReadAt() if node.is_frozen:
-                return f"It answers ${node.versions[max(node.versions)]}, and freezes until the audit is over."
-            case _Release():
-                return "It thaws, and finally gets ready for the payment." if old.held else "It thaws."
+        old, node = step.before.nodes[step.name], step.after.nodes[step.name]
+        if not isinstance(old, _FreezingShard) or not isinstance(node, _FreezingShard):
+            return super().explain(step)
+        if isinstance(step.subject, _Release):
+            return "It thaws, and gets on with the payment." if old.held else "It thaws."
+        if node.held:
+            return "It is frozen, so the payment will have to wait until the audit is over."
+        if isinstance(step.subject, ReadAt):
+            balance = node.versions[max(node.versions)]
+            if node.prepared:
+                return f"It is ready but hasn’t committed, so it answers ${balance} and freezes."
+            return f"It answers ${balance}, and freezes until the audit is over."
+        if read_finished(step.before):
+            return "The audit is over, so the payment goes ahead."
+        if node.prepared:
+            return "No money moves until “Commit” arrives."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        if cycle := _wait_cycle(world):
-            frozen, ready = self.name(cycle["writer"]), self.name(cycle["reader"])
-            note = (
-                f"The app waits for {frozen}, which waits for the auditor, who waits for {ready}, "
-                "which waits for the app."
-            )
-            return Stake(note, "bad", [("Payment", "stuck"), ("Audit", "stuck")])
-        banks = world.of(_FreezingShard)
-        if any(bank.held for bank in banks) and not read_finished(world):
-            return stake._replace(note="The payment is waiting for the audit to finish.", tone="wait")
-        if any(bank.delayed for bank in banks):
-            return stake._replace(note="The audit is waiting for the payment to commit.", tone="wait")
+        bank: Any = world.nodes["x"]
+        if bank.is_frozen and not bank.prepared and len(bank.versions) == 1:
+            return stake._replace(note="Alice’s bank froze the whole payment. Try “Undo”.", tone="good")
         return stake
-
-    def harm(self, world: World) -> str:
-        return super().harm(world) if _no_deadlock(world) else "Deadlock"
 
 
 # Postdate the payment -------------------------------------------------------------------------------------------------
@@ -196,15 +153,17 @@ class _RecheckingReader(Reader):
         return replace(self, values=Map({shard: value}), doubted=self.values), (Send(first, ReadAt(self.timestamp)),)
 
 
-def _bobs_bank_is_ready() -> dict[str, Any]:
-    """Return the nodes with a rechecking reader, once Bob's bank has voted and is making the reader wait."""
+def _with_an_answer_in_flight() -> dict[str, Any]:
+    """Return a game that starts when Alice's bank has answered and got ready, and Bob's is making the reader wait."""
     nodes = {**_NODES, "reader": _RecheckingReader(("x", "y"), _AUDIT_TIMESTAMP)}
-    writer, reader = nodes["writer"], nodes["reader"]
-    bank, (vote,) = nodes["y"].on_prepare("writer", writer.writes["y"])
+    later = _bobs_bank_is_ready(nodes)
+    bank, answer = later["x"].on_read_at("reader", _AUDIT_TIMESTAMP)
+    bank, vote = bank.on_prepare("writer", later["writer"].writes["x"])
     start = {
-        "y": bank.on_read_at("reader", reader.timestamp),
-        "writer": (writer.on_message("y", vote.message)[0], (Send("x", Prepare(writer.writes["x"])),)),
-        "reader": (reader, (Send("x", ReadAt(reader.timestamp)),)),
+        "x": (bank, (*answer, *vote)),
+        "y": later["y"].on_read_at("reader", _AUDIT_TIMESTAMP),
+        "writer": (later["writer"], ()),
+        "reader": (later["reader"], ()),
     }
     return {"nodes": nodes, "start": start}
 
@@ -254,21 +213,24 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "an audit without locks": (
         Change(
             title="Freeze after answering",
+            boast="You slipped a payment in after an answer. Try that on a frozen bank.",
+            last_word="I froze it perfectly. It just happened to be half a payment.",
+            is_hotfix=True,
             symbol="lock",
-            rule="Once a bank has answered, it freezes: it won’t get ready for a payment until the audit is over.",
+            rule="A bank now always answers immediately, and then freezes its balance until the audit is over.",
+            so_far="Bob’s bank is ready. Neither bank has heard from the auditor yet.",
             why=(
-                "Freezing is a lock. The frozen bank holds up the payment until the audit is over, and the ready bank "
-                "holds up the audit until the payment commits: a deadlock."
+                "One bank had committed and the other hadn’t, so the auditor froze half a payment. A read lock isn’t "
+                "enough: a bank that is ready must also make the auditor wait, as a write lock would."
             ),
-            hint="A frozen bank makes the app wait, and a ready bank makes the auditor wait. Can you have one of each?",
+            hint="Asking early now stops the payment. But do both banks commit at the same moment?",
             display=_Frozen(),
-            arguments={
-                "nodes": {**runs.shards(_FreezingShard), "reader": _ReleasingReader(("x", "y"), _AUDIT_TIMESTAMP)},
-                "always": {"whole transfer": consistent_snapshot, "no deadlock": _no_deadlock},
-            },
+            arguments=_before_the_freeze(),
         ),
         Change(
             title="Postdate the payment",
+            boast="So we stop nothing, and just argue about the date? Accountants will love it.",
+            last_word="Two banks, one timestamp. I’d have thought of that by Friday.",
             symbol="timer",
             rule=(
                 "A bank that has already answered the auditor asks the app to stamp the payment “after audit”. Both "
@@ -302,16 +264,18 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Double-check an answer",
+            boast="The first answer is the oldest, so we check it again. That’s just arithmetic.",
+            last_word="I double-checked the one answer that was up to date.",
             symbol="lens",
             rule="Once both answers are in, the auditor goes back to the bank whose answer came first, and asks again.",
-            so_far="Bob’s bank is ready and is making the auditor wait, while Alice’s bank has heard nothing yet.",
+            so_far="Alice’s bank answered $100 and then got ready. Bob’s is ready too, and is making the auditor wait.",
             why=(
                 "You delayed Alice’s stale $100, so the auditor trusted it, double-checked Bob’s $110 instead, and "
-                "counted the $10 twice. The last answer to arrive needn’t be the newest."
+                "counted the $10 twice. The last answer to arrive can still be a stale read."
             ),
             hint="The auditor trusts the answer that arrives last. Who decides which one that is?",
             display=_Rechecked(),
-            arguments=_bobs_bank_is_ready(),
+            arguments=_with_an_answer_in_flight(),
         ),
     )
 }

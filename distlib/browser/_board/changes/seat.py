@@ -145,7 +145,7 @@ class _WarySeat(Seat):
 
 
 class _AskingSeat(Seat):
-    """Shows the box office's questions and the apps' answers."""
+    """Shows the box office's questions and the fans' answers."""
 
     def status(self, name: str, world: World) -> Label:
         office: Any = world.nodes["a1"]
@@ -177,10 +177,10 @@ class _AskingSeat(Seat):
             if office.awaited:
                 return f"It notes the answer, and stays closed until {_PEOPLE[min(office.awaited)]} answers too."
             if office.promised > 1:
-                return "Both apps have answered, so it reopens, and keeps its promise to Bob."
-            return "Both apps have answered, so it reopens, sure that it has promised Bob nothing."
+                return "Both have answered, so it reopens, and keeps its promise to Bob."
+            return "Both have answered, so it reopens, sure that it has promised Bob nothing."
         if step.name == "a1" and office.awaited:
-            return "It takes no bookings until both apps have answered."
+            return "It takes no bookings until Ann and Bob have both answered."
         return super().explain(step)
 
 
@@ -188,6 +188,9 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "a promise in memory": (
         Change(
             title="Save the question",
+            boast="It forgot Bob? Now his question goes on disk. Crash it all you like.",
+            last_word="The disk had room for one question, and Ann’s came last. How rude.",
+            is_hotfix=True,
             symbol="page",
             rule=(
                 "The box office saves the latest “Is the seat free?” on disk. After a crash, it answers that question "
@@ -203,6 +206,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Just guess",
+            boast="You want my box office to guess? Well, it can’t forget a guess.",
+            last_word="Six years at university, and the answer was to guess.",
             symbol="bolt",
             rule="After a crash, the box office simply guesses that it promised Bob, even if he never asked.",
             why=(
@@ -211,12 +216,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
             display=_WarySeat(),
             arguments={"nodes": synod(acceptors=1, acceptor=_WaryOffice)},
-            so_far="Ann has heard “Seat is free”, and her booking is in flight. So is Bob’s question.",
+            so_far="Ann and Bob have both heard “Seat is free”, and both bookings are in flight.",
             rematch=(
                 Move("deliver p>a1 Prepare"),
                 Move("deliver a1>p Promise"),
-                Move("deliver q>a1 Prepare", "The VIP pushes in, and the promise to him is still only in memory."),
-                Move("deliver a1>q Promise", "Both have now heard “Seat is free”, just as before."),
+                Move("deliver q>a1 Prepare"),
+                Move("deliver a1>q Promise"),
                 Move("crash a1", "The crash erases the promise, just as it did last time."),
                 Move("start a1", "It remembers nothing, but Bob is the sort of person it would have promised."),
                 Move("deliver p>a1 Accept", "Ann’s booking bounces off a guess."),
@@ -225,18 +230,17 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
         ),
         Change(
-            title="Ask both apps",
+            title="Ask Ann and Bob",
+            boast="Why remember anything? The customers will tell us what we said.",
+            last_word="Everybody told the truth. My promise was just still in the post.",
             symbol="phone",
-            rule=(
-                "After a crash, the box office asks both apps what it told them, and stays closed until both have "
-                "answered."
-            ),
+            rule="After a crash, the box office asks Ann and Bob what it told them, and stays closed until both reply.",
             hint="Bob always tells the truth. What does he know, and when does he learn it?",
             why=(
                 "Bob truthfully said “Nothing yet”, because the promise to him was still in flight. A message can "
                 "arrive after its sender has crashed, and asking around won’t find it."
             ),
-            so_far="The box office sent “Seat is free” to Ann and Bob, and then crashed. Now it is asking both apps.",
+            so_far="The box office sent “Seat is free” to Ann and Bob, and then crashed. Now it is asking them both.",
             display=_AskingSeat(),
             arguments=_just_restarted(),
         ),

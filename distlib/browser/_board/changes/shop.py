@@ -163,11 +163,13 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "a shop and its warehouse": (
         Change(
             title="Pass on every order",
+            boast="Pass them all on, then. The warehouse enjoys getting post.",
+            last_word="Shout “Ship #1” all day. There’s only one #1.",
             symbol="shop",
             rule="The shop still charges Mia only once, but it sends “Ship #1” for every duplicate of her order.",
             why=(
-                "Every duplicate still says #1, and the warehouse ships each number only once. The shop’s check saves "
-                "work, but the warehouse’s check saves bikes."
+                "Every duplicate still says #1, and the warehouse ships each number only once: it is idempotent. The "
+                "shop’s check saves work, but the warehouse’s check saves bikes."
             ),
             display=_Trusting(),
             arguments={"nodes": lb.business(shop=_TrustingShop)},
@@ -184,6 +186,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Keep the list in memory",
+            boast="Fine, memory is faster. And when did a warehouse last crash?",
+            last_word="It knew that a bike had left. Asking whose seemed nosy.",
             symbol="memory",
             rule="The warehouse remembers shipped orders in memory. Its disk only counts the bikes it has shipped.",
             hint="What would make the warehouse forget order #1? And can “Ship #1” arrive again after that?",
@@ -196,6 +200,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Let orders expire",
+            boast="Refunds? Go ahead. If we’ve heard nothing, nothing has happened.",
+            last_word="It turns out that a quiet warehouse can still be a busy one.",
             symbol="timer",
             rule="If the warehouse doesn’t answer in time, the shop deletes the order and refunds Mia.",
             hint="Suppose the shop hears nothing from the warehouse. Does that mean that no bike will leave?",

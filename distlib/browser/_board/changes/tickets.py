@@ -225,19 +225,24 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "a lock with fencing tokens": (
         Change(
             title="Check the lease first",
+            boast="You used an expired lease. Now they check it first, so that’s the end of that.",
+            last_word="The lease was valid when she checked. Perhaps if she checked twice?",
+            is_hotfix=True,
             symbol="lock",
             rule="Just before writing, Ann and Bob check with the lock that their lease hasn’t expired.",
             so_far="Ann has the lease, has read 0 and is checking with the lock, while Bob is asking for his turn.",
             hint="How long does “Still yours” stay true?",
             why=(
                 "Ann’s lease expired after her check, so Bob read 0 before her write arrived, and then overwrote her "
-                "sale. However late you check, there is a gap between the check and the write."
+                "sale. However late you check, a gap remains: a time-of-check to time-of-use race."
             ),
             display=_CheckedTickets(),
             arguments=_ann_is_checking(),
         ),
         Change(
             title="Trust the last reader",
+            boast="The last one to read has the latest number. What could be simpler?",
+            last_word="He was the last to read. Nobody said he had to look at the answer.",
             symbol="person",
             rule="The tally remembers who read it last, and refuses a write from anyone else.",
             so_far=(
@@ -254,9 +259,11 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Note the reader’s token",
+            boast="Tokens on reads? Reading never hurt anyone, but it’s your patch.",
+            last_word="So the fence has to go all the way round. I’ll make a note.",
             symbol="shield",
             rule="The tally notes the token on each read, and refuses lower tokens from then on.",
-            so_far="Ann’s lease expired. She and Bob both read 0 and sent a write, but the tally noted his token 2.",
+            so_far="Ann read 0 and sent her write, but her lease has expired. Bob has the next one, with token 2.",
             why=(
                 "Bob’s read fences off Ann’s token, so she can’t change the tally behind his back. That prevents lost "
                 "updates, although a retry can still count a sale twice."
@@ -268,24 +275,16 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("deliver lock>ann Granted"),
                 Move("deliver ann>disk Read"),
                 Move("deliver disk>ann Count"),
+                Move("timer ann 0"),
                 Move("timer lock"),
                 Move("deliver bob>lock Acquire"),
                 Move("deliver lock>bob Granted"),
-                Move("deliver bob>disk Read"),
-                Move("deliver disk>bob Count"),
-                Move("timer ann 0"),
-                Move("timer bob 0"),
+                Move("deliver bob>disk Read", "Bob reads 0, just as Ann did. This time, the tally notes his token 2."),
                 Move("deliver ann>disk Write", "Last time, this write slipped in. Now Bob’s read has shut it out."),
-                Move("deliver bob>disk Write", "Bob’s write erases nothing. That’s one sale counted."),
                 Move("deliver disk>ann Refused", "Ann’s sale isn’t lost: she knows that she must try again."),
-                Move("deliver disk>bob Written"),
-                Move("deliver bob>lock Release"),
-                Move("deliver ann>lock Acquire"),
-                Move("deliver lock>ann Granted(token 3"),
-                Move("deliver ann>disk Read(token 3", "This time, Ann’s read includes Bob’s sale."),
-                Move("deliver disk>ann Count(token 3", "Ann works out that 1 + 1 = 2."),
-                Move("timer ann 1", "This write has the newest token."),
-                Move("deliver ann>disk Write(token 3", "Two tickets sold, and two on the tally. The books balance."),
+                Move("deliver disk>bob Count", "Bob hears 0, and that’s still true."),
+                Move("timer bob 0", "He sends his write, with the newest token."),
+                Move("deliver bob>disk Write", "Bob’s write erases nothing, and Ann will add her sale on top of it."),
             ),
         ),
     ),

@@ -68,11 +68,14 @@ class Audit(Story):
     hint = "Each bank answers either before the payment or after it. Must both banks do the same?"
     why = (
         "One bank answered before it heard of the payment, and the other after committing, so the auditor saw half a "
-        "payment. No money is lost or created, but the count is wrong."
+        "payment. No money is lost or created, but the count is wrong. This is called read skew."
     )
     top = ("writer", "reader")
+    boast = "Who needs locks? If a bank is mid-payment, the auditor just waits."
+    last_word = "Each answer was true. I never said they were true at the same time."
+    scenery = "office"
     names: ClassVar = {"writer": "Alice’s app", "reader": "Auditor", "x": "Alice’s bank", "y": "Bob’s bank"}
-    symbols: ClassVar = {"writer": "phone", "reader": "lens", "x": "bank", "y": "bank"}
+    symbols: ClassVar = {"writer": "phone", "reader": "person", "x": "bank", "y": "bank"}
 
     def status(self, name: str, world: World) -> Label:
         """Return how far a node has got with the payment or the audit."""
@@ -80,18 +83,20 @@ class Audit(Story):
         if name in self.top:
             heard = node.votes if name == "writer" else node.values
             missing = [owner for bank, owner in _OWNERS.items() if bank not in heard]
+            if name == "reader" and not snapshots.consistent_snapshot(world):
+                return Label("baffled", "bad")
             if not missing:
                 return Label("sent “Commit”" if name == "writer" else "finished counting", "good")
             return Label("needs 2 replies" if len(missing) > 1 else "needs 1 more reply", "wait")
         if node.prepared:
-            return Label("ready", "wait")
+            return Label("ready to take $10" if name == "x" else "ready to add $10", "wait")
         return Label("committed", "good") if len(node.versions) > 1 else Label("no payment yet")
 
     def figure(self, name: str, world: World) -> str:
         """Return a bank's balance, the payment or the auditor's sum."""
         node: Any = world.nodes[name]
         if name == "reader":
-            return " + ".join(f"${node.values[bank]}" if bank in node.values else "?" for bank in node.shards)
+            return " + ".join(f"${node.values[bank]}" if bank in node.values else "$?" for bank in node.shards)
         return "$10 to Bob" if name == "writer" else f"${node.versions[max(node.versions)]}"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -152,8 +157,8 @@ class Audit(Story):
             case snapshots.CommitAt():
                 return "It changes the balance. From now on, its answer will include the payment."
         if len(node.values) == len(_OWNERS):
-            return f"It adds up the two answers, and gets ${_counted(step.after)}."
-        return f"It writes down {_OWNERS[str(step.source)]}’s balance, and won’t ask again."
+            return f"The auditor adds it up twice, and gets ${_counted(step.after)} both times."
+        return f"The auditor writes down {_OWNERS[str(step.source)]}’s balance, in ink."
 
     def stake(self, world: World) -> Stake:
         """Return the auditor's total, beside the correct one."""
@@ -166,11 +171,11 @@ class Audit(Story):
         if not snapshots.consistent_snapshot(world):
             return Stake(f"{early[0]} was counted before the payment, {late[0]} after it.", "bad", figures, coins)
         if early and late:
-            return Stake("The answers don’t total $200. Will the auditor hear them both?", "wait", figures, coins)
+            return Stake("The answers clash. Now break it to the auditor.", "wait", figures, coins)
         if len(answers) == len(_OWNERS):
             return Stake("These answers add up to $200. Try another order.", "good", figures, coins)
         if early:
-            return Stake(f"{early[0]}’s bank answered before the payment.", "wait", figures, coins)
+            return Stake(f"{early[0]}’s bank answered before the payment. Will the other?", "wait", figures, coins)
         if late:
             return Stake(f"{late[0]}’s bank answered after the payment.", "good", figures, coins)
         return Stake("Neither bank has answered the auditor yet.", "good", figures, coins)
@@ -180,10 +185,6 @@ class Audit(Story):
         if snapshots.consistent_snapshot(world):
             return ""
         return f"The auditor finds ${_counted(world)}"
-
-    def brings_bad_news(self, target: str, message: Any) -> bool:
-        """Finish the payment after a win, so that the banks visibly hold $200 while the auditor disagrees."""
-        return isinstance(message, snapshots.CommitAt)
 
 
 def _counted(world: World) -> int:

@@ -1,4 +1,4 @@
-"""The puzzle about Paxos, told as two apps that compete for the last seat at a concert."""
+"""The puzzle about Paxos, told as two fans who compete for the last seat at a concert."""
 
 from __future__ import annotations
 
@@ -38,10 +38,9 @@ class Seat(Story):
 
     title = "A promise in memory"
     story = (
-        "Ann and Bob both want the last seat at a concert, and their apps book only after hearing that it is free. "
-        "Bob is a VIP, so his booking always goes through, even on top of Ann’s. To prevent that clash, the box office "
-        "promises to ignore Ann from the moment it answers Bob. The box office saves bookings on disk, but its promise "
-        "to Bob is only in memory."
+        "Ann and Bob both want the last seat, and will book if they hear that it’s free. Bob is a VIP, so his booking "
+        "goes through even on top of Ann’s. When the box office answers Bob, it promises to ignore Ann, but stores the "
+        "promise only in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
     normal = "When nothing fails, the promise to Bob keeps Ann’s booking out, and Bob gets the seat."
@@ -65,14 +64,17 @@ class Seat(Story):
             _books_unprotected,
         ),
     )
-    hint = "Suppose that both apps have heard “Seat is free”. What keeps Ann’s booking out, and for how long?"
+    hint = "Suppose that Ann and Bob have both heard “Seat is free”. What keeps Ann’s booking out, and for how long?"
     why = (
-        "The crash erased the promise to Bob, so Ann could book. Bob had already heard “Seat is free”, so he booked "
-        "too, and a VIP’s booking always goes through. The promise was all that kept them apart."
+        "The crash erased the promise to Bob, so Ann could book. Bob had heard “Seat is free”, so he booked too. The "
+        "box office is a Paxos acceptor, whose promises must survive a crash."
     )
     top = ("p", "q")
-    names: ClassVar = {"p": "Ann’s app", "q": "Bob’s app", "a1": "Box office"}
-    symbols: ClassVar = {"p": "phone", "q": "phone", "a1": "ticket"}
+    boast = "Bookings go on disk. A promise lasts a second, so why wear out the disk?"
+    last_word = "It kept its promise for as long as it could remember making it."
+    scenery = "theatre"
+    names: ClassVar = {"p": "Ann", "q": "Bob", "a1": "Box office"}
+    symbols: ClassVar = {"p": "person", "q": "person", "a1": "ticket"}
     timers: ClassVar = {"timeout": "Retry"}
 
     def status(self, name: str, world: World) -> Label:
@@ -81,6 +83,8 @@ class Seat(Story):
             if node.accepted[0]:
                 return Label("has a booking")
             return Label("ignoring Ann", "wait") if node.promised > 1 else Label("open to both")
+        if self.harm(world):
+            return Label("sharing a seat", "bad")
         if node.value != _VALUES[node.ballot]:
             return Label("has backed off")
         if node.chosen:
@@ -94,8 +98,8 @@ class Seat(Story):
         if name == "a1":
             return f"{_OWNERS[node.accepted[1]]}’s seat" if node.accepted[0] else "Seat is free"
         if node.chosen:
-            return "Has a ticket" if node.chosen == _VALUES[node.ballot] else "No ticket"
-        return "VIP" if name == "q" else "Ordinary fan"
+            return "Ticket!" if node.chosen == _VALUES[node.ballot] else "No ticket"
+        return "VIP" if name == "q" else "Not a VIP"
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":
@@ -127,13 +131,13 @@ class Seat(Story):
             return _explain_office(step)
         app: Any = step.after.nodes[step.name]
         if step.is_ignored:
-            return "The app has already acted on an answer, so it ignores this one."
+            return f"{self.name(step.name)} has already acted on an answer, and ignores this one."
         if app.value != _VALUES[app.ballot]:
             if app.chosen:
                 return "It’s official: the seat is Ann’s, and the VIP is staying at home."
             return "Ann got there first, so Bob backs off like a gentleman."
         if app.chosen:
-            return f"The app prints {ASKERS[app.ballot]}’s ticket, and there are no refunds."
+            return f"{self.name(step.name)} prints the ticket, and there are no refunds."
         if step.name == "p":
             return "Ann can’t believe her luck, and sends her booking."
         return "Bob sends his booking. He isn’t worried about Ann, because the box office gave him its word."

@@ -74,6 +74,9 @@ class BikeShop(Story):
         "her bike, which would be liveness."
     )
     triumph = "No free bikes"
+    boast = "We charge first and ship second, so why check at the door?"
+    last_word = "We may lose the odd order, but we have never lost a bike."
+    scenery = "road"
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}
     symbols: ClassVar = {"customer": "phone"}
 

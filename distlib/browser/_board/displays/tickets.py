@@ -25,9 +25,9 @@ class Tickets(Story):
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob have each sold a ticket. To count it, each takes the lock, reads the tally and writes back one "
-        "more. The lock is a lease, which you can force to expire. Each new lease has a higher number, its "
-        "fencing token. Once the tally accepts a write, it refuses writes with lower tokens."
+        "Ann and Bob have each sold a ticket, and take turns adding 1 to the tally. A lock gives out the turns as "
+        "leases, each with a higher number: its fencing token. Once the tally accepts a write, it refuses writes with "
+        "lower tokens."
     )
     goal = "Get 2 sales accepted while the tally shows 1."
     normal = "When nothing fails, Ann and Bob take turns, and the tally reaches 2."
@@ -57,6 +57,9 @@ class Tickets(Story):
         "still worked, because no write with a higher token had arrived yet."
     )
     top = ("ann", "bob")
+    boast = "Old leases can’t hurt us. The higher token always wins."
+    last_word = "I put a guard on the writes. Who knew that reading could be dangerous?"
+    scenery = "fairground"
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Tally"}
     normal_timers = (("ann", 0), ("bob", "again"), ("bob", 1))
 
@@ -79,6 +82,8 @@ class Tickets(Story):
             return Label(f"leased to {node.holder.title()}", "wait") if node.holder else Label("free")
         if name == "disk":
             return Label(f"writes need token {node.newest}+" if node.newest else "takes any token")
+        if self.harm(world) and name != _last_writer(world):
+            return Label("sale erased", "bad")
         if node.done:
             return Label("finished", "good")
         if not _has_token(node):
