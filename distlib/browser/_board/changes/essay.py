@@ -161,7 +161,7 @@ class _SavingTwice(TrustedSave):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "client":
-            return Label("uses both servers")
+            return Label("uses both servers", self.mood(world))
         if name == "s2" and not node.copy.move:
             return Label("expects the file", "wait")
         return super().status(name, world)
@@ -245,12 +245,14 @@ class _EarlyAddress(Essay):
 _PATCHES = (
     Change(
         title="Freeze until the receipt",
+        boast="No receipt, no wipe. If Ann has to wait, Ann has to wait.",
+        last_word="Always get a receipt. My accountant has been saying so for years.",
         symbol="ticket",
         rule=(
-            "The old server freezes its copy and refuses all saves until the new server’s receipt arrives. "
-            "Then it wipes the copy."
+            "The old server sends the file, refuses all saves for as long as the new server’s receipt takes to "
+            "arrive, and then wipes its copy."
         ),
-        so_far="The old server has saved Ann’s essay and replied, and the directory has started the move.",
+        so_far="The old server has the essay, Ann has seen “Saved”, and the directory has started the move.",
         why=(
             "The receipt proves that the file is on the new disk, and a frozen copy can’t change in the meantime. "
             "If the file or the receipt is lost, the old server just keeps its copy."
@@ -260,7 +262,7 @@ _PATCHES = (
         rematch=(
             Move("deliver client>s1 Write"),
             Move("timer directory"),
-            Move("deliver s1>client", "Ann sees “Saved”, just as she did last time."),
+            Move("deliver s1>client"),
             Move("deliver directory>s1", "The essay goes into an envelope, but this time a frozen copy stays on disk."),
             Move("lose s1>s2", "With no receipt, the old server wipes nothing."),
             Move("deliver directory>s1", "The request arrives again, and the old server can resend the file."),
@@ -271,30 +273,35 @@ _PATCHES = (
     ),
     Change(
         title="Save on both servers",
+        boast="Go on, lose the file. The new server already has the essay from Ann.",
+        last_word="I was so afraid of the file getting lost, I forgot it might arrive.",
+        is_hotfix=True,
         symbol="server",
         rule=(
-            "The file moves as before, but Ann saves to both servers, "
-            "and sees “Saved” only once the new one has her essay."
+            "Ann saves to both servers, and sees “Saved” only once the new one has her essay, "
+            "while the file moves as before."
         ),
         so_far="Ann has sent her essay to both servers. Her blank file is still on the old server.",
         why=(
-            "Losing the file does no harm now, but delivering it can. The old server missed the save, so it sent a "
-            "blank file, which the new server installed over the essay."
+            "The old server missed the save and sent a blank file, which the new server installed over the essay. "
+            "Saving in two places is called a dual write, and nothing keeps its halves in step."
         ),
         hint="Suppose the file isn’t lost this time. Does it have to contain the essay?",
         display=_SavingTwice(),
         arguments=_saving_to_both_servers(),
     ),
     Change(
-        title="Freeze, but not for long",
+        title="Freeze, with a timeout",
+        boast="No receipt, no wipe, and Ann never waits long. Safe and polite.",
+        last_word="I did have a receipt. It just didn’t say what for.",
         symbol="timer",
         rule=(
-            "The old server freezes its copy, and wipes it only when the new server’s receipt arrives. "
-            "If that takes too long, it unfreezes."
+            "The old server wipes its copy only when the new server’s receipt arrives, and refuses saves until then, "
+            "or until it tires of waiting."
         ),
         why=(
             "The old server stopped waiting and accepted the essay, but the blank file had already left. "
-            "The receipt came late, and vouched for a version without the essay."
+            "The receipt, or acknowledgement, came late and vouched for a version without the essay."
         ),
         hint="A receipt proves that a file has arrived. Does it prove that Ann’s essay was in it?",
         display=_ImpatientMove(),
@@ -308,6 +315,8 @@ _PATCHES = (
 _SABOTAGES = (
     Change(
         title="Don’t freeze the file",
+        boast="Fine, skip the freeze. Who saves a file in the middle of a move?",
+        last_word="Ann does. Ann saves a file in the middle of a move.",
         symbol="lock",
         rule="After sending the file, the old server keeps accepting saves until it is told to delete its copy.",
         why=(
@@ -320,6 +329,8 @@ _SABOTAGES = (
     ),
     Change(
         title="Redirect Ann right away",
+        boast="Send her early, then. The file will be along in a minute.",
+        last_word="She knocked, nobody was in, and she knocked again. All as designed.",
         symbol="hub",
         rule="The directory sends Ann to the new server as soon as the move starts, before the file has arrived.",
         so_far="The blank file is in flight. Ann’s save is delayed, so she is asking which server to use.",
@@ -343,6 +354,8 @@ _SABOTAGES = (
     ),
     Change(
         title="Don’t check for duplicates",
+        boast="Take it out. It’s the same file twice, so what could it change?",
+        last_word="Ah. The file was the same, but the disk had moved on.",
         symbol="page",
         rule="The new server installs the file every time it arrives, without checking for an existing copy.",
         so_far="The blank file is in flight. Ann’s save timed out, so she is asking which server to use.",

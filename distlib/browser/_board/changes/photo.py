@@ -2,21 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
-from dataclasses import dataclass, replace
-from typing import Any, ClassVar, Self
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.photo import Photo
 from distlib.file_systems.gossip import deletion
 from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
-from distlib.file_systems.gossip.protocol import UPDATE_INTERVAL, Replica, State
-from distlib.node import Map, SetTimer, Step, World
+from distlib.file_systems.gossip.protocol import Replica
+from distlib.node import Map, Step, World
 
 
 def _is_tombstone(data: Any) -> bool:
     return bool(data.time) and not data.value
+
+
+def _is_new(seen: Map) -> bool:
+    """Return whether a version vector includes the deletion. If so, a sync that carries it has a new postmark."""
+    return bool(seen.get("a", 0) >= 2)
 
 
 # The changed protocols ------------------------------------------------------------------------------------------------
@@ -42,26 +47,27 @@ class _AcknowledgedReplica(Replica):
         return self.store(LwwRegister(), self.seen) if _is_tombstone(data) else super().on_state(peer, data, seen)
 
 
-@dataclass(frozen=True)
-class _OneTombstoneReplica(Replica):
-    """A replica with room for one tombstone, and with a second photo that its user may delete."""
+class _PostmarkReplica(Replica):
+    """A replica that refuses states sent before the deletion, and discards its tombstone once its peer has no value."""
 
-    has_cat: bool = True
-
-    def on_start(self, saved: State | None) -> Step[Self]:
-        node, effects = super().on_start(saved)
-        return node, (*effects, SetTimer("cat", UPDATE_INTERVAL))
-
-    def on_timer(self, name: str) -> Step[Self]:
-        if name != "cat":
-            return super().on_timer(name)
-        data = LwwRegister() if _is_tombstone(self.data) else self.data
-        return replace(self, has_cat=False).store(data, self.seen)
+    def on_state(self, peer: str, data: Crdt, seen: Map) -> Step[Self]:
+        if _is_new(self.seen) and not _is_new(seen):
+            return self, ()
+        if _is_tombstone(self.data) and data == LwwRegister():
+            return self.store(data, self.seen)
+        return super().on_state(peer, data, seen)
 
 
-def _photo_on_both(phone: type[Replica]) -> dict[str, Replica]:
-    """Return a phone of the given class and an ordinary laptop, both of which already have the photo."""
-    nodes = {"a": deletion(phone)["a"], "b": deletion()["b"]}
+class _TidyReplica(Replica):
+    """A replica that obeys a tombstone, but doesn't keep it."""
+
+    def store(self, data: Crdt, seen: Any) -> Step[Self]:
+        return super().store(LwwRegister() if _is_tombstone(data) else data, seen)
+
+
+def _photo_on_both(phone: type[Replica], laptop: type[Replica] = Replica) -> dict[str, Replica]:
+    """Return a phone and a laptop of the given classes, both of which already have the photo."""
+    nodes = {"a": deletion(phone)["a"], "b": deletion(laptop)["b"]}
     return {name: replace(node, data=LwwRegister("x", 1, "a"), seen=Map(a=1)) for name, node in nodes.items()}
 
 
@@ -139,55 +145,52 @@ class _Acknowledgement(_SharedTombstone):
         return "The laptop has the tombstone too, so the phone drops its own. What could go wrong?"
 
 
-class _LastTombstone(_SharedTombstone):
-    cause = "The cat took the party’s tombstone, and the party came back."
-    timers: ClassVar = {**Photo.timers, "cat": "Delete the cat"}
-
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        return "Delete the party" if timer == "update" else super().action(name, timer, world)
+class _Postmarks(_SharedTombstone):
+    cause = "The laptop sent an old photo with a new postmark."
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        if node.data.value:
-            return Label("has party.jpg", "wait")
-        return Label("keeps party.jpg out", "good") if node.data.time else Label("keeps cat.jpg out")
-
-    def entries(self, name: str, world: World) -> Sequence[Entry]:
-        node: Any = world.nodes[name]
-        party = Entry("RIP party", symbol="tombstone") if _is_tombstone(node.data) else super().entries(name, world)[0]
-        if name == "b" or (_is_tombstone(node.data) and not node.has_cat):
-            return [party]
-        cat = Entry("cat.jpg", shade=2, symbol="photo") if node.has_cat else Entry("RIP cat", symbol="tombstone")
-        return [party, cat] if node.data.time else [cat]
+        if name == "a" and not node.data.time:
+            return Label("checks postmarks", "good")
+        return super().status(name, world)
 
     def message(self, message: Any) -> Label:
-        if message.data.value:
-            return Label("party.jpg", "wait")
-        return Label("RIP party", "good") if message.data.time else Label("RIP cat")
+        label = super().message(message) if message.data.time else Label("Deleted it", "good")
+        return label._replace(detail="new postmark" if _is_new(message.seen) else "old postmark")
 
     def outlook(self, world: World) -> tuple[str, str]:
         phone: Any = world.nodes["a"]
+        laptop: Any = world.nodes["b"]
         if phone.data.value:
-            return "Ann wants party.jpg gone.", "good"
-        if _is_tombstone(phone.data) and not phone.has_cat:
-            return "Nothing is left to delete. Try “Undo”.", "good"
-        return super().outlook(world)
+            return "Ann wants the photo gone.", "good"
+        if phone.data.time:
+            return "The tombstone is standing guard.", "good"
+        if laptop.data.value:
+            return "The laptop has the photo again!", "wait"
+        return "Only a new postmark will get past the phone.", "good"
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
+        new: Any = step.after.nodes[step.name]
         match step.subject:
-            case "cat" if _is_tombstone(old.data):
-                return "It was blurry anyway. The cat gets the phone’s only tombstone, and the party is forgotten."
-            case "cat":
-                return "It was blurry anyway. The cat is now the last photo deleted, so it gets the tombstone."
-            case "update" if not old.has_cat:
-                return "The party gets the phone’s only tombstone, and the cat is forgotten."
             case "gossip" if not old.data.time:
-                return "It sends its only tombstone, which is the cat’s."
-            case State(data=LwwRegister(time=0)):
-                return "It never had the cat photo, so there is nothing to delete."
-            case State(data=LwwRegister(value=str())) if not old.data.time:
-                return "It checks the tombstone. This is clearly not a cat, so in it goes."
+                return "It reports that its copy is gone."
+            case "gossip" if old.data.value and _is_new(old.seen):
+                return "The same old photo goes out in a fresh envelope, with a new postmark."
+            case str():
+                return super().explain(step)
+            case _ if step.name == "a" and _is_new(old.seen) and not _is_new(step.subject.seen):
+                return "That sync has an old postmark, so the phone refuses it."
+            case _ if step.name == "a" and new.data.value and not old.data.value:
+                return "The postmark is new, so the photo must be new too. In it goes."
+            case _ if step.name == "a" and old.data != new.data:
+                return "The laptop’s copy is gone, so the phone tidies its tombstone away."
+            case _ if old.data.value and not new.data.value:
+                return "It deletes its copy and keeps no tombstone. From now on, its syncs get a new postmark."
+            case _ if old.data != new.data:
+                return "Nobody told the laptop to check postmarks, so it saves the photo again."
+            case _ if not step.subject.data.value:
+                return "This sync tells it nothing new."
         return super().explain(step)
 
 
@@ -198,10 +201,12 @@ _SYNCED = "Ann has taken the photo and synced it, so her phone and her laptop ea
 _PATCHES = (
     Change(
         title="Keep a version number",
+        boast="Who needs a tombstone? I can remember the whole affair in one digit.",
+        last_word="Two is bigger than one. I’m thinking of publishing.",
         symbol="ticket",
         rule=(
-            "Instead of a tombstone, each device keeps a version number for good. "
-            "Every change raises it, and older versions are refused."
+            "Neither device keeps a tombstone, but each counts Ann’s changes, and refuses any sync with a lower "
+            "version number."
         ),
         so_far=_SYNCED,
         why=(
@@ -215,9 +220,7 @@ _PATCHES = (
             Move("timer a gossip"),
             Move("deliver a>b"),
             Move("timer a update", "Taking the photo was version 1, so deleting it is version 2."),
-            Move(
-                "timer a gossip", "The phone syncs, as it did last time. It has no tombstone, but it keeps its number."
-            ),
+            Move("timer a gossip", "The phone syncs. It has no tombstone, but it keeps its number."),
             Move("timer b gossip", "Here comes the laptop’s old copy, as helpful as ever."),
             Move("deliver b>a", "Version 1 is no match for version 2."),
             Move(
@@ -227,25 +230,33 @@ _PATCHES = (
         ),
     ),
     Change(
-        title="Keep the last tombstone",
-        symbol="tombstone",
-        rule="The phone always keeps the tombstone of the last photo deleted. Ann deletes a second photo too.",
-        so_far="Both devices have party.jpg, the photo that Ann regrets. Her phone also has a photo of her cat.",
-        why=(
-            "Deleting the cat pushed out the party’s tombstone while an old copy was still around. With room for "
-            "1,000 tombstones, it would just take 1,000 cat photos."
+        title="Check the postmark",
+        boast="Hoard all the old syncs you like. The phone reads the date on the envelope.",
+        last_word="An old photo in a new envelope? That’s laundering.",
+        symbol="send",
+        rule=(
+            "Once the laptop has deleted its copy, both devices tidy up, and the phone refuses any sync postmarked "
+            "before then."
         ),
-        hint="The phone has room for one tombstone. Whose name should be on it when the old copy arrives?",
-        display=_LastTombstone(),
-        arguments={"nodes": _photo_on_both(_OneTombstoneReplica)},
+        so_far=_SYNCED,
+        why=(
+            "A stale sync gave the laptop the photo again, and the laptop passed it on with a new postmark. "
+            "A timestamp on the envelope says nothing about the age of the data inside."
+        ),
+        hint="Only the phone checks postmarks. Could anyone put an old photo into a new envelope?",
+        display=_Postmarks(),
+        arguments={"nodes": _photo_on_both(_PostmarkReplica, _TidyReplica)},
     ),
     Change(
         title="Wait for the laptop",
+        boast="Fixed. The tombstone stays until the laptop’s copy is gone. No copy, no zombie.",
+        last_word="I checked both devices. Nobody said to look between them.",
+        is_hotfix=True,
         symbol="laptop",
-        rule="The phone sends the tombstone with every sync, and keeps it until the laptop sends it back as proof.",
+        rule="The phone now syncs its tombstone to the laptop, and tidies it away only when the laptop syncs it back.",
         so_far=_SYNCED,
         why=(
-            "Both devices had seen the tombstone, but an older sync was still in flight, and it brought the photo "
+            "A stale sync was still in flight after both devices had seen the tombstone, and it brought the photo "
             "back. The network holds copies too, and it never acknowledges anything."
         ),
         hint="The laptop will have to delete its copy. Where else could you keep one until later?",

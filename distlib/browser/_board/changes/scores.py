@@ -58,7 +58,7 @@ def both_asking(cache: Any, ann: Any = Fan, bob: Any = site.Reader) -> dict[str,
 class ChangedScores(Scores):
     """Shows the fans and a cache that tracks the readers that it has refused."""
 
-    goal = "Keep Bob waiting forever, without losing a message."
+    goal = "Lock Bob out for good, without losing a message."
     hopes: ClassVar[tuple[type, ...]] = (site.Fetch, site.Row, site.Fill, site.Hit)
     """The messages that could still rescue Bob, whichever node they are addressed to."""
 

@@ -202,7 +202,7 @@ class _Banning(_Instant):
     def status(self, name: str, world: World) -> Label:
         nodes: Any = world.nodes
         if name in nodes["cache"].banned and nodes[name].state == "waiting":
-            return Label("banned", "wait")
+            return Label("banned", "bad")
         if name == "database" and (banned := [FANS[fan] for fan in nodes[name].banned]):
             return Label("has banned both" if banned[1:] else f"has banned {banned[0]}")
         return super().status(name, world)
@@ -259,9 +259,11 @@ class _Banning(_Instant):
 _SABOTAGE = (
     Change(
         title="Never fill the cache",
+        boast="A cache with nothing in it? Well, it will never be out of date.",
+        last_word="You’ve ruined my cache, and Bob still got his score. I call that robust.",
         symbol="cross",
         rule="Fans keep the score to themselves, so they never fill the cache or unlock it.",
-        so_far="Ann has the lease and the database has answered her query, while Bob has been told to wait.",
+        so_far="Ann has fetched the score and kept it to herself. The cache is still locked, so Bob must wait.",
         why=(
             "Every lease still expires, so Bob can always get a turn and fetch the score himself. Filling the cache "
             "served only to protect the database, which now gets a query from every fan."
@@ -275,8 +277,8 @@ _SABOTAGE = (
             Move("timer database slice"),
             Move("deliver r2>cache Get"),
             Move("deliver cache>r2 Wait"),
-            Move("deliver database>r1 Row", "Ann tells nobody, so the cache stays empty and locked."),
-            Move("timer cache", "The clock needs no help from Ann."),
+            Move("deliver database>r1 Row"),
+            Move("timer cache", "Ann’s lease expires. The clock needs no help from her."),
             Move("deliver r2>cache Get", "Bob has kept asking, and this time he is put in charge."),
             Move("deliver cache>r2 Miss"),
             Move("deliver r2>database Fetch"),
@@ -289,6 +291,8 @@ _SABOTAGE = (
     ),
     Change(
         title="Trust a sign of life",
+        boast="Why not? Anyone who asks twice must still be there.",
+        last_word="It seems I gave a job for life to an echo.",
         symbol="timer",
         rule="If the fan in charge asks again, the cache takes that as a sign of life and lifts the time limit.",
         so_far=BOTH_HAVE_ASKED,
@@ -302,6 +306,8 @@ _SABOTAGE = (
     ),
     Change(
         title="Allow one lease each",
+        boast="Ban them, by all means. I’ve never liked slow people.",
+        last_word="They weren’t slow, were they? You were.",
         symbol="shield",
         rule="A fan whose lease expires is banned from fetching the score. The cache tells the database about the ban.",
         so_far="Ann and Bob have both asked the empty cache for the score. This time, neither of them will give up.",

@@ -16,7 +16,7 @@ from distlib.browser._board.changes.scores import (
     with_fans,
 )
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.scores import Fan, Locked, Scores, site
+from distlib.browser._board.displays.scores import Fan, Scores, site
 from distlib.node import Message, Send, World
 
 
@@ -51,12 +51,46 @@ class _PoliteReader(Fan):
         node, effects = super().leave()
         return node, (*effects, Send("cache", _Unlock(self.page)))
 
+    def on_message(self, source: str, message: Any) -> Any:
+        return (self, ()) if isinstance(message, _WakeUp) else super().on_message(source, message)
 
-class _DutifulReader(Fan):
-    """A reader that queries the database even if it is put in charge after it has left."""
+
+@dataclass(frozen=True)
+class _WakeUp(Message):
+    """The cache's notice to a reader that it has refused, saying that it is no longer locked."""
+
+
+@dataclass(frozen=True)
+class _WakingLock(_ReturnableLock):
+    """A cache that ignores readers that have left, and wakes the readers that it has refused when it unlocks."""
+
+    departed: frozenset[str] = frozenset()
 
     def on_message(self, source: str, message: Any) -> Any:
-        return self.on_miss(source) if isinstance(message, site.Miss) else super().on_message(source, message)
+        if isinstance(message, site.Get) and source in self.departed:
+            return self, ()
+        node, effects = super().on_message(source, message)
+        if isinstance(message, _Unlock):
+            node = replace(node, departed=self.departed | {source})
+        if node.leases:
+            return node, effects
+        calls = [Send(reader, _WakeUp()) for reader in sorted(self.refused)]
+        return replace(node, refused=frozenset()), (*effects, *calls)
+
+
+@dataclass(frozen=True)
+class _NappingReader(site.Reader):  # type: ignore[misc]
+    """A reader that sleeps when it is told to wait, and asks again when it is woken."""
+
+    is_asleep: bool = False
+
+    def on_wait(self, cache: str) -> Any:
+        return replace(self, is_asleep=True), ()
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if not isinstance(message, _WakeUp):
+            return super().on_message(source, message)
+        return replace(self, is_asleep=False).on_timer("again") if self.is_asleep else (self, ())
 
 
 class _PushyReader(runs.StubbornReader):  # type: ignore[misc]
@@ -72,12 +106,7 @@ class _PushyReader(runs.StubbornReader):  # type: ignore[misc]
         return self.on_miss("cache") if self.state == "waiting" else (self, ())
 
 
-class _Locking(ChangedScores):
-    lock_button = Locked.lock_button
-    when_time_passes = Locked.when_time_passes
-
-
-class _Unlocking(_Locking):
+class _Unlocking(ChangedScores):
     when_stuck = "Ann’s “Unlock” arrived before her request, so Bob will wait forever."
     hopes = (*ChangedScores.hopes, _Unlock)
 
@@ -99,26 +128,61 @@ class _Unlocking(_Locking):
         return "Ann isn’t in charge, so the cache ignores her “Unlock”."
 
 
-class _Dutiful(_Locking):
-    when_stuck = "Ann’s only query was cancelled and the cache is still locked, so Bob will wait forever."
-    hopes = (*ChangedScores.hopes, site.Miss)
+class _Napping(_Unlocking):
+    when_stuck = "The cache is unlocked, but nothing will ever wake Bob."
+
+    def status(self, name: str, world: World) -> Label:
+        bob: Any = world.nodes["r2"]
+        if name == "r2" and bob.is_asleep:
+            return Label("sleeps forever", "bad") if self.harm(world) else Label("napping")
+        return super().status(name, world)
+
+    def figure(self, name: str, world: World) -> str:
+        bob: Any = world.nodes["r2"]
+        return "Zzz" if name == "r2" and bob.is_asleep else super().figure(name, world)
+
+    def message(self, message: Any) -> Label:
+        return Label("Wake up", "good", "it’s unlocked") if isinstance(message, _WakeUp) else super().message(message)
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return (target, message) == ("r1", _WakeUp()) or super().is_redundant(target, message)
 
     def outlook(self, world: World) -> str:
-        ann: Any = world.nodes["r1"]
-        if self.holder(world) == "Ann" and ann.state == "gone" and self.has_hope(world):
-            return "Ann has left, but her browser could still fill the cache."
+        nodes: Any = world.nodes
+        if ("cache", "r2", _WakeUp()) in world.in_flight:
+            return "Bob’s wake-up call is in flight."
+        if "r2" in nodes["cache"].refused:
+            return "The cache owes Bob a wake-up call."
+        if ("cache", "r2", site.Wait()) in world.in_flight:
+            return "Bob has had his only wake-up call."
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
-        node: Any = step.before.nodes[step.name]
-        if isinstance(step.subject, site.Miss) and node.state == "gone":
-            return "Ann has left, but her browser does its duty and asks the database."
-        if isinstance(step.subject, site.Row) and node.state == "gone":
-            return "Ann has left, but her browser passes the score on to the cache."
+        old: Any = step.before.nodes[step.name]
+        match step.subject:
+            case site.Get() if step.source in old.departed and not old.pages:
+                return "It remembers that Ann has left, so it ignores her request. That trick won’t work twice."
+            case site.Get() if step.source in old.departed:
+                return "It remembers that Ann has left, so it ignores her request."
+            case site.Get() if step.source == "r2" and old.leases:
+                return "It tells Bob to wait, and promises to wake him when it unlocks."
+            case _Unlock() if self.holder(step.before) != "Ann":
+                return "Ann isn’t in charge, but the cache notes that she has left."
+            case site.Wait() if step.name == "r2":
+                return "Bob settles down for a nap. The cache will wake him, won’t it?"
+            case _WakeUp() if step.name == "r2" and old.is_asleep:
+                return "Bob wakes up, and asks for the score again."
+            case _WakeUp():
+                return "Wake up? Nobody here is asleep, so the call is ignored."
         return super().explain(step)
 
+    def harm(self, world: World) -> str:
+        nodes: Any = world.nodes
+        is_called = "r2" in nodes["cache"].refused or ("cache", "r2", _WakeUp()) in world.in_flight
+        return "Bob waits forever" if nodes["r2"].is_asleep and not is_called else ""
 
-class _Pushy(_Locking):
+
+class _Pushy(ChangedScores):
     triumph = "Bob gets his score"
     timers: ClassVar = {**Scores.timers, "barge": "Jump the queue"}
 
@@ -129,6 +193,9 @@ class _Pushy(_Locking):
 _PATCHES = (
     Change(
         title="Unlock on the way out",
+        boast="Fixed. Ann now unlocks the cache when she goes for tea. Delivery guaranteed.",
+        last_word="I paid for guaranteed delivery. Apparently the right order costs extra.",
+        is_hotfix=True,
         symbol="send",
         rule="A fan who leaves tells the cache to unlock, in a message that is guaranteed to arrive.",
         so_far=BOTH_HAVE_ASKED,
@@ -141,23 +208,27 @@ _PATCHES = (
         arguments=both_asking(_ReturnableLock(), _PoliteReader),
     ),
     Change(
-        title="Fetch in the background",
-        symbol="laptop",
-        rule="If a fan has left before “You’re in charge” arrives, the fan’s browser asks the database anyway.",
+        title="Give Bob a wake-up call",
+        boast="No more asking and asking. Bob naps, and I wake him. It’s five-star service.",
+        last_word="I did wake him. It’s hardly my fault that he wasn’t asleep yet.",
+        symbol="timer",
+        rule="The cache remembers who has left, and wakes Bob when it unlocks, so he can nap whenever he hears “Wait”.",
         so_far=BOTH_HAVE_ASKED,
-        hint="Leaving early no longer works. What does Ann send if she leaves a little later?",
+        hint="Bob gets exactly one wake-up call. When would it be of no use to him?",
         why=(
-            "Ann started her query, but cancelled it when she left, and the cache wasn’t told. If a lock is "
-            "released only on success, any failure leaves it stuck."
+            "“Wake up” overtook “Wait”, so Bob got his call first and fell asleep afterwards. This is called a lost "
+            "wake-up, although no message was lost."
         ),
-        display=_Dutiful(),
-        arguments=both_asking(_Lock(), _DutifulReader),
+        display=_Napping(),
+        arguments=both_asking(_WakingLock(), _PoliteReader, _NappingReader),
     ),
     Change(
         title="Let Bob jump the queue",
+        boast="A lock is more of a suggestion. If Bob is in a hurry, he can walk round it.",
+        last_word="It works, it’s rude, and I wish I’d thought of it.",
         symbol="bolt",
         rule="If Bob has waited too long, he ignores the lock and asks the database himself.",
-        so_far="Both fans have asked for the score. The cache has put Ann in charge, and hasn’t heard from Bob yet.",
+        so_far="The cache has put Ann in charge, and she has left. Bob’s request is in flight.",
         why=(
             "Bob’s own timeout needs no help from Ann, so he can always get the score. But a thousand impatient fans "
             "would send a thousand queries. The next puzzle tries a lock that expires."
@@ -166,8 +237,8 @@ _PATCHES = (
         arguments=with_fans(_Lock(), bob=_PushyReader),
         rematch=(
             *ANN_LOCKS,
-            Move("timer r1 patience", "Your old trick: Ann goes off to make tea, and the cache stays locked."),
-            Move("deliver r2>cache Get"),
+            Move("timer r1 patience"),
+            Move("deliver r2>cache Get", "Your old trick: Ann has gone for tea, and the cache is still locked."),
             Move("deliver cache>r2 Wait", "This time, Bob keeps an eye on his watch."),
             Move("timer r2 barge", "Enough! Bob walks straight past the locked cache to the database."),
             Move("deliver r2>database Fetch", "The database knows nothing about the lock, so it gets to work."),

@@ -51,7 +51,7 @@ def _brings_blank_file(step: Happening) -> bool:
 
 
 def _is_misdirected(step: Happening) -> bool:
-    """Return whether a stale address has sent Ann's laptop back from the new server to the old one."""
+    """Return whether a stale address has sent Ann back from the new server to the old one."""
     before: Any = step.before.nodes["client"]
     after: Any = step.after.nodes["client"]
     return (before.place, after.place) == ("s2", "s1") and after.found is None
@@ -73,8 +73,7 @@ class Essay(Story):
     cause = "The old server said that the essay was safe and then wiped its disk, so one lost envelope was fatal."
     """What the stake says once the essay is gone."""
     top = ("client", "directory")
-    names: ClassVar = {"client": "Ann’s laptop", "directory": "Directory", "s1": "Old server", "s2": "New server"}
-    symbols: ClassVar = {"client": "laptop"}
+    names: ClassVar = {"client": "Ann", "directory": "Directory", "s1": "Old server", "s2": "New server"}
     timers: ClassVar = {"again": "Ask the directory", "move": "Move the file"}
     normal_timers = (("directory", "move"),)
 
@@ -88,19 +87,23 @@ class Essay(Story):
         """Return which server Ann uses, how far the move has got, or what a server may do with the file."""
         node: Any = world.nodes[name]
         if name == "client":
-            return Label("uses old server" if node.place == "s1" else "uses new server")
+            return Label("uses old server" if node.place == "s1" else "uses new server", self.mood(world))
         if name == "directory":
             is_moving = was_sent(world, sharding.Give) or was_sent(world, sharding.Take)
             return Label("move complete" if node.moved else "moving…" if is_moving else "not moved yet")
         texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: "no file"}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
 
+    def mood(self, world: World) -> str:
+        """Return the tone of Ann's status. She believes what her screen says."""
+        return "good" if _has_heard(world) else "calm"
+
     def figure(self, name: str, world: World) -> str:
-        """Show “Saved” in place of the laptop's button."""
+        """Show “Saved” in place of Ann's button."""
         return "“Saved”" if name == "client" and _has_heard(world) else ""
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the laptop's read, which no win or medal needs."""
+        """Hide Ann's read, which no win or medal needs."""
         return isinstance(message, sharding.Read)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -115,8 +118,15 @@ class Essay(Story):
         return [Entry("Blank file", is_firm=False, symbol="page")]
 
     def disk(self, name: str, saved: Any) -> str:
-        """Leave the disk off every card."""
-        return ""  # a server's picture shows its disk, and so does the directory's status
+        """Return what a server has written, for its to-do list. The directory's status already shows its disk."""
+        if not isinstance(saved, sharding.Copy):
+            return ""
+        contents = "Ann’s essay" if saved.text else "the blank file"
+        return {sharding.NONE: "“file wiped”", sharding.STOPPED: "“file frozen”"}.get(saved.state, contents)
+
+    def beside_log(self, name: str, saved: Any) -> str | None:
+        """Let a server's picture stand for its whole disk."""
+        return None if name in self.top else ""
 
     def message(self, message: Any) -> Label:
         """Return the label of an envelope."""
@@ -154,7 +164,7 @@ class Essay(Story):
             case sharding.Answer() if _has_heard(step.before):
                 return "Ann has already seen “Saved”, so this is old news."
             case sharding.Answer():
-                return "The laptop shows “Saved”. Ann throws away her notes and goes to bed."
+                return "Her screen says “Saved”, so she throws away her notes and goes to bed."
             case sharding.Give() if node.copy.state == sharding.NONE:
                 return "It sends the file and wipes its own disk, with touching faith in the network."
             case sharding.Give():
@@ -172,15 +182,15 @@ class Essay(Story):
             case sharding.Where():
                 return "The move is complete, so it answers with the new address."
             case sharding.At() if _is_misdirected(step):
-                return "The address is stale, but the laptop can’t tell. Back it goes to the old server."
+                return "The address is stale, but Ann can’t tell. Back she goes to the old server."
             case sharding.At():
-                return "Ann’s laptop will use that server from now on."
+                return "Ann will use that server from now on."
             case "move" if node.moved:
                 return "The file has already moved, so there is nothing left to do."
             case "move":
                 return "It tells the old server to send the file, whatever Ann may be doing."
             case "again":
-                return "It has had no answer, so it asks the directory where the file is."
+                return "Ann has had no answer, so she asks the directory where the file is."
         return ""
 
     def stake(self, world: World) -> Stake:
@@ -214,7 +224,7 @@ class Essay(Story):
 
 
 class _FullMove(Essay):
-    """A game in which the laptop and the directory each have a button until their work is done."""
+    """A game in which Ann and the directory each have a button until their work is done."""
 
     def figure(self, name: str, world: World) -> str:
         """Fill the row left empty when a button disappears, so that the card doesn't collapse."""
@@ -243,6 +253,9 @@ class _EagerMove(TrustedSave):
         "The move is quick and tidy, and leaves no clutter behind. "
         "Ann sees “Saved” only after a server has written her essay to its disk."
     )
+    boast = "“Saved” means it’s on disk. And my moves never leave clutter behind."
+    last_word = "The essay was perfectly safe until I put the only copy in the post."
+    scenery = "study"
     normal_moves = (
         "deliver client>s1 Write(word x)",
         "deliver s1>client Answer(text (client, x))",
@@ -274,7 +287,7 @@ class _EagerMove(TrustedSave):
     hint = "Watch both disks during a move. Is the file always on one of them?"
     why = (
         "The old server wiped its disk as it sent the file, so the only copy of the essay was in an envelope, and a "
-        "network may lose any envelope. “Sent” doesn’t mean “safe”."
+        "network may lose any envelope. Keep your copy until you get an acknowledgement."
     )
 
     def outlook(self, world: World) -> tuple[str, str]:
@@ -302,7 +315,7 @@ class _SlowMove(_FullMove):
         ),
         Experiment(
             "The runaround",
-            "Make Ann’s laptop switch to the new server, then back to the old one.",
+            "Make Ann switch to the new server, then back to the old one.",
             "One stale address, and Ann is knocking at the wrong door. You can do this all day.",
             _is_misdirected,
         ),
@@ -312,6 +325,9 @@ class _SlowMove(_FullMove):
         "The old server keeps its copy until the file is on the new server’s disk. That copy is frozen, so Ann "
         "can’t save anything that would be left behind, and the new server ignores a duplicate of the file."
     )
+    boast = "The old server wipes nothing until it’s told to. I like an obedient server."
+    last_word = "Freeze, copy, confirm, wipe. Dull, isn’t it? I’m very proud."
+    scenery = "library"
     triumph = "The essay survives"
 
     def explain(self, step: Happening) -> str:

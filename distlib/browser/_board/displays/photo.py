@@ -44,11 +44,12 @@ class Photo(Story):
 
     title = "Back from the dead"
     story = (
-        "Ann is about to take a photo that she’ll regret. “Sync” sends what one device has to the other, and the "
-        "phone even tidies up as it goes, so it never runs out of space. "
-        "Deleting a photo leaves a tombstone, which blocks old copies until the phone tidies it away."
+        "Ann is about to take a photo that she’ll regret. Her phone keeps in step with her laptop, and never wastes a "
+        "byte. “Sync” copies the photo across, and deleting it leaves a tombstone, a note that blocks old copies "
+        "until the phone tidies it away."
     )
     goal = "Bring the deleted photo back to Ann’s phone."
+    opening = "Start with “Take a photo”."
     normal = "Ann deletes the photo, and the tombstone turns the laptop’s old copy away."
     normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
     experiments = (
@@ -73,9 +74,12 @@ class Photo(Story):
     )
     hint = "Once the tombstone is gone, where could an old copy come from?"
     why = (
-        "The phone tidied its tombstone away without telling the laptop. When the laptop sent its old copy, the phone "
-        "took it for a new photo. Nothing was left to say that Ann had deleted it."
+        "The phone tidied its tombstone away without telling the laptop. With nothing left to say that Ann had "
+        "deleted the photo, the laptop’s old copy looked new. Engineers call this zombie data."
     )
+    boast = "My tombstones keep deleted photos out. I even tidy up afterwards."
+    last_word = "In my defence, it was a very tidy phone."
+    scenery = "party"
     cause = "The laptop helpfully restored what Ann deleted."
     """What the stake says once the photo is back."""
     sync_with_tombstone = "Tidy up and sync"
@@ -98,7 +102,7 @@ class Photo(Story):
             return Label("has the photo", "wait")
         if node.data.time:
             return Label("keeps the photo out", "good")
-        return Label("no photo, no tombstone" if name == "a" else "no photo")
+        return Label("no tombstone" if name == "a" and node.seen else "no photo")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         """Return a picture of what a device holds."""
@@ -127,7 +131,7 @@ class Photo(Story):
             case "update" if new.data.value:
                 return "It seemed a good idea at the time. So far, only the phone has it."
             case "update":
-                return "A tombstone takes the photo’s place, and keeps old copies off the phone."
+                return "A tombstone takes its place. It says “Ann deleted this”, so the phone will refuse old copies."
             case "gossip" if old.data != new.data:
                 return "It tidies up first: who needs a tombstone for a photo that’s gone? Then it has nothing to send."
             case "gossip" if new.data.value:

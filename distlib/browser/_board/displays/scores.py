@@ -19,7 +19,7 @@ _STATES = {
     "away": Label("not here yet"),
     "waiting": Label("loading", "wait"),
     "served": Label("has the score", "good"),
-    "gone": Label("has left", "bad"),
+    "gone": Label("has left"),
 }
 FANS = {"r1": "Ann", "r2": "Bob"}
 
@@ -148,7 +148,8 @@ class _TrackedReader(Fan):
 class Scores(Story):
     """Two fans, the database, and a cache that puts one fan in charge and locks itself."""
 
-    goal = "Lock Bob out, so that no move can rescue him."
+    goal = "Keep Bob out, even after you stop meddling."
+    scenery = "stadium"
     normal = "When nothing fails, Ann fetches the score and fills the cache, where Bob finds it."
     top = ("r1", "r2")
     names: ClassVar = {**FANS, "cache": "Cache", "database": "Database"}
@@ -200,6 +201,8 @@ class Scores(Story):
             return Label(f"serving {FANS[node.running[0].reader]}", "wait")
         if name == "database":
             return Label("knows the score")
+        if name == "r2" and self.harm(world):
+            return Label("still loading", "bad")
         return _STATES[node.state]
 
     def figure(self, name: str, world: World) -> str:
@@ -359,16 +362,12 @@ class Locked(Scores):
     hint = "Ann’s query can fill the cache even after she has left. What if she never sends one?"
     why = (
         "The cache put Ann in charge, but she left and the score never came. Nothing else unlocks the cache, so Bob "
-        "will hear “Wait” forever. A lock with no time limit can outlive its owner."
+        "will hear “Wait” forever. A lock with no timeout can outlive its owner."
     )
+    boast = "One fan fetches the score while the rest wait. Why ask the database twice?"
+    last_word = "My design assumed that nobody would want tea during a match."
     lock_button = "Wait an hour"
     when_time_passes = "An hour later, the cache is still locked, because this lock has no time limit."
-
-    def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        if self.harm(world) and not _has_queried("r1", world):
-            return stake._replace(note="Bob is stuck. Too easy? Next time, save him even though Ann leaves.")
-        return stake
 
     def outlook(self, world: World) -> str:
         is_filled = bool(_node("cache", world).pages)
@@ -407,9 +406,8 @@ class Leased(Scores):
 
     title = "A page for two, for a while"
     story = _SETTING + (
-        "The cache puts the first fan who asks in charge of fetching the score, and locks itself. The job has a time "
-        "limit, which makes it a lease. When a lease expires, the next request wins a new one, even a duplicate "
-        "from a fan who has left."
+        "The cache puts the first fan who asks in charge of fetching it. Its lock is a lease, with a time limit. "
+        "When a lease expires, the next request wins a new one, even a duplicate from a fan who has left."
     )
     experiments = (
         Experiment(
@@ -431,11 +429,13 @@ class Leased(Scores):
             lambda step: _starts_query(step) and _is_stampede(step.after),
         ),
     )
-    hint = "Bob is trapped only if no button and no message could ever help him again. Which buttons are left?"
+    hint = "Stalling Bob isn’t a win. If you walked away now, and every timer ran out, would he still be stuck?"
     why = (
-        "Every lease expires, even one that a duplicate has won. You can keep delaying Bob, which is called "
-        "starvation, but he always gets another chance."
+        "Every lease expires, so Bob gets the score as soon as you stop meddling. Stalling him, which is called "
+        "starvation, takes fresh sabotage every time. A lock that never expires needs only one mishap."
     )
+    boast = "One fan fetches while the rest wait, and I’ve put that fan on the clock."
+    last_word = "You can stall Bob all day, but you’ll need lunch. My clock won’t."
     triumph = "Saved by the lease"
     lock_button = "Expire lease"
     when_time_passes = "Time’s up. The cache unlocks, and the next fan who asks will be put in charge."
@@ -453,7 +453,7 @@ class Leased(Scores):
         fan = FANS.get(step.name) or FANS.get(step.source or "", "")
         match step.subject:
             case site.Get() if _is_haunting(step):
-                return "Ann is long gone, but her old request wins a brand-new lease. The cache is haunted."
+                return "Ann is long gone, but her old request wins a new lease. Bob is stalled until it expires."
             case site.Get() if step.source == node.holder:
                 return f"It says “Wait”, although {fan} is in charge. Asking twice doesn’t make a lease last longer."
             case site.Miss() if node.state == "waiting" and _has_expired(fan, step.before):
@@ -480,9 +480,7 @@ class Leased(Scores):
         if _has_ann_walked_off(world):
             is_refused = "Bob" in _told(world, site.Wait)
             return (
-                "Bob is shut out, but delaying him isn’t enough."
-                if is_refused
-                else "Ann is in charge, but she has left!"
+                "Bob is only stalled: this lease can expire." if is_refused else "Ann is in charge, but she has left!"
             )
         if self._is_up_for_grabs(world):
             has_left = _node("r1", world).state == "gone"
