@@ -149,15 +149,16 @@ def test_a_medal_is_awarded_with_its_finding_and_kept_after_a_reload(page):
     expect(board.get_by_role("button", name="Medal earned")).to_contain_text(experiment.finding)
 
 
-def test_a_retry_adds_a_second_envelope_and_three_medals_earn_the_third_star(page: Page) -> None:
+def test_a_retry_adds_a_second_envelope_and_the_engineer_notices_the_third_medal(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-shop-and-its-warehouse]")
     board.scroll_into_view_if_needed()
     press(board, "timer customer")
     expect(board.locator(".db-count")).to_have_text("×2")
     press(board, "deliver customer", "next", "plug", "start shop", "deliver customer", "deliver shop>customer", "reset")
-    press(board, "deliver customer", "all", "deliver shop>warehouse", "crash warehouse", "start warehouse", "declare")
-    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")
+    press(board, "deliver customer", "all", "deliver shop>warehouse", "crash warehouse", "start warehouse")
+    expect(board.locator(".db-tried")).to_have_count(3)
+    expect(board.locator(".db-speech")).to_contain_text("All three medals!")
 
 
 def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page: Page) -> None:
@@ -169,9 +170,8 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # the flaw did no harm, so the game isn't won
     expect(board.locator(".db-verdict")).to_have_count(0)
     press(board, "undo", "undo", "undo", "deliver coordinator>p2 Decision", "deliver coordinator>p1")
-    expect(board.locator(".db-facts")).to_contain_text("Broken in 3 steps.")
+    expect(board.locator(".db-facts")).to_have_text("Broken in 3 steps. No win is shorter.")
     expect(board.locator(".db-verdict")).to_have_text("$40 vanished")
-    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")  # since no win is shorter
 
 
 def test_the_stake_counts_a_payment_as_soon_as_the_to_do_list_has_saved_it(page):
@@ -200,7 +200,7 @@ def test_the_step_count_stops_at_the_flaw_and_the_diagram_marks_it(page):
     expect(board.locator(".db-step")).to_have_text("Flaw found at step 3")
     expect(board.locator("[data-do=declare]")).to_have_attribute("aria-disabled", "true")
     press(board, "deliver coordinator>p2 Decision")
-    expect(board.locator(".db-step")).to_have_text("Free move")
+    expect(board.locator(".db-step")).to_have_count(0)
     press(board, "deliver coordinator>p1")
     expect(board.locator(".db-bubble")).to_be_visible()
     press(board, "replay")
@@ -211,14 +211,14 @@ def test_the_step_count_stops_at_the_flaw_and_the_diagram_marks_it(page):
     expect(board.locator(".db-diagram")).to_contain_text("Broken here")
 
 
-def test_the_same_attack_earns_the_same_stars_in_either_order_and_leaves_the_second_round_open(page):
+def test_a_win_that_is_longer_than_the_shortest_earns_its_star_and_leaves_the_second_round_open(page):
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-bank-times-out]")
     board.scroll_into_view_if_needed()
     press(board, "deliver customer", "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     press(board, "deliver coordinator>p1", "timer p2")  # the model checker times out first, and so is a step sooner
-    expect(board.locator(".db-facts")).to_have_text("Broken in 7 steps.")
-    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")
+    expect(board.locator(".db-facts")).to_have_text("Broken in 7 steps. The model checker needs only 6.")
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
     press(board, "reset")
     expect(board.get_by_role("button", name="Round 2")).to_be_visible()
 
@@ -346,7 +346,7 @@ def test_a_retry_runs_without_a_to_do_list(page: Page) -> None:
     assert not board.locator(".db-todo").is_visible()
 
 
-def test_wrongly_saying_that_nobody_can_break_it_keeps_the_moves_and_costs_a_star(page: Page) -> None:
+def test_wrongly_saying_that_nobody_can_break_it_says_so_and_keeps_the_moves(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-file-moves]")
     board.scroll_into_view_if_needed()
@@ -355,14 +355,14 @@ def test_wrongly_saying_that_nobody_can_break_it_keeps_the_moves_and_costs_a_sta
     board.locator("[data-do=undo]:not([aria-disabled])").wait_for()
     stage = board.locator(".db-stage").text_content()
     board.get_by_role("button", name="Nobody can break it").click()
-    board.locator(".db-note").get_by_text("That guess costs one star").wait_for()
+    board.locator(".db-note").get_by_text("Not so").wait_for()
     page.evaluate("new Promise((wake) => setTimeout(wake))")  # the board looks ahead, and then draws the message again
     expect(board.locator(".db-said")).to_contain_text("it can be broken")
     assert board.locator(".db-stage").text_content() == stage
     assert "You have solved 0 of " in str(page.locator(".solved-count").text_content())
 
 
-def test_a_hint_is_visible_to_a_mouse_user_and_costs_two_stars(page: Page) -> None:
+def test_a_hint_is_visible_to_a_mouse_user_and_forfeits_the_star(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=one-yes]")
     board.scroll_into_view_if_needed()
@@ -372,7 +372,7 @@ def test_a_hint_is_visible_to_a_mouse_user_and_costs_two_stars(page: Page) -> No
     while ready.evaluate("next => next.matches('button')"):
         expect(ready).to_have_css("outline-width", "4px")
         ready.click()
-    expect(ready).to_have_accessible_name("Stars: 1 of 3")
+    expect(ready).to_have_accessible_name("Stars: 0 of 3")
     expect(board.locator(".db-facts")).to_contain_text("No win is shorter.")
 
 
@@ -410,7 +410,7 @@ def test_only_a_move_that_counts_as_a_step_is_numbered_but_every_vote_is_in_the_
     press(board, "send liar>a Vote(value x", "deliver liar>a")
     expect(board.locator(".db-step")).to_have_text("Step 1")
     press(board, "send liar>a Vote(value y")
-    expect(board.locator(".db-step")).to_have_text("Free move")
+    expect(board.locator(".db-step")).to_have_count(0)
     press(board, "deliver liar>b Vote(value y", "replay")
     board.get_by_role("slider").press("End")
     expect(board.get_by_role("button", name="Back to the result")).to_be_visible()

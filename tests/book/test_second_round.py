@@ -1,4 +1,4 @@
-"""After a puzzle's first round, a reader can patch or sabotage its protocol and play the result."""
+"""After a puzzle's first round, a reader can break its hotfix, and patch or sabotage its protocol and play the result."""
 
 from __future__ import annotations
 
@@ -39,28 +39,40 @@ def shortest_attack(name, change):
     return min((trace[-1].time_seconds for trace in (*found.violations.values(), *found.stuck.values())), default=None)
 
 
-def play_every_change_by_keyboard(board, name):
-    """Play a second round to its end. Apart from turning on the hints, this only ever presses Enter."""
+def play_by_keyboard(board, name, change):
+    """Play the board of a change to its end. Apart from turning on the hints, this only ever presses Enter."""
     keyboard = board.page.keyboard
+    if steps := shortest_attack(name, change):
+        expect(board.locator(".db-race")).to_contain_text(f"Target: {steps:g} steps")
+        assert f"Broken in {steps:g} steps" in win_by_keyboard(board), change.title
+    else:
+        ready = board.locator("[aria-busy=false] :is(.db-pointed:focus, .db-held)")
+        while ready.evaluate("at => at.matches('button')"):
+            keyboard.press("Enter")
+    expect(board.locator(".db-note")).to_contain_text(change.why)
+    expect(board.locator(".db-speech")).to_contain_text(change.last_word)
+    board.locator("[data-do=onward]:focus").wait_for()
+    keyboard.press("Enter")
+
+
+def play_every_change_by_keyboard(board, name):
+    """Break the hotfix if there is one, and then choose each of the other changes and play it."""
+    hotfixes = [change for change in CHANGES[name] if change.is_hotfix]
+    for change in hotfixes:
+        play_by_keyboard(board, name, change)
     for place, change in enumerate(CHANGES[name]):
-        board.locator(f"[data-do='change {place}']:focus").wait_for()
-        keyboard.press("Enter")
-        board.locator("[data-do=begin]:focus").wait_for()
-        said = board.locator(".db-said").text_content()
-        keyboard.press("Enter")
-        if steps := shortest_attack(name, change):
-            assert f"in {steps:g} steps" in said, change.title
-            assert f"Broken in {steps:g} steps" in win_by_keyboard(board), change.title
-        else:
-            assert "holds in all" in said, change.title
-            while board.locator("[aria-busy=false] :is(.db-pointed:focus, .db-held)").evaluate(
-                "at => at.matches('button')"
-            ):
-                keyboard.press("Enter")
-        expect(board.locator(".db-note")).to_contain_text(change.why)
-        board.locator("[data-do=onward]:focus").wait_for()
-        keyboard.press("Enter")
-    expect(board.locator(".db-verdict")).to_have_text("Round 2 complete")
+        if not change.is_hotfix:
+            board.locator(f"[data-do='change {place}']").press("Enter")
+            steps = shortest_attack(name, change)
+            expect(board.locator(".db-said")).to_contain_text(f"in {steps:g} steps" if steps else "holds in all")
+            board.locator("[data-do=begin]").press("Enter")
+            play_by_keyboard(board, name, change)
+    expect(board.locator(".db-verdict")).to_have_text(f"Round {2 + len(hotfixes)} complete")
+
+
+def skip_to_the_patches(board):
+    press(board, "round 2")
+    board.get_by_role("button", name="Skip round").click()
 
 
 def test_every_change_can_be_played_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page):
@@ -90,26 +102,61 @@ def test_the_second_round_stays_hidden_until_the_player_knows_whether_the_protoc
     expect(board.locator("[data-do='round 2']")).to_have_text("Round 2: sabotage it")
 
 
-def test_a_win_in_the_second_round_neither_solves_the_first_nor_disturbs_it(page):
+def break_the_five_voters(board):
+    press(board, "send liar>a", "send liar>b")
+    press(board, *(f"deliver {link}" for link in ("liar>a", "liar>b", "a>c", "b>d", "c>a", "d>b")))
+
+
+def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
     page.goto("/book/puzzles.html")
     board = board_of(page, LIAR)
     verdict = win_by_keyboard(board)  # with hints, which doesn't count as solving it
-    board.get_by_role("button", name="Round 2").click()
+    skip_to_the_patches(board)
     board.get_by_role("button", name="Grow to five voters").click()
     board.get_by_role("button", name="Break it yourself").click()
-    press(board, "send liar>a", "send liar>b")
-    press(board, *(f"deliver {link}" for link in ("liar>a", "liar>b", "a>c", "b>d", "c>a", "d>b")))
-    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 3 of 3")
+    break_the_five_voters(board)
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
     assert not page.locator(".solved").count()
     press(board, "back")
     board.get_by_role("button", name="Round 1").click()
     expect(board.locator(".db-facts")).to_contain_text(verdict)
 
 
-def test_the_attack_on_a_change_is_shown_and_explained_on_request_but_not_credited_to_the_player(page):
+def test_the_right_patch_leads_to_the_last_challenge_whose_star_survives_a_reload(page):
     open_solved_puzzles(page)
     board = board_of(page, LIAR)
     press(board, "round 2")
+    win_by_keyboard(board)  # the hotfix, which earns no star because of the hints
+    press(board, "onward")
+    board.get_by_role("button", name="Grow to four voters").click()
+    expect(board.locator(":focus")).to_have_text("Now break “Grow to five voters”")
+    page.keyboard.press("Enter")
+    break_the_five_voters(board)
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")
+    page.reload()
+    expect(page.locator("#a-majority-with-a-liar > h2")).to_have_attribute("data-stars", "★★☆")
+    skip_to_the_patches(board_of(page, LIAR))
+    expect(board.locator(".db-change:has(.db-pill) .db-name")).to_have_text("Grow to five voters")
+
+
+@pytest.mark.parametrize("name", ["a deaf bank", "a bank times out"])  # only the second can be broken
+def test_the_engineer_boasts_and_complains_whether_or_not_the_protocol_can_be_broken(page, name):
+    page.goto("/book/puzzles.html")
+    board = board_of(page, name)
+    speech, face = board.locator(".db-speech"), board.locator(".db-opponent .db-face")
+    press(board, "deliver customer")
+    expect(speech).to_contain_text(games.board(name).display.boast)
+    expect(face).to_have_attribute("data-mood", "smug")
+    expect(board.locator("[data-do=declare]")).to_have_attribute("data-countdown", "in 7 moves")
+    press(board, "lose coordinator>p1")
+    expect(speech).to_contain_text("a perfectly good message")
+    expect(face).to_have_attribute("data-mood", "suspicious")
+
+
+def test_the_attack_on_a_change_is_shown_and_explained_on_request_but_not_credited_to_the_player(page):
+    open_solved_puzzles(page)
+    board = board_of(page, LIAR)
+    skip_to_the_patches(board)
     board.locator("[data-do='change 0']").click()
     board.get_by_role("button", name="Show me the attack").click()
     board.get_by_role("slider").press("End")
@@ -120,13 +167,13 @@ def test_the_attack_on_a_change_is_shown_and_explained_on_request_but_not_credit
     expect(board.locator("[data-do='change 0'] .db-pill")).to_have_text("Can be broken")
 
 
-def test_a_change_that_fails_to_load_says_so_and_can_be_picked_again(page):
+def test_a_hotfix_that_fails_to_load_says_so_and_can_be_picked_again(page):
     open_solved_puzzles(page)
     board = board_of(page, LIAR)
+    page.route("**/boards/*-1.js", lambda route: route.abort())
     press(board, "round 2")
-    page.route("**/boards/*-1.js", lambda route: route.abort(), times=1)
-    board.locator("[data-do='change 0']").click()
     expect(board.locator(".db-said")).to_contain_text("couldn’t be loaded")
+    page.unroute("**/boards/*-1.js")
     board.locator("[data-do='change 0']").click()
     expect(board.locator("[data-do=begin]")).to_be_visible()
 
@@ -138,7 +185,7 @@ def test_the_choice_of_a_change_fits_on_a_phone_and_is_accessible(page, theme):
     open_solved_puzzles(page)
     board = board_of(page, "a promise in memory")  # which has the longest rules
     board.get_by_role("button", name="Play").click()
-    press(board, "round 2")
+    skip_to_the_patches(board)
     for place in (0, 1):
         board.locator(f"[data-do='change {place}']").click()
         board.locator("[data-do=begin]").wait_for()

@@ -22,6 +22,7 @@ from distlib.transactions.log_based import outbox
 from distlib.transactions.two_phase_commit import Bank
 
 NAMES = [*cover.DISPLAYS, *[*PUZZLES][1:]]  # the cover has its own version of the first puzzle
+LONGEST_LINE = 80
 every_game = pytest.mark.parametrize("name", NAMES)
 
 
@@ -43,6 +44,20 @@ def test_one_of_three_patches_works_and_two_of_three_safeguards_are_needed(name)
 def test_a_character_reacts_to_every_ending_of_a_second_round(name):
     for level in levels(name):
         assert {reaction["title"] for reaction in with_reactions(level)["reactions"]} == headlines(level)
+
+
+@pytest.mark.parametrize("name", [*PUZZLES][1:])
+def test_a_puzzle_that_can_be_broken_has_one_hotfix_which_can_be_broken_too(name):
+    hotfixes = [level for change, level in zip(CHANGES[name], levels(name), strict=True) if change.is_hotfix]
+    is_breakable = search(games.board(name))["distance"] is not None
+    assert [holds(level) for level in hotfixes] == ([False] if is_breakable else [])
+
+
+@every_game
+def test_the_engineer_has_lines_for_every_round_that_fit_a_phone(name):
+    for speaker in (games.board(name).display, *CHANGES[name]):
+        assert 0 < len(speaker.boast) <= LONGEST_LINE, speaker.title
+        assert 0 < len(speaker.last_word) <= LONGEST_LINE, speaker.title
 
 
 @every_game

@@ -58,7 +58,6 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "A free bike": [("Mia", "Five stars. Would not pay again.")],
     "No free bikes": [("Mia", "Fine. I’ll pay for it like everybody else.")],
     "Still no free bikes": [("Mia", "I really thought that one would work.")],
-    "Deadlock": [("Auditor", "After you. No, no, after you.")],
     "The books balance": [("Auditor", "It all adds up. How disappointing.")],
     "The auditor finds $190": [("Auditor", "Ten dollars is missing. Nobody leaves this room.")],
     "The auditor finds $210": [("Auditor", "Ten dollars too many. That’s even more suspicious.")],

@@ -101,7 +101,7 @@
     const isAtStart = run.frames.length === 1 && !run.job && !game.proof;
     const [symbol, word] = game.hasEnded && !game.wasGuided && game.experiments.open.length ? ["medal", "untried"] : ["reset", "startOver"];
     const back = [
-      options.back && button("back", options.back.go, { symbol: "previous" }, options.back.label),
+      options.back && !(options.back.isSkip && game.hasEnded) && button("back", options.back.go, { symbol: "previous" }, options.back.label),
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
       offer(game, "reset", () => game.startOver(), { symbol, isOff: isAtStart }, text(word)),
     ];

@@ -526,7 +526,7 @@
    * starred        the numbers of the changes that have earned a star before; without it, there are no stars
    * workshop       the Workshop that has opened this game, if it is a later round
    * par            the length of the shortest win, if the player is to be told that there is one
-   * back           a button that leaves such a game at any time
+   * back           a button that leaves such a game; if it `isSkip`, a win removes it
    *
    * Once its consequences have been shown, a win dispatches the event "boardwon", whose detail says whether
    * it `isSolved` without hints. An experiment dispatches "boardticked", with the new `ticks`, and a star in a later

@@ -104,7 +104,7 @@ dsBoard.WORDS = {
   more: "More moves",
   hint: "Hint",
   freeHint: "Free hint",
-  costlyHint: "Show moves",
+  costlyHint: "Show me",
   nobodyCan: "Nobody can break it",
   movesToUnlock: "in {count} moves",
   moveToUnlock: "in 1 move",
@@ -127,7 +127,7 @@ dsBoard.WORDS = {
 
   // Hints and verdicts
   pressAgain: "Press *Hint* again to see the best next move, if there is one.",
-  pressAgainAndPay: "Still stuck? *Show moves* points out each move, but that win earns no star.",
+  pressAgainAndPay: "Still stuck? *Show me* points out each move, but that win earns no star.",
   oneMove: "You can win in *one move*. Follow the gold ring.",
   moves: "You can win in *{count} moves*. Follow the gold ring.",
   hintIs: "Hint: {move}",
@@ -171,10 +171,10 @@ dsBoard.WORDS = {
   // The model checker's search
   checker: "Model checker",
   statesChecked: "States checked: {count}",
-  searchLegend: "A sketch of the search: each dot stands for states that it tried.",
+  searchLegend: "A sketch of the states that it tried. Each column is one move further on.",
   noAttack: "No attack exists",
   attackFound: "Attack found",
-  checkerWaits: "The model checker is a program that tries every possible move. *Pick a card*, and it will attack your version.",
+  checkerWaits: "*Pick a card.* The model checker, a program that tries every possible move, will then attack your version.",
   checking: "The model checker is trying every possible move…",
   cannotLoad: "This change couldn’t be loaded. Check your connection, and pick it again.",
 
@@ -211,6 +211,7 @@ dsBoard.WORDS = {
   // The later rounds
   breakHotfix: "Round 2: break the hotfix",
   hotfix: "Hotfix: {title}",
+  originalRule: "The original rule:",
   deployed: "The engineer has rushed out a hotfix",
   skipRound: "Skip round",
   breakNext: "Now break “{title}”",
@@ -219,10 +220,10 @@ dsBoard.WORDS = {
   fixIt: "Round {number}: fix it",
   sabotageIt: "Round {number}: sabotage it",
   round: "Round {number}",
-  engineer: "Now you are the engineer.",
+  engineer: "Your turn to fix it.",
   saboteur: "Now you are the saboteur.",
   pickPatch: "Only one of these patches works. Which would you ship?",
-  pickBetterPatch: "The hotfix can be broken, and only one of the other two patches works. Which would you ship?",
+  pickBetterPatch: "Only one of the two remaining patches works. Which would you ship?",
   pickRule: "Two of these changes are fatal, and one is harmless. Which will you exploit?",
   patches: "Patches",
   rules: "Changes",

@@ -91,10 +91,17 @@
 
     /* Go on from the first round, to the hotfix if there is one to break, and otherwise to the choice. */
     async enter() {
-      if (!this.isHotfixDue || !(await this.load(this.hotfix))) return this.show();
+      if (!this.isHotfixDue) return this.show();
+      const game = await this.attack(this.hotfix, { isOwnRound: true });
+      return game && this.announceHotfix(game.view.stage);
+    }
+
+    /* Open a change that is known to be breakable, without showing the model checker's search first. */
+    async attack(change, options) {
+      if (!(await this.load(change))) return void this.showJudged(change); // which tries again, and reports a failure
       this.game.view.root.parentNode.replaceWith(this.host);
-      this.chosen = Object.assign(this.hotfix, { level: this.hotfix.loaded });
-      return this.announceHotfix(this.begin({ isOwnRound: true }).view.stage);
+      this.chosen = Object.assign(change, { level: change.loaded });
+      return this.begin(options);
     }
 
     announceHotfix(stage) {
@@ -202,7 +209,7 @@
         this.credit(chosen, event.detail);
       });
       this.host.replaceChildren(place);
-      const back = { label: text(isOwnRound ? "skipRound" : words.back), go: () => this.show() };
+      const back = { label: text(isOwnRound ? "skipRound" : words.back), go: () => this.show(), isSkip: isOwnRound };
       const level = chosen.isHotfix ? { ...chosen.level, title: text("hotfix", chosen) } : chosen.level;
       chosen.isPlayed ||= isShown;
       const again = this.afterwards(isOwnRound);
@@ -241,7 +248,7 @@
       const verdict = rematch ? say(words.holds, { count: statesIn(search).toLocaleString("en") }) : say(words.breaks, { count: search.distance });
       // A player who has found the patch that works is sent on to a real challenge, rather than to the rematch.
       const [next] = rematch && this.stars !== undefined && this.open.length === 1 ? this.open : [];
-      const challenge = next && button("challenge", () => this.choose(next), { look: "primary", symbol: "star" }, text("breakNext", next));
+      const challenge = next && button("challenge", () => this.attack(next), { look: "primary", symbol: "star" }, text("breakNext", next));
       const begin = button("begin", () => this.begin(), { look: !next && "primary", symbol: "next" }, text(rematch ? words.rematch : "breakItYourself"));
       const spoiler = !rematch && button("show", () => this.begin({ isShown: true }), {}, text("showAttack"));
       const detail = rematch ? why : goal !== this.game.level.goal && say("newGoal", { goal });
@@ -253,7 +260,9 @@
       const { onward } = this;
       const { aside } = game.options;
       const goal = el(".goal", {}, el("b", {}, text(words.role)), " ", text(this.hotfix?.level || this.hotfix?.isPlayed ? "pickBetterPatch" : words.goal));
-      fill(this.briefPart, el(".title", {}, text(words.title, this)), goal, !game.options.round && dsBoard.storyOf(game.level));
+      const story = !game.options.round && dsBoard.storyOf(game.level);
+      if (story) story.prepend(text("originalRule"), " ");
+      fill(this.briefPart, el(".title", {}, text(words.title, this)), goal, story);
       fill(this.changesPart, changes.map((change, place) => this.card(change, place)));
       fill(this.notePart, this.note());
       fill(
