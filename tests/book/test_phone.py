@@ -24,6 +24,19 @@ MISPLACED_ENVELOPES = """(stage) => {
     return String(labels) === envelope.querySelector(".db-addressee").textContent ? [] : envelope.textContent;
   });
 }"""
+STEADY_MOVES = 12
+MOST_DRIFT = 1.5  # pixels
+CARD_EDGES = """(board) => [...board.querySelectorAll(".db-card")].flatMap((card) => {
+  const { top, bottom } = card.getBoundingClientRect();
+  return [top, bottom];
+})"""
+COVERED_BY_LIST = """(list) => {
+  const own = list.getBoundingClientRect();
+  return [...list.closest(".db-stage").querySelectorAll(".db-card, .db-envelope")].flatMap((part) => {
+    const { left, right, top, bottom } = part.getBoundingClientRect();
+    return left < own.right && own.left < right && top < own.bottom && own.top < bottom ? part.textContent : [];
+  });
+}"""
 
 
 @pytest.fixture
@@ -54,6 +67,50 @@ def test_every_puzzle_fits_the_screen_with_each_envelope_in_its_receivers_tray(p
             assert not board.locator(".db-stage").evaluate(MISPLACED_ENVELOPES), name
             assert board.locator("dialog").evaluate("screen => screen.scrollHeight <= screen.clientHeight"), name
         phone.keyboard.press("Escape")
+
+
+@pytest.mark.parametrize("name", ["one-yes", "a-shop-and-its-warehouse", "a-promise-in-memory"])
+def test_the_cards_stay_still_during_a_game(phone, name):
+    phone.goto("/book/puzzles.html")
+    board, choose = enter(phone, name), random.Random(1).choice
+    phone.evaluate("document.fonts.ready")
+    edges = board.evaluate(CARD_EDGES)
+    for _ in range(STEADY_MOVES):
+        moves = board.locator(".db-stage button:not([aria-disabled], .db-lose):visible").all()
+        choose(moves or [board.locator("[data-do=undo]")]).press("Enter")
+        board.locator("[aria-busy=false]").wait_for()
+        if board.locator(".db-verdict").count():
+            break
+        assert board.evaluate(CARD_EDGES) == pytest.approx(edges, abs=MOST_DRIFT)
+
+
+@pytest.mark.parametrize(("width", "height"), [(390, 844), (360, 740), (1280, 720), (1440, 900)])
+def test_a_to_do_list_opens_near_its_machine_and_covers_no_card_or_envelope(page, width, height):
+    page.set_viewport_size({"width": width, "height": height})
+    page.goto("/book/puzzles.html#a-shop-and-its-warehouse")
+    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
+    if width < height:
+        enter(page, "a-shop-and-its-warehouse")
+    press(board, "deliver", "next", "next")
+    expect(board.locator(".db-envelope")).to_have_count(1)
+    todo = board.locator(".db-todo")
+    assert not todo.evaluate(COVERED_BY_LIST)
+    box, card = todo.bounding_box(), board.locator(".db-working").bounding_box()
+    for start, size in [("x", "width"), ("y", "height")]:
+        assert max(box[start] - card[start] - card[size], card[start] - box[start] - box[size]) < 20
+
+
+@pytest.mark.parametrize("first", ["p1", "p2"])
+def test_two_replies_each_wait_on_their_senders_side_and_stay_there(phone, first):
+    phone.goto("/book/index.html")
+    board = phone.locator(".board-place")
+    board.get_by_role("button", name="Your turn").press("Enter")
+    replies = {bank: board.locator(f"[data-do^='deliver {bank}>']") for bank in ["p1", "p2"]}
+    press(board, f"deliver coordinator>{first}")
+    before = replies[first].bounding_box()
+    press(board, "deliver coordinator>")
+    assert replies["p1"].bounding_box()["x"] < replies["p2"].bounding_box()["x"]
+    assert replies[first].bounding_box() == before
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])

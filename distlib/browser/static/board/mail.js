@@ -1,5 +1,6 @@
 /* The envelopes in flight. Each waits in its receiver's lane, between the two rows of cards, and an arrow leads on from
  * it. The envelopes of one link queue in the order in which they were sent, with the oldest nearest to the receiver.
+ * An envelope stays where it is for as long as there is room for the others.
  * On a narrow or crowded stage, a tray holds each receiver's envelopes and takes the place of their arrows. */
 "use strict";
 (() => {
@@ -7,8 +8,9 @@
   const FLIGHT_MILLISECONDS = 420;
   const GAP = 10; // between two envelopes
   const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
+  const ROOMY_PIXELS = 90; // what each half of the network keeps for envelopes before that lead is lengthened
   const MOST_ABREAST = 3;
-  const [FEW, MANY] = [2, 5]; // envelopes are flattened above MANY, and stay flat until only FEW remain
+  const MANY = 5; // more envelopes than this are flattened
   const NARROW_PIXELS = 600; // as in board.css
 
   const overlap = (one, other, margin) =>
@@ -94,53 +96,75 @@
         const borders = neighbours.filter(isBusy).map(({ x }) => (x + card.x) / 2);
         const left = Math.max(area.x - (area.width + GAP) / 2, ...borders.filter((x) => x < card.x));
         const right = Math.min(area.x + (area.width + GAP) / 2, ...borders.filter((x) => x > card.x));
-        const leansRight = (Math.abs(card.x - area.x) > GAP ? card : sender).x > area.x; // then a tray fills from the right
         const key = `${side} ${Math.round(card.x)}`;
-        if (!lanes.has(key)) lanes.set(key, { x: card.x, side, left, room: right - left, queue: [], isMirrored: this.hasTrays && (envelope.slot?.isMirrored ?? leansRight) });
+        if (!lanes.has(key)) lanes.set(key, { x: card.x, isCentral: Math.abs(card.x - area.x) < GAP, side, left, room: right - left, queue: [] });
+        // If several cards face the receiver, each one's envelopes keep to its own side of the lane.
+        const isOneOfSeveral = card === receiver && sideOf(sender) !== side && cards.filter((other) => sideOf(other) !== side).length > 1;
+        const offCentre = sender.x - area.x;
+        envelope.lean = isOneOfSeveral && Math.abs(offCentre) > GAP ? Math.sign(offCentre) : 0;
         lanes.get(key).queue.push(envelope);
       }
       return [...lanes.values()];
     }
 
-    /* Return the envelopes of a lane by their places in it. If `keeps`, they don't close up when one of them has left. */
-    places(queue, keeps) {
-      const places = [];
-      const last = new Map(); // the place of each sender's newest envelope
-      for (const envelope of queue) {
-        let place = Math.max((last.get(envelope.message.from) ?? -1) + 1, (keeps && envelope.slot?.place) || 0);
-        const isReserved = () => keeps && !envelope.slot && queue.some(({ slot }) => slot?.place === place);
-        while (places[place] || isReserved()) place++;
-        places[place] = envelope;
-        last.set(envelope.message.from, place);
-      }
-      return places;
+    /* Return the places in a lane where an envelope might wait, best first. `depth` is measured from the receiver's edge of
+     * the network. `depths` has those of the possible rows, and `isPacked` wastes no room between the columns. */
+    places({ x, isCentral, left, room }, { size, lean }, depths, isPacked) {
+      const pitch = size.width + GAP;
+      const columns = Math.max(1, Math.min(MOST_ABREAST, Math.floor(room / pitch)));
+      const inLane = (wish, count) => {
+        const half = Math.min(room / 2, (count * pitch) / 2 + (this.hasTrays ? Tray.RIM : 0));
+        return Math.max(left + half, Math.min(left + room - half, wish));
+      };
+      const home = lean && columns > 1 && (isCentral || isPacked) ? inLane(x, 2) + (lean * pitch) / 2 : inLane(x, 1);
+      const grid = Array.from({ length: columns }, (_, column) => inLane(x, columns) + (column - (columns - 1) / 2) * pitch);
+      const xs = isPacked ? grid : [0, -1, 1].map((column) => inLane(home + column * pitch, 1));
+      const isAbreast = isPacked || this.mayReorder || this.hasTrays;
+      const cost = (place) => {
+        const sideways = Math.abs(place.x - home) / pitch;
+        const isAcross = lean * (place.x - home) < -GAP; // on another sender's side
+        return place.depth / size.height + sideways * (isAbreast && (isPacked || !isAcross) ? 0.5 : 4);
+      };
+      return depths.flatMap((depth) => xs.map((x) => ({ x, depth }))).sort((one, other) => cost(one) - cost(other));
     }
 
-    /* Return a slot for each envelope, or undefined if they don't fit with at most `abreast` side by side in a lane. If
-     * `isCentred`, those on their way up wait nearer the middle, clear of those on their way down. */
-    layOut(area, lanes, taken, { abreast, keeps, lead, isCentred }) {
+    /* Return a slot for each envelope, or undefined if they don't fit. If `keeps`, those that have a slot stay in it. */
+    layOut(area, lanes, obstacle, { keeps, lead, isPacked }) {
+      const { hasTrays } = this;
       const slots = new Map();
-      for (const { x, side, left, room, queue, isMirrored } of lanes) {
-        let places = this.places(queue, keeps);
-        const { width } = queue[0].size;
-        const height = Math.max(...queue.map(({ size }) => size.height));
-        const kept = Math.max(...queue.map(({ slot }) => (keeps && slot?.columns) || 1));
-        const columns = Math.max(1, Math.min(Math.max(kept, Math.min(abreast, places.length)), Math.floor(room / (width + GAP))));
-        const half = (columns * (width + GAP)) / 2 + (this.hasTrays ? Tray.RIM : 0);
-        if (this.hasTrays && columns > 1 && Math.ceil(places.length / columns) > Math.ceil(queue.length / columns)) places = queue; // no empty rows
-        const centre = Math.max(left + half, Math.min(left + room - half, isCentred && side < 0 ? area.x : x));
-        for (const envelope of queue) {
-          const place = places.indexOf(envelope);
-          const depth = lead + Math.floor(place / columns) * (height + (this.hasTrays ? Tray.RIM : GAP)) + height / 2;
-          const across = ((place % columns) - (columns - 1) / 2) * (width + GAP) * (isMirrored ? -1 : 1);
-          const ahead = places.findLast((other, before) => other && before < place && (place - before) % columns === 0);
-          const slot = { x: centre + across, y: area.y + side * (area.height / 2 - depth), ...envelope.size, place, columns, side, ahead, isMirrored };
-          if (depth + height / 2 > area.height - 6 || [...taken, ...slots.values()].some((other) => overlap(slot, other, 3))) return undefined;
-          slots.set(envelope, slot);
+      const isBlocking = ({ side, left, room }) =>
+        obstacle && side * (obstacle.y - area.y) + obstacle.height / 2 > area.height / 2 - LEAST_LEAD && Math.abs(obstacle.x - left - room / 2) < (obstacle.width + room) / 2 - GAP;
+      const beyondObstacle = ({ side }) => area.height / 2 - side * (obstacle.y - area.y) + obstacle.height / 2 + (hasTrays ? Tray.LEAD - GAP : LEAST_LEAD);
+      const nearest = (lane) => (hasTrays && isBlocking(lane) ? Math.max(lead, beyondObstacle(lane)) : Math.min(lead, hasTrays ? Tray.LEAD : LEAST_LEAD));
+
+      /* Give an envelope a place if that is free, and keeps it in order with the others from its sender.
+       * Only as a last resort do two envelopes wait on each other's side. */
+      const take = (lane, envelope, { x, depth }) => {
+        const { side, left, room, queue } = lane;
+        const { width, height } = envelope.size;
+        const slot = { x, y: area.y + side * (area.height / 2 - depth - height / 2), width, height, depth, side };
+        const isInside = Math.abs(x - left - room / 2) <= (room - width) / 2 + 1 && depth >= nearest(lane) && depth + height <= area.height - 6;
+        const isOutOfOrder = (other, place) =>
+          other.message.from === envelope.message.from && slots.has(other) && (place - queue.indexOf(envelope)) * (slots.get(other).depth - depth) < 0;
+        const isSwapped = (other) => other.lean * envelope.lean < 0 && envelope.lean * (x - slots.get(other)?.x) < -width / 2;
+        if (!isInside || ((keeps || !isPacked) && queue.some(isSwapped))) return false;
+        if (!this.mayReorder && queue.some(isOutOfOrder)) return false;
+        if ([obstacle, ...slots.values()].some((other) => other && overlap(slot, other, 3))) return false;
+        return slots.set(envelope, slot);
+      };
+
+      for (const lane of keeps ? lanes : []) for (const envelope of lane.queue) if (envelope.slot) take(lane, envelope, envelope.slot);
+      for (const lane of lanes) {
+        for (const envelope of lane.queue.filter((one) => !slots.has(one))) {
+          const others = lane.queue.map((other) => slots.get(other)).filter(Boolean);
+          const rows = others.flatMap(({ depth, height }) => [depth, depth + height + (hasTrays ? Tray.RIM : GAP)]);
+          const depths = [lead, ...rows, ...(isBlocking(lane) ? [beyondObstacle(lane)] : [])];
+          if (!this.places(lane, envelope, depths, isPacked).some((place) => take(lane, envelope, place))) return undefined;
         }
       }
       const trays = this.trays(slots);
-      return trays.some((one) => trays.some((other) => one.side !== other.side && overlap(one, other, 4))) ? undefined : slots;
+      const collides = (tray) => trays.some((other) => tray.side !== other.side && overlap(tray, other, 4)) || (obstacle && overlap(tray, obstacle, 0));
+      return trays.some(collides) ? undefined : slots;
     }
 
     /* Return a layout that fits the network as it is, moving as few envelopes as possible, or undefined if none fits. */
@@ -152,31 +176,35 @@
       const [least, most] = hasTrays ? [Tray.LEAD, Tray.LEAD] : [LEAST_LEAD, MOST_LEAD];
       for (const { room, queue } of lanes) for (const { element } of queue) element.style.maxWidth = `${room - GAP - (hasTrays ? 2 * Tray.RIM : 0)}px`;
       for (const envelope of this.envelopes.values()) envelope.size = { width: envelope.element.offsetWidth, height: envelope.element.offsetHeight };
-      const taken = obstacle.hidden ? [] : [this.box(obstacle)];
+      const taken = obstacle.hidden ? undefined : this.box(obstacle);
+      const roomy = this.network.matches(".db-crowded") ? least : Math.max(least, Math.min(most, area.height / 2 - ROOMY_PIXELS));
       for (const keeps of [true, false]) {
-        for (let abreast = this.mayReorder || hasTrays ? 2 : 1; abreast <= MOST_ABREAST; abreast++) {
-          for (let lead = this.network.matches(".db-crowded") ? least : most; lead >= least; lead -= GAP) {
-            const attempt = (isCentred) => this.layOut(area, lanes, taken, { abreast, keeps, lead, isCentred });
-            const slots = attempt(false) ?? (!hasTrays && attempt(true));
-            if (slots) return slots;
-          }
+        for (const [lead, isPacked] of [[roomy, false], [least, false], [least, true]]) {
+          const slots = this.layOut(area, lanes, taken, { keeps, lead, isPacked });
+          if (slots) return slots;
         }
       }
       return undefined;
     }
 
-    /* Give the envelopes their full size again. Otherwise they stay flat, so that they don't keep changing shape. */
+    /* Give the envelopes and the network their usual size again. Until then, they don't keep changing shape. */
     loosen() {
       this.network.classList.remove("db-crowded");
+      this.network.style.minHeight = "";
     }
 
     /* Give each envelope a slot. If they don't fit, flatten the envelopes, and then make the network taller. */
     arrange(obstacle) {
       const { network, envelopes } = this;
-      if (this.width !== network.offsetWidth || envelopes.size <= FEW) this.loosen();
+      const isResized = this.width !== network.offsetWidth;
+      if (isResized) for (const envelope of envelopes.values()) envelope.slot = undefined;
+      if (isResized) this.loosen();
+      if (!this.isGame) network.style.minHeight = "";
+      if (![...envelopes.values()].some(({ slot }) => slot)) network.classList.remove("db-crowded");
       this.width = network.offsetWidth;
       network.classList.toggle("db-narrow", this.width < NARROW_PIXELS);
-      network.style.minHeight = "";
+      const needed = obstacle.dataset.place === "network" ? obstacle.offsetHeight + 2 * GAP : 0;
+      if (network.offsetHeight < needed) network.style.minHeight = `${needed}px`;
       if (!envelopes.size || !network.offsetWidth) return this.wires.replaceChildren();
       if (this.isGame && envelopes.size > MANY) network.classList.add("db-crowded");
       let slots = this.plan(obstacle);
@@ -198,7 +226,7 @@
       this.wires.append(...trays.map((tray) => tray.draw(this.cast)));
       for (const envelope of placed) {
         const others = [...placed.filter((other) => other !== envelope).map(({ slot }) => slot), ...trays.filter(({ to }) => to !== envelope.message.to)];
-        envelope.behind.classList.toggle("db-blocked", (this.hasTrays && envelope.slot.columns > 1) || this.isBlocked(envelope, others));
+        envelope.behind.classList.toggle("db-blocked", this.isBlocked(envelope, others));
       }
     }
 
@@ -228,7 +256,9 @@
       const shaft = svg("path.wire", { d: `M${x},${y}C${x},${(y + end.y) / 2} ${end.x},${y} ${end.x},${end.y - 8 * side}` });
       const tip = svg("path.tip", { d: `M${end.x},${end.y}l-7,${-10 * side}h14z`, "data-hue": this.cast.hue(message.to) });
       shaft.dataset.hue = tip.dataset.hue;
-      return svg("g", { "data-hue": this.cast.hue(message.from) }, envelope.behind, envelope.ahead, !slot.ahead && !this.hasTrays && [shaft, tip]);
+      const isAhead = ({ slot: other }) => other?.side === side && other.depth < slot.depth && Math.abs(other.x - x) < slot.width / 2;
+      const hasArrow = !this.hasTrays && ![...this.envelopes.values()].some(isAhead);
+      return svg("g", { "data-hue": this.cast.hue(message.from) }, envelope.behind, envelope.ahead, hasArrow && [shaft, tip]);
     }
 
     fly({ element, slot, behind, ahead }, { isLeaving, delay = 0 }) {
