@@ -171,7 +171,7 @@ dsBoard.WORDS = {
   // The model checker's search
   checker: "Model checker",
   statesChecked: "States checked: {count}",
-  searchLegend: "A sketch of the states that it tried. Each column is one move further on.",
+  searchLegend: "A sketch of the states that it tried. Each column is one more move.",
   noAttack: "No attack exists",
   attackFound: "Attack found",
   checkerWaits: "*Pick a card.* The model checker, a program that tries every possible move, will then attack your version.",
