@@ -85,6 +85,20 @@ def test_the_shortest_win_is_as_long_as_the_counterexample(name):
     assert bool(traces) == bool(tour(name).wins)
 
 
+@pytest.mark.parametrize("name", [name for name, display in DISPLAYS.items() if display.prelude])
+def test_a_prelude_is_explained_and_costs_the_player_no_steps(name):
+    board = tour(name).board
+
+    def distance_after(run):
+        while (advice := board.advice(run))["verdict"] == "looking":
+            pass
+        return advice.get("distance")
+
+    whole, rest = distance_after(""), distance_after(board.level()["prelude"])
+    assert rest == (whole and whole - len(board.display.prelude))
+    assert board.display.opening
+
+
 @pytest.mark.parametrize("name", PUZZLES)
 def test_every_win_reaches_a_visible_harm_and_no_other_scene_shows_one(name):
     for scene in tour(name).wins:
@@ -106,7 +120,7 @@ def completed_in(scene: Json) -> set[int]:
 def test_a_puzzle_has_three_experiments_that_can_all_be_done_before_the_game_is_over(name):
     board, left = tour(name).board, {0, 1, 2}
     assert len(board.display.experiments) == len(left)
-    states = [*board.space.initial()]
+    states = [step.state for step in board._steps_of(board.display.prelude)[-1:]] or [*board.space.initial()]
     seen = set(states)
     for state in states:
         scene = board._scene(board._position(None, state), is_opening=False)

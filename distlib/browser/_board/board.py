@@ -127,6 +127,7 @@ class Board(Game):
             "claims": claims,
             "network": self.space.network,
             "normalRun": self._normal_run() if self.display.normal else [],
+            "prelude": "".join(step.letters for step in self._steps_of(self.display.prelude)),
         }
 
     def scene(self, run: str) -> Json:
@@ -373,14 +374,20 @@ class Board(Game):
             state = step.state
         return frames
 
+    def _steps_of(self, keys: Sequence[str]) -> list[Step]:
+        """Return the steps of the run that makes these moves, each of which is named by the start of its key."""
+        state, taken = self._initial, list[Step]()
+        for key in keys:
+            whole = (step for step in self._steps(state) if not _is_cut(step.move))
+            taken.append(next(step for step in whole if self._key(step.move).startswith(key)))
+            state = taken[-1].state
+        return taken
+
     def _normal_run(self) -> list[Json]:
         """Return the frames of the display's normal run, which by default fires its timers whenever it is idle."""
-        state, taken = self._initial, list[Step]()
         if self.display.normal_moves:
-            for key in self.display.normal_moves:
-                taken.append(next(step for step in self._steps(state) if self._key(step.move) == key))
-                state = taken[-1].state
-            return self._frames(self._initial, taken)
+            return self._frames(self._initial, self._steps_of(self.display.normal_moves))
+        state, taken = self._initial, list[Step]()
         waiting, timers = deque(self.space.in_flight(state)), deque(self.display.normal_timers)
         while (waiting or timers) and len(taken) < LONGEST_NORMAL_RUN:
             if waiting:

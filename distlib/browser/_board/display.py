@@ -131,6 +131,11 @@ class Display:
     """The (node, timer) pairs that fire in that run, one each time that no message is in flight."""
     normal_moves: Sequence[str] = ()
     """The keys of that run's moves, such as "timer a look", if it needs a particular order."""
+    prelude: Sequence[str] = ()
+    """The keys of routine moves that the board makes before the player's first. `opening` then says what happened.
+
+    They must be the start of a shortest win, if there is one, and must leave every experiment possible.
+    """
     experiments: Sequence[Experiment] = ()
     """Three things to try, each of which earns a medal, from the easiest to the hardest."""
     hint: str = ""

@@ -33,6 +33,7 @@ def levels(name: str) -> Iterator[Json]:
     """
     first, changes = board(name), CHANGES.get(name, ())
     level = {**first.level(), "scenes": required_scenes(first), "search": search(first)}
-    yield with_reactions({**level, "changes": [each.card() for each in changes]})
-    for change in changes:
-        yield with_reactions({**change.level(arguments(name)), "scenery": level["scenery"]})
+    turn = [*CHANGES].index(name) if changes else 0
+    yield with_reactions({**level, "changes": [each.card() for each in changes]}, turn)
+    for number, change in enumerate(changes, start=1):
+        yield with_reactions({**change.level(arguments(name)), "scenery": level["scenery"]}, turn + 2 * number)

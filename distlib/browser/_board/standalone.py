@@ -15,12 +15,13 @@ from distlib.browser._board.precomputed import required_scenes
 from distlib.browser._board.scene import Json, pack
 
 SCRIPTS = (
-    *("words", "dom", "faces", "scenery", "cast", "cards", "trays", "mail", "diagram", "view", "watch"),
+    *("words", "dom", "faces", "scenery", "cast", "cards", "trays", "mail", "diagram"),
+    *("steady", "todo", "view", "watch"),
     *("run", "adviser", "experiments", "opponent", "panels", "play"),
     *("search", "rematch", "workshop"),
 )
 """The scripts in `static/board`, in the order in which they must run."""
-STYLES = ("board", "faces", "scenery", "opponent")
+STYLES = ("board", "faces", "scenery", "opponent", "workshop")
 
 PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>The board</title>
 <meta name="viewport" content="width=device-width, initial-scale=1"><link rel="icon" href="data:,">

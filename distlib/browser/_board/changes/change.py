@@ -63,7 +63,7 @@ class Change:
         """Return the board of the changed protocol, given the puzzle's arguments for `explore`."""
         display = copy(self.display)
         display.title, display.story, display.why, display.hint = self.title, self.rule, self.why, self.hint
-        display.boast, display.last_word = self.boast, self.last_word
+        display.boast, display.last_word, display.prelude = self.boast, self.last_word, ()
         display.opening, display.normal, display.experiments, display.plays_on = self.so_far, "", (), False
         return Board(display=display, **{**original, **self.arguments})
 

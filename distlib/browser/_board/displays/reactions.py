@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from zlib import crc32
-
 from distlib.browser._board.scene import Json
 
 REACTIONS: dict[str, list[tuple[str, str]]] = {
@@ -11,11 +9,21 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Bob", "Alice says she paid me. My bank says she didn’t."),
         ("Alice", "I’m $40 poorer, and Bob is no richer. Who do I shout at?"),
         ("Alice", "It left my account. It has to be somewhere. Doesn’t it?"),
+        ("Bob", "I’ve already spent that $40. Where is it?"),
+        ("Bank manager", "Have you tried turning your account off and on again?"),
+        ("Alice", "Next time, I’m posting him the cash."),
+        ("Bob", "Two banks, one payment, and not a cent for me."),
+        ("Bank manager", "We like to think of it as a transaction fee."),
     ],
     "$40 out of thin air": [
         ("Alice", "Bob has his $40, and so do I. Shall we do that again?"),
         ("Bank manager", "We appear to have printed some money."),
         ("Bob", "I won’t mention it if Alice doesn’t."),
+        ("Alice", "That’s the cheapest present I’ve ever given."),
+        ("Bank manager", "Only the central bank is allowed to do that."),
+        ("Bob", "Could you do the same with $4,000?"),
+        ("Alice", "I’d report it, but I’m terribly busy."),
+        ("Bank manager", "Whose $40 is this? Anybody?"),
     ],
     "Bob’s $40 never comes": [
         ("Bob", "You keep saying it’s on its way."),
@@ -56,7 +64,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "An endless tea break": [("Bob", "How big is that teapot?")],
     "Everybody is banned": [("Bob", "It’s a very safe cache, now that it has no users.")],
     "A free bike": [("Mia", "Five stars. Would not pay again.")],
-    "No free bikes": [("Mia", "Fine. I’ll pay for it like everybody else.")],
+    "No free bikes": [("Mia", "I was told there’d be a free bike.")],
     "Still no free bikes": [("Mia", "I really thought that one would work.")],
     "The books balance": [("Auditor", "It all adds up. How disappointing.")],
     "The auditor finds $190": [("Auditor", "Ten dollars is missing. Nobody leaves this room.")],
@@ -76,7 +84,18 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "$10 out of thin air": [("Head office", "A record quarter, and we didn’t sell a thing.")],
     "$20 out of thin air": [("Head office", "Count it again. We may make even more.")],
 }
-"""The (speaker, words) pairs for each headline. Games that share a headline each get one of its remarks."""
+"""The (speaker, words) pairs for each headline. Games that share a headline take turns with its remarks."""
+
+_WINDFALLS = {"$40 out of thin air", "Bob was paid twice", "$10 out of thin air", "$20 out of thin air"}
+_SCHEMERS = {"Mal", "Mia"}
+
+
+def _mood(speaker: str, headline: str, *, is_broken: bool) -> str:
+    """Return the face that a speaker makes. Not everybody is sorry to see a protocol break."""
+    if speaker in _SCHEMERS:
+        return "smug" if is_broken else "suspicious"
+    has_profited = headline in _WINDFALLS and speaker != "Bank manager"
+    return "shocked" if is_broken and not has_profited else "happy"
 
 
 def headlines(level: Json) -> set[str]:
@@ -86,11 +105,12 @@ def headlines(level: Json) -> set[str]:
     return {scene["won"]["harm"] for scene in level["scenes"] if scene["won"]}
 
 
-def with_reactions(level: Json) -> Json:
-    """Return a level with a remark for each of its headlines."""
-    reactions = []
+def with_reactions(level: Json, turn: int = 0) -> Json:
+    """Return a level with a remark for each of its headlines. The `turn` chooses between a headline's remarks."""
+    reactions, is_broken = [], level["search"]["distance"] is not None
     for headline in sorted(headlines(level) & REACTIONS.keys()):
         remarks = REACTIONS[headline]
-        speaker, words = remarks[crc32(level["title"].encode()) % len(remarks)]
-        reactions.append({"title": headline, "name": speaker, "portrait": speaker, "text": words})
+        speaker, words = remarks[turn % len(remarks)]
+        mood = _mood(speaker, headline, is_broken=is_broken)
+        reactions.append({"title": headline, "name": speaker, "portrait": speaker, "mood": mood, "text": words})
     return {**level, "reactions": reactions}

@@ -23,8 +23,8 @@
       aside && button("aside", aside.go, {}, aside.label),
     );
 
-  /* Return what has happened before a second-round game begins, or null. */
-  dsBoard.soFar = ({ isChange, prompt }) => (isChange && prompt ? el(".said", {}, el("b", {}, text("soFar")), " ", prompt) : null);
+  /* Return what has happened before the player's first move, or null. */
+  dsBoard.soFar = ({ isChange, prelude, prompt }) => ((isChange || prelude) && prompt ? el(".said", {}, el("b", {}, text("soFar")), " ", prompt) : null);
 
   const secondRound = ({ workshop }, look) => workshop && button("round 2", () => workshop.enter(), { look, symbol: "next" }, workshop.invitation);
 
@@ -53,7 +53,7 @@
     const isTargetUp = run.now.scene.nodes.find((node) => node.id === message.to).isUp;
     const attributes = { type: "button", "data-do": `deliver ${id}`, "aria-label": text("deliver", about), "aria-disabled": isOff ? true : null };
     const looks = { look: "lose", symbol: "cross", label: text("lose", about) };
-    const isCoached = run.frames.length === 1 && !run.job && !isOff && run.now.flying[0].id === id && !game.options.par && (run.now.flying.length === 1 || !game.experiments.list.length);
+    const isCoached = run.isAtStart && !isOff && run.now.flying[0].id === id && !game.options.par && (run.now.flying.length === 1 || !game.experiments.list.length);
     const [oldest, ...later] = run.picture.flying.filter(({ from, to }) => from === message.from && to === message.to);
     const mayBeOvertaken = game.level.network === "multiset" && oldest.id === id && later.some((other) => other.id !== id);
     return [
@@ -98,7 +98,7 @@
     const { run, level, options } = game;
     const tool = (action, perform, symbol, word, isOff, looks) =>
       offer(game, action, () => isOff || perform(), { symbol, isOff, ...looks }, text(word));
-    const isAtStart = run.frames.length === 1 && !run.job && !game.proof;
+    const isAtStart = run.isAtStart && !game.proof;
     const [symbol, word] = game.hasEnded && !game.wasGuided && game.experiments.open.length ? ["medal", "untried"] : ["reset", "startOver"];
     const back = [
       options.back && !(options.back.isSkip && game.hasEnded) && button("back", options.back.go, { symbol: "previous" }, options.back.label),
@@ -119,11 +119,9 @@
     const isStuck = !game.wasNudged && (game.movesMade >= MOVES_BEFORE_HELP || (game.advice?.verdict === "safe" && !options.isPuzzle));
     const price = level.hint && !game.wasNudged ? "freeHint" : "costlyHint";
     const hintWord = game.stars !== undefined && !game.wasGuided ? price : "hint";
-    // While it is too early for a verdict, the button looks disabled, but a press still explains why.
     const isSettled = isOver || Boolean(run.flawedFrame);
-    const count = isSettled ? 0 : game.movesBeforeVerdict;
-    const declare = offer(game, "declare", () => isSettled || game.declare(), { symbol: count ? "lock" : "shield", isOff: isSettled || count > 0 }, text("nobodyCan"));
-    if (count) declare.dataset.countdown = text(count === 1 ? "moveToUnlock" : "movesToUnlock", { count });
+    const question = el("span.question", { "aria-hidden": true }, text("thinkItsSafe"));
+    const declare = offer(game, "declare", () => isSettled || game.declare(), { isOff: isSettled }, question, " ", text("nobodyCan"));
     const mayResend = run.resendable(game.advice?.resent).length > 0;
     return [
       back,
@@ -157,9 +155,10 @@
       const { name, isGoal } = level.claims.find((claim) => claim.id === id);
       return text(isGoal ? "stuck" : "violated", { name });
     };
-    const [count, least] = [run.stepsToFlaw, options.isPuzzle && level.search?.distance];
+    const [count, least] = [run.stepsToFlaw, options.isPuzzle && level.search && level.search.distance - run.headStart];
     const isTold = level.goal && won.harm; // the story has its own goal, and never mentions the claims
-    return [text(count === 1 ? "wonInOne" : "wonIn", { count }), ...(isTold ? [] : won.claims.map(failure)), least && text(count > least ? "shorter" : "shortest", { count: least })];
+    const length = options.isPuzzle ? "flawFoundAt" : count === 1 ? "wonInOne" : "wonIn";
+    return [text(length, { count }), ...(isTold ? [] : won.claims.map(failure)), least && text(count > least ? "shorter" : "shortest", { count: least })];
   };
 
   const ending = (game) => {
@@ -197,12 +196,13 @@
   };
 
   /* Explain the buttons whose purpose isn't obvious. */
-  const key = ({ run, experiments, level }) => {
+  const key = ({ run, experiments, level, options }) => {
     const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
     const item = (symbol, word) => el(`span.${word}`, {}, icon(symbol), text(word));
     const mayLose = run.keepsMessages || has("lose");
+    const isOpenQuestion = options.starred !== undefined;
     const last = level.isChange ? run.keepsMessages && item("send", "keyResend") : experiments.open.length > 0 && item("medal", "keyMedal");
-    return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), last);
+    return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), last, isOpenQuestion && item("shield", "keyVerdict"));
   };
 
   /* Return the step counter, which stops at the flaw because a win is measured up to there. */
@@ -222,7 +222,7 @@
       const said = el(".said", {}, view.cast.narrate({ event: job.event, scene: now.scene }, true));
       return [said, isLesson && el(".facts.lesson", {}, say("lineByLine")), guidance(game)];
     }
-    if (!now.event) {
+    if (run.isAtStart && !game.proof) {
       const normal = level.normalRun.length > 0 && button("normal", () => game.showNormalRun().play(), { symbol: "play" }, text("normalRun"));
       const prompt = dsBoard.soFar(level) ?? el(".said", {}, el("b", {}, level.prompt || text(now.flying.length ? "begin" : "beginWithoutMail")));
       const guided = guidance(game);
@@ -249,7 +249,7 @@
     const isOver = Boolean(won || proof);
     const { finale } = run.now;
     const finalEnvelope = (message) => dsBoard.scriptedEnvelope(view, message, finale.event, () => game.act(() => game.deliverFinale()));
-    const isFresh = run.frames.length === 1 && !run.job;
+    const isFresh = run.isAtStart;
     const isDareOver = scene.stake?.tone === "wait" && (proof || game.isPlayedOut); // the stake would still egg the player on
     view.draw({
       mode: "play",

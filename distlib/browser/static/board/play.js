@@ -49,10 +49,9 @@
       return Boolean(this.won || this.proof) && !this.isInAftermath && !this.run.now.finale;
     }
 
-    /* The number of moves that a puzzle still wants to see before it accepts a verdict. */
-    get movesBeforeVerdict() {
-      const hasTried = !this.options.isPuzzle || this.experiments.done.size > 0 || this.hasFailed;
-      return hasTried ? 0 : Math.max(0, MOVES_BEFORE_VERDICT - this.movesMade);
+    /* Whether a puzzle still needs an attempt before it accepts a verdict. */
+    get needsAttempt() {
+      return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT && !this.experiments.done.size && !this.hasFailed;
     }
 
     /* Whether the player knows that the protocol can be broken. */
@@ -263,6 +262,7 @@
     report() {
       this.awaitsApplause = this.isDecided = true;
       this.isSolved ||= !this.wasGuided;
+      this.experiments.show(null); // on a phone, an open medal would hide the engineer's last word
       const detail = { isSolved: !this.wasGuided, run: this.steps };
       this.place.dispatchEvent(new CustomEvent("boardwon", { bubbles: true, detail }));
     }
@@ -345,16 +345,15 @@
       this.run.undo();
     }
 
-    startOver() {
-      if (this.won || this.proof) this.hasGuessedWrongly = false;
-      this.run.truncate(0);
+    async startOver() {
       this.proof = null;
       this.isGuided = this.wasGuided = this.isBorrowed = false;
+      await this.run.restart(this.level.prelude);
     }
 
     /* Undo moves until a win is possible again. */
     async rewind() {
-      while (this.run.frames.length > 1 || this.run.job) {
+      while (!this.run.isAtStart) {
         this.run.undo();
         if ((await this.adviser.advise()).verdict !== "safe") return;
       }
@@ -371,7 +370,7 @@
     /* Judge the claim that nobody can break the protocol. The player's moves stay on the board either way. */
     async declare() {
       const { isPuzzle } = this.options;
-      if (this.movesBeforeVerdict) {
+      if (this.needsAttempt) {
         this.message = dsBoard.el("b.remark", {}, text("tryFirst"));
         return undefined;
       }
@@ -536,6 +535,7 @@
     game.draw();
     game.view.followClicks();
     if (options.run) game.act(() => game.restore(options.run));
+    else if (level.prelude) game.act(() => game.startOver());
     else if (options.opensNormally && level.normalRun.length) game.showNormalRun().playWhenSeen();
     return game;
   };

@@ -52,6 +52,28 @@
       this.frames = [{ scene: opening, flying: opening.flying.filter(({ offer }) => !offer), run: "", old, doubled: [], event: null }];
       /* The handler in progress: its event, its outcome, the scene after it, and how many effects are `done`. */
       this.job = null;
+      this.start = 0; // the frame at which the player takes over, after any prelude
+    }
+
+    /* Begin again, with the steps of a prelude already taken. */
+    async restart(prelude = "") {
+      this.truncate(0);
+      await this.follow(prelude);
+      this.start = this.frames.length - 1;
+    }
+
+    get isAtStart() {
+      return this.frames.length - 1 === this.start && !this.job;
+    }
+
+    /* The number of steps in the prelude. */
+    get headStart() {
+      return this.frames[this.start].run.length / LETTERS;
+    }
+
+    /* Return how many steps the player had taken by a frame. */
+    stepsUpTo(frame) {
+      return frame.run.length / LETTERS - this.headStart;
     }
 
     get now() {
@@ -59,13 +81,13 @@
     }
 
     get length() {
-      return this.now.run.length / LETTERS;
+      return this.stepsUpTo(this.now);
     }
 
     /* Return the frames for a replay, each with the number of steps taken so far and whether it `isFlaw`. */
     get numbered() {
       const { flawedFrame } = this;
-      return this.frames.map((frame) => ({ ...frame, step: frame.run.length / LETTERS, isFlaw: frame === flawedFrame }));
+      return this.frames.map((frame) => ({ ...frame, step: this.stepsUpTo(frame), isFlaw: frame === flawedFrame }));
     }
 
     move(key) {
@@ -136,7 +158,7 @@
 
     /* The number of steps that it took to break the protocol, without those that only showed the harm. */
     get stepsToFlaw() {
-      return (this.flawedFrame ?? this.now).run.length / LETTERS;
+      return this.stepsUpTo(this.flawedFrame ?? this.now);
     }
 
     /* Add a frame. Without a `scene`, the event changes only which envelopes are shown. */
@@ -239,13 +261,14 @@
       if (this.job) this.job = this.job.done ? { ...this.job, done: this.job.done - 1 } : null;
       else {
         while (this.now.isAftermath || this.now.event?.isBroadcast) this.frames.pop();
-        if (this.frames.length > 1) this.job = this.frames.pop().job;
+        if (!this.isAtStart) this.job = this.frames.pop().job;
       }
     }
 
     /* Keep the frames up to `index`. */
     truncate(index) {
       this.frames = this.frames.slice(0, index + 1);
+      this.start = Math.min(this.start, index);
       this.job = null;
     }
   };

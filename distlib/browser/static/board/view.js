@@ -5,29 +5,9 @@
 
   const NARROW_PIXELS = 640; // as in board.css
   const TALLEST_PIXELS = 760; // the most that a narrow board's table is stretched to
-  const TODO_PIXELS = 246; // the room that a to-do list needs beside a card
-  const TODO_GAP = 11; // between a to-do list and its card, as in board.css
-  const TRAY_PIXELS = 78; // the room that a tray needs for one row of envelopes
-  const MOST_PROBES = 24; // how many pictures of a card, or of the stake, are measured before a game
   const CONFETTI = 36;
   const VERDICT_MILLISECONDS = 1400;
   const [HEADER_PIXELS, FOOT_PIXELS] = [54, 6]; // the parts of the window that the board keeps clear of
-
-  /* Return the wordiest of the distinct values in a list. */
-  const wordiest = (values) => {
-    const distinct = new Map([...new Set(values)].map((value) => [JSON.stringify(value ?? null), value]));
-    return [...distinct.keys()].sort((one, other) => other.length - one.length).slice(0, MOST_PROBES).map((key) => distinct.get(key));
-  };
-
-  /* Return the greatest height that any of the `probes` would have in an element's place. */
-  const tallest = (element, probes) => {
-    const width = `${element.getBoundingClientRect().width}px`;
-    for (const probe of probes) Object.assign(probe.style, { position: "absolute", width, visibility: "hidden" });
-    element.after(...probes);
-    const height = Math.max(0, ...probes.map((probe) => probe.getBoundingClientRect().height));
-    for (const probe of probes) probe.remove();
-    return height;
-  };
 
   /* Throw confetti from the middle of an element. */
   dsBoard.confetti = (element) => {
@@ -55,10 +35,10 @@
   };
 
   /* Return what a character says when a level ends with this headline, or nothing. */
-  dsBoard.reactionTo = (headline, { reactions = [], triumph }) => {
+  dsBoard.reactionTo = (headline, { reactions = [] }) => {
     const reaction = reactions.find(({ title }) => title === headline);
     if (!reaction) return null;
-    const face = dsBoard.face(reaction.portrait, headline === triumph ? "happy" : "shocked");
+    const face = dsBoard.face(reaction.portrait, reaction.mood);
     return el(".reaction", {}, el("span.speaker", {}, face, reaction.name), el("span.bubble", {}, reaction.text));
   };
 
@@ -66,7 +46,6 @@
     /* Build an empty board in `place`. `level` has the texts and the upper row, and `scene` names the nodes. */
     constructor(place, level, scene) {
       this.level = level;
-      this.heights = new Map(); // the height reserved for the stage, the stake and each card
       this.skipped = 0; // how many of the `starts` have scrolled out of sight
       this.cast = new Cast(scene.nodes);
       this.cards = new Map(this.cast.ids.map((id) => [id, new Card(this.cast.name(id), this.cast.hue(id))]));
@@ -92,10 +71,11 @@
       const habits = { mayReorder: ["set", "multiset"].includes(level.network), isGame: Boolean(level.opening) };
       this.mail = new Mail(this.stage, this.network, this.cast, (id) => this.cards.get(id).element, habits);
       this.padlock = new Padlock(this.cards);
+      this.steadier = new dsBoard.Steadier(this);
       place.replaceChildren(el(".board", { role: "group", "aria-label": level.title || text("board") }, this.root));
       new ResizeObserver(() => requestAnimationFrame(() => this.arrange())).observe(this.stage);
       document.fonts?.ready.then(() => {
-        this.measuredWidth = undefined;
+        this.steadier.forget();
         this.arrange();
       });
     }
@@ -113,6 +93,10 @@
     /* The parts with which the visible portion of the board may begin, from the top down. */
     get starts() {
       return [this.root, ...this.brief.querySelectorAll(".db-rule, .db-goal"), this.table].filter((part) => part.offsetHeight);
+    }
+
+    get isNarrow() {
+      return this.root.offsetWidth < NARROW_PIXELS;
     }
 
     get isInSight() {
@@ -135,7 +119,7 @@
       const fits = (part) => bottom - part.getBoundingClientRect().top <= innerHeight - HEADER_PIXELS - FOOT_PIXELS;
       const start = starts.slice(this.skipped).find(fits);
       if (!start) return;
-      if (this.root.offsetWidth < NARROW_PIXELS) this.skipped = starts.indexOf(start); // never scroll back and forth in one game
+      if (this.isNarrow) this.skipped = starts.indexOf(start); // never scroll back and forth in one game
       const isAbove = start.getBoundingClientRect().top < HEADER_PIXELS - 1;
       const behavior = isStill() ? "instant" : "smooth";
       if (isAbove || start !== this.root) start.scrollIntoView({ block: "start", behavior });
@@ -187,8 +171,8 @@
       this.todo.hidden = !todo;
       if (!todo) delete this.todo.dataset.place;
       this.working = working;
-      this.steady();
-      if (todo) this.placeTodo(working, flying.length > 0);
+      this.steadier.steady();
+      if (todo) dsBoard.placeTodo(this, working, flying.length > 0);
       this.history = history;
       const resting = (message) => el(".letter", { role: "img", "aria-label": text("inFlight", this.cast.about(message)) }, this.face(message));
       this.mail.draw(flying, envelope ?? resting, { obstacle: this.todo, isLively });
@@ -198,52 +182,12 @@
       this.wanted = undefined;
     }
 
-    /* Keep the cards still during a game. The stage, the stake and the cards never shrink, and on a narrow board the last
-     * two start as tall as they will get. A long commentary is set in smaller type, instead of taking room from the stage. */
-    steady() {
-      const { root, stage, note, heights } = this;
-      if (root.dataset.mode !== "play" || ["won", "held"].includes(root.dataset.mood) || !stage.offsetWidth) return;
-      if (this.measuredWidth !== stage.offsetWidth) this.measure();
-      for (const [part, height] of heights) heights.set(part, Math.max(height, part.offsetHeight));
-      for (const [part, height] of heights) part.style.setProperty("--db-reserved", `${height}px`);
-      note.classList.remove("db-tight");
-      note.classList.toggle("db-tight", note.scrollHeight > note.clientHeight);
-    }
-
-    /* Find out how tall the stake and each card can become, by drawing them out of sight. */
-    measure() {
-      const { claims = [], opening } = this.level;
-      const scenes = (this.root.offsetWidth < NARROW_PIXELS && this.level.scenes) || []; // a level that is computed live has none
-      const moves = new Set(scenes.flatMap((scene) => scene.moves?.map(({ key }) => key) ?? []));
-      this.measuredWidth = this.stage.offsetWidth;
-      for (const part of this.heights.keys()) part.style.removeProperty("--db-reserved");
-      this.heights.set(this.stage, 0);
-      const stakeProbe = (stake) => {
-        const probe = el(".stake");
-        drawStake(probe, { ...opening, stake }, claims);
-        return probe;
-      };
-      this.heights.set(this.stake, tallest(this.stake, wordiest(scenes.map(({ stake }) => stake)).map(stakeProbe)));
-      for (const [id, { element }] of this.cards) {
-        const copies = (selector) => [...element.querySelectorAll(selector)].map((control) => control.cloneNode(true));
-        const timer = ({ id: which, text: words, isNamed }) =>
-          words && moves.has(`timer ${which}`) && button("probe", () => {}, { look: "timer", symbol: !isNamed && "timer" }, words);
-        const cardProbe = (node) => {
-          const card = new Card(this.cast.name(id), this.cast.hue(id));
-          card.draw(node, [copies("[data-do^=send]"), node.timers.map(timer), copies(".db-crash")], { isWorking: false });
-          return card.element;
-        };
-        const pictures = wordiest(scenes.map(({ nodes }) => nodes.find((node) => node.id === id)));
-        this.heights.set(element, tallest(element, pictures.map(cardProbe)));
-      }
-    }
-
     /* Once the table has grown, keep it from shrinking, so that the buttons below it stay where they are. On a phone, it
      * takes the whole screen from the first move on, so that the page needn't scroll again. */
     holdHeight() {
       const above = this.starts.slice(Math.max(1, this.skipped), -1).reduce((sum, part) => sum + part.offsetHeight + FOOT_PIXELS, 0);
       const room = innerHeight - HEADER_PIXELS - 2 * FOOT_PIXELS - above;
-      this.table.style.minHeight = `${Math.min(room, this.root.offsetWidth < NARROW_PIXELS ? TALLEST_PIXELS : this.table.offsetHeight)}px`;
+      this.table.style.minHeight = `${Math.min(room, this.isNarrow ? TALLEST_PIXELS : this.table.offsetHeight)}px`;
     }
 
     /* Note that the board has the focus, before an animation removes the button that holds it. */
@@ -258,44 +202,9 @@
       (this.control(this.wanted) ?? others[0])?.focus({ preventScroll: true });
     }
 
-    /* Attach the to-do list to a card: beside it if its row has room, and otherwise on the side of the network. If that
-     * would leave a narrow board no room for envelopes, the list covers the commentary until it is finished. */
-    placeTodo(id, hasMail) {
-      const { todo, mail } = this;
-      const { element } = this.cards.get(id);
-      const [card, area] = [element, this.network].map((part) => mail.box(part));
-      const neighbours = [...element.parentNode.children].filter((other) => other !== element).map((other) => mail.box(other));
-      const roomTo = (way) => {
-        const walls = neighbours.filter(({ x }) => way * (x - card.x) > 0).map(({ x, width }) => way * x - width / 2);
-        return Math.min(way * area.x + area.width / 2, ...walls) - way * card.x - card.width / 2;
-      };
-      const way = roomTo(1) > roomTo(-1) ? 1 : -1;
-      const isBeside = roomTo(way) >= TODO_PIXELS;
-      const { place: before } = todo.dataset;
-      const [row, place] = [card.y < area.y ? "upper" : "lower", isBeside ? (way > 0 ? "right" : "left") : "network"];
-      Object.assign(todo.dataset, { hue: this.cast.hue(id), row, place });
-      todo.style.setProperty("--db-room", `${roomTo(way) - TODO_GAP}px`);
-
-      const { offsetWidth: width, offsetHeight: height } = todo;
-      const isCramped = area.height < height + TODO_GAP + TRAY_PIXELS * (hasMail ? 2 : 1);
-      if (this.root.offsetWidth < NARROW_PIXELS && (before ? before === "note" : isCramped)) todo.dataset.place = "note";
-      const centre = card.x - area.x + area.width / 2;
-      const wish = centre - width / 2 + (isBeside ? way * ((card.width + width) / 2 + TODO_GAP) : 0);
-      const left = Math.max(0, Math.min(area.width - width, wish));
-      const note = mail.box(this.note);
-      const lengths = {
-        left,
-        pointer: centre - left,
-        "to-card": Math.abs(card.y - area.y) + (card.height - area.height) / 2, // from the network to the card's far edge
-        "to-note": note.y - area.y - (note.height + area.height) / 2,
-        "note-height": note.height,
-      };
-      for (const [name, length] of Object.entries(lengths)) todo.style.setProperty(`--db-${name}`, `${length}px`);
-    }
-
     arrange() {
-      this.steady();
-      if (!this.todo.hidden) this.placeTodo(this.working, this.mail.envelopes.size > 0);
+      this.steadier.steady();
+      if (!this.todo.hidden) dsBoard.placeTodo(this, this.working, this.mail.envelopes.size > 0);
       this.mail.arrange(this.todo);
       if (this.history) drawDiagram(this.diagram, this.cast, this.history.frames, this.history.index);
     }

@@ -43,6 +43,7 @@
       const flaw = frames.findIndex(({ isFlaw }) => isFlaw);
       const last = flaw < 0 ? frames.findLastIndex(({ isAftermath }) => !isAftermath) : flaw;
       if (index > last) return text(frames.at(-1).isHeld ? "recovery" : "afterwards");
+      if (stepOf(frames[0]) < 0 && stepOf(frames[index]) <= 0) return text("prelude");
       return text("stepOf", { step: stepOf(frames[index]), count: stepOf(frames[last]) });
     }
 

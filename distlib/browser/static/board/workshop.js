@@ -1,5 +1,5 @@
 /* A puzzle's later rounds. The player chooses one of three changes to the protocol, and the model checker judges it.
- * A change that can be broken becomes a game of its own, which is worth a star, and one that holds gets a rematch.
+ * A change that can be broken becomes a game of its own, and one that holds gets a rematch.
  * If one of the changes is a hotfix, the player has to break that before choosing. */
 "use strict";
 (() => {
@@ -47,7 +47,7 @@
       this.words = game.level.search.distance === null ? SABOTAGING : PATCHING;
       this.changes = game.level.changes.map((change, place) => {
         const hasStar = Boolean(game.options.starred?.includes(place));
-        return { ...change, level: null, isPlayed: hasStar, isBroken: hasStar, hasStar };
+        return { ...change, level: null, isPlayed: hasStar, isBroken: false, hasStar };
       });
       this.hotfix = this.changes.find(({ isHotfix }) => isHotfix);
       this.chosen = null;
@@ -67,10 +67,23 @@
       return Boolean(this.hotfix) && !this.hotfix.isPlayed;
     }
 
-    /* A star for the first round, and one for each change that the player has broken unaided. */
     get stars() {
       const { options, isSolved } = this.game;
       return options.starred && Number(isSolved) + this.changes.filter(({ hasStar }) => hasStar).length;
+    }
+
+    /* Return whether a change can still earn a star. The two patches that follow a hotfix share one, which goes to a player
+     * who picks the right patch first, or who breaks the wrong one. */
+    offersStar(change) {
+      const rivals = this.hotfix && !change.isHotfix ? this.changes.filter(({ isHotfix }) => !isHotfix) : [change];
+      return this.stars !== undefined && !rivals.some(({ hasStar }) => hasStar);
+    }
+
+    award(change) {
+      if (!this.offersStar(change)) return;
+      change.hasStar = true;
+      const detail = this.changes.flatMap(({ hasStar }, place) => (hasStar ? [place] : []));
+      this.host.dispatchEvent(new CustomEvent("boardstarred", { bubbles: true, detail }));
     }
 
     get open() {
@@ -81,6 +94,14 @@
     get onward() {
       const { sequel, onward } = this.game.options;
       return (this.changes.some(({ level }) => level?.rematch) && sequel) || onward;
+    }
+
+    /* The button to offer once the change that holds has been found, or undefined. */
+    get nextChallenge() {
+      const { sequel } = this.game.options;
+      const [last, ...others] = this.open;
+      if (sequel || !last || others.length) return sequel;
+      return { label: text(this.offersStar(last) ? "breakNext" : "breakAsBonus", last), go: () => this.attack(last) };
     }
 
     /* Load a change's level, and return whether that worked. */
@@ -171,14 +192,7 @@
       change.isFirstChoice ??= this.changes.every((other) => other.isHotfix || !(other.level || other.isPlayed));
       change.level = change.loaded;
       change.isPlayed ||= Boolean(change.level.rematch);
-    }
-
-    /* Record that the player has broken a change, unaided if it `isSolved`. */
-    credit(change, { isSolved }) {
-      change.isPlayed = change.isBroken = true;
-      change.hasStar ||= isSolved;
-      const detail = this.changes.flatMap(({ hasStar }, place) => (hasStar ? [place] : []));
-      this.host.dispatchEvent(new CustomEvent("boardstarred", { bubbles: true, detail }));
+      if (change.level.rematch && this.hotfix && change.isFirstChoice) this.award(change);
     }
 
     /* Return the button that leads on from the chosen change's own board. */
@@ -206,7 +220,8 @@
       const place = el("");
       place.addEventListener("boardwon", (event) => {
         event.stopPropagation(); // it would count as a win of the first round
-        this.credit(chosen, event.detail);
+        chosen.isPlayed = chosen.isBroken = true;
+        if (event.detail.isSolved) this.award(chosen);
       });
       this.host.replaceChildren(place);
       const back = { label: text(isOwnRound ? "skipRound" : words.back), go: () => this.show(), isSkip: isOwnRound };
@@ -226,8 +241,9 @@
 
     card(change, place) {
       const { title, text: rule, symbol, level, isBroken, hasStar } = change;
-      const tone = level?.rematch ? "good" : "bad";
-      const result = isBroken ? text("youBrokeIt") : level && text(level.rematch ? "holds" : "breakable");
+      const tone = !level ? "wait" : level.rematch ? "good" : "bad";
+      const verdict = level && (level.rematch ? "holds" : isBroken ? "youBrokeIt" : "breakable");
+      const result = (verdict || hasStar) && text(verdict || "starred"); // a star from an earlier visit has no verdict yet
       const attributes = { type: "button", "data-do": `change ${place}`, "data-hue": place, "aria-pressed": change === this.chosen };
       return el(
         "button.change",
@@ -235,7 +251,7 @@
         el("span.badge", {}, icon(symbol)),
         el("b.name", {}, title),
         el("span.new-rule", {}, rule),
-        result && el("span.pill", { "data-tone": tone }, hasStar && this.stars !== undefined && icon("star"), result),
+        result && el("span.pill", { "data-tone": tone }, hasStar && icon("star"), result),
       );
     }
 
@@ -245,14 +261,16 @@
       if (!chosen.level) return el(".said", {}, this.message);
       const { search, rematch, why, goal } = chosen.level;
       const praise = rematch && words === PATCHING && chosen.isFirstChoice && [el("b", {}, text("firstTry")), " "];
+      const reward = rematch && chosen.hasStar && el(".headline", {}, text("firstTry"), dsBoard.drawStars(this.stars));
       const verdict = rematch ? say(words.holds, { count: statesIn(search).toLocaleString("en") }) : say(words.breaks, { count: search.distance });
       // A player who has found the patch that works is sent on to a real challenge, rather than to the rematch.
-      const [next] = rematch && this.stars !== undefined && this.open.length === 1 ? this.open : [];
-      const challenge = next && button("challenge", () => this.attack(next), { look: "primary", symbol: "star" }, text("breakNext", next));
-      const begin = button("begin", () => this.begin(), { look: !next && "primary", symbol: "next" }, text(rematch ? words.rematch : "breakItYourself"));
+      const next = rematch && this.nextChallenge;
+      const challenge = next && button("challenge", next.go, { look: "primary" }, next.label);
+      const label = rematch ? words.rematch : this.offersStar(chosen) ? "breakForStar" : "breakItYourself";
+      const begin = button("begin", () => this.begin(), { look: !next && "primary", symbol: "next" }, text(label));
       const spoiler = !rematch && button("show", () => this.begin({ isShown: true }), {}, text("showAttack"));
       const detail = rematch ? why : goal !== this.game.level.goal && say("newGoal", { goal });
-      return [el(".said", {}, praise, verdict, detail && [" ", detail]), el(".actions", {}, challenge, begin, spoiler)];
+      return [reward, el(".said", {}, !reward && praise, verdict, detail && [" ", detail]), el(".actions", {}, challenge, begin, spoiler)];
     }
 
     draw() {
@@ -269,7 +287,7 @@
         this.toolsPart,
         button("back", () => this.leave(), { symbol: "previous" }, text("round", { number: this.firstRound })),
         aside && button("aside", aside.go, {}, aside.label),
-        onward && button("onward", onward.go, { look: !this.open.length && "primary", symbol: "next" }, onward.label),
+        onward && !(this.chosen?.level?.rematch && onward === game.options.sequel) && button("onward", onward.go, { look: !this.open.length && "primary", symbol: "next" }, onward.label),
       );
     }
   };
