@@ -16,6 +16,7 @@
       const close = button("close", () => this.close(), { symbol: "cross", label: text("close") });
       this.dialog = el("dialog.screen", { "aria-label": text("board"), close: () => this.restore() }, el(".board.exit", {}, close));
       place.replaceChildren(this.host, this.dialog);
+      addEventListener("hashchange", () => this.close()); // a link has led elsewhere in the page
     }
 
     open() {

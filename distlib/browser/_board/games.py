@@ -33,7 +33,10 @@ def levels(name: str) -> Iterator[Json]:
     """
     first, changes = board(name), CHANGES.get(name, ())
     level = {**first.level(), "scenes": required_scenes(first), "search": search(first)}
-    turn = [*CHANGES].index(name) if changes else 0
+    # A game has three challenges, and each takes the next turn, so that a player doesn't hear the same remark twice.
+    turn = 3 * [*CHANGES].index(name) if changes else 0
     yield with_reactions({**level, "changes": [each.card() for each in changes]}, turn)
-    for number, change in enumerate(changes, start=1):
-        yield with_reactions({**change.level(arguments(name)), "scenery": level["scenery"]}, turn + 2 * number)
+    for change in changes:
+        changed = {**change.level(arguments(name)), "scenery": level["scenery"]}
+        turn += "scenes" in changed
+        yield with_reactions(changed, turn)

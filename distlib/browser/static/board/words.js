@@ -144,7 +144,7 @@ dsBoard.WORDS = {
   tryFirst: "Try to break it first! Play a few more moves, or earn a medal, and then give your verdict.",
   right: "Right: nobody can break it.",
   checked: "The model checker tried every possible move in all {count} states.",
-  assumesDelivery: "This assumes that a lost message can be resent.",
+  assumesDelivery: "It assumes that, once you stop meddling, a retry gets through.",
   held: "It holds",
   won: "You broke it!",
   shown: "That’s how it breaks.",
