@@ -219,7 +219,7 @@ class _Overwriting(Essay):
 
     def outlook(self, world: World) -> tuple[str, str]:
         if disks_with_essay(world):
-            return "The essay is on one disk. Could you overwrite it?", "wait"
+            return "The essay is saved, but “Blank file” can be resent.", "wait"
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
@@ -255,7 +255,7 @@ _PATCHES = (
         so_far="The old server has the essay, Ann has seen “Saved”, and the directory has started the move.",
         why=(
             "The receipt proves that the file is on the new disk, and a frozen copy can’t change in the meantime. "
-            "If the file or the receipt is lost, the old server just keeps its copy."
+            "If either message is lost, the old server keeps its copy. A refused save only costs Ann a retry."
         ),
         display=_AcknowledgedMove(),
         arguments={"nodes": runs.chunk(server=_AcknowledgingServer) | {"directory": _QuietDirectory()}},
@@ -278,8 +278,8 @@ _PATCHES = (
         is_hotfix=True,
         symbol="server",
         rule=(
-            "Ann saves to both servers, and sees “Saved” only once the new one has her essay, "
-            "while the file moves as before."
+            "Ann saves to both servers and sees “Saved” once her essay is on the new one, "
+            "which still installs the file when it arrives."
         ),
         so_far="Ann has sent her essay to both servers. Her blank file is still on the old server.",
         why=(

@@ -180,9 +180,7 @@ class _Trusting(_Instant):
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
         if step.subject == "patience":
-            return "Ann goes off to make tea, never to return. She tells nobody."
-        if isinstance(step.subject, site.Wait) and step.name == "r1" and node.state == "waiting":
-            return "Ann stares at the spinner."
+            return self.when_ann_gives_up
         if isinstance(step.subject, site.Get) and step.source == node.holder:
             return (
                 f"Another request from {FANS[node.holder]}! The cache takes it as a sign of life and stops the clock."

@@ -120,7 +120,7 @@ class _Unlocking(ChangedScores):
 
     def explain(self, step: Happening) -> str:
         if step.subject == "patience":
-            return "Ann goes off to make tea, but this time she tells the cache to unlock."
+            return "You outlast her again, but this time she tells the cache to unlock before she goes for tea."
         if not isinstance(step.subject, _Unlock):
             return super().explain(step)
         if self.holder(step.before) == "Ann":
@@ -193,13 +193,13 @@ class _Pushy(ChangedScores):
 _PATCHES = (
     Change(
         title="Unlock on the way out",
-        boast="Fixed. Ann now unlocks the cache when she goes for tea. Delivery guaranteed.",
+        boast="Fixed. Ann now unlocks the cache when she gives up. Delivery guaranteed.",
         last_word="I paid for guaranteed delivery. Apparently the right order costs extra.",
         is_hotfix=True,
         symbol="send",
-        rule="A fan who leaves tells the cache to unlock, in a message that is guaranteed to arrive.",
+        rule="A fan who gives up sends an “Unlock” that always arrives, and the cache obeys if that fan is in charge.",
         so_far=BOTH_HAVE_ASKED,
-        hint="Suppose Ann leaves. Her “Unlock” will arrive, but must it arrive after her request?",
+        hint="Suppose Ann gives up. Her “Unlock” will arrive, but must it arrive after her request?",
         why=(
             "Ann’s “Unlock” overtook her request, so the cache ignored it. Then the cache locked itself for a fan "
             "who had already left. Guaranteed delivery doesn’t guarantee order."
@@ -212,7 +212,10 @@ _PATCHES = (
         boast="No more asking and asking. Bob naps, and I wake him. It’s five-star service.",
         last_word="I did wake him. It’s hardly my fault that he wasn’t asleep yet.",
         symbol="timer",
-        rule="The cache remembers who has left, and wakes Bob when it unlocks, so he can nap whenever he hears “Wait”.",
+        rule=(
+            "The cache honours Ann’s “Unlock” even if it comes early, and sends one wake-up call when it unlocks, "
+            "so Bob naps whenever he hears “Wait”."
+        ),
         so_far=BOTH_HAVE_ASKED,
         hint="Bob gets exactly one wake-up call. When would it be of no use to him?",
         why=(
@@ -228,7 +231,7 @@ _PATCHES = (
         last_word="It works, it’s rude, and I wish I’d thought of it.",
         symbol="bolt",
         rule="If Bob has waited too long, he ignores the lock and asks the database himself.",
-        so_far="The cache has put Ann in charge, and she has left. Bob’s request is in flight.",
+        so_far="The cache has put Ann in charge, and she has given up. Bob’s request is in flight.",
         why=(
             "Bob’s own timeout needs no help from Ann, so he can always get the score. But a thousand impatient fans "
             "would send a thousand queries. The next puzzle tries a lock that expires."
@@ -238,7 +241,7 @@ _PATCHES = (
         rematch=(
             *ANN_LOCKS,
             Move("timer r1 patience"),
-            Move("deliver r2>cache Get", "Your old trick: Ann has gone for tea, and the cache is still locked."),
+            Move("deliver r2>cache Get", "Your old trick: Ann has given up, and the cache is still locked."),
             Move("deliver cache>r2 Wait", "This time, Bob keeps an eye on his watch."),
             Move("timer r2 barge", "Enough! Bob walks straight past the locked cache to the database."),
             Move("deliver r2>database Fetch", "The database knows nothing about the lock, so it gets to work."),

@@ -250,8 +250,8 @@ class _EagerMove(TrustedSave):
     title = "A file moves"
     plays_on = True
     story = _SETTING + (
-        "The move is quick and tidy, and leaves no clutter behind. "
-        "Ann sees “Saved” only after a server has written her essay to its disk."
+        "Ann sees “Saved” only after a server has written her essay to its disk. "
+        "The old server sends the file to the new one, then wipes its own disk."
     )
     boast = "“Saved” means it’s on disk. And my moves never leave clutter behind."
     last_word = "The essay was perfectly safe until I put the only copy in the post."
@@ -299,11 +299,15 @@ class _EagerMove(TrustedSave):
 
 class _SlowMove(_FullMove):
     title = "A file moves slowly"
-    story = _SETTING + "The old server sends the file, with or without the essay, and wipes its disk when told to."
+    story = _SETTING + (
+        "The old server freezes its copy, refusing all saves, sends it, and wipes it when the directory says that it "
+        "has arrived. The new server installs the file only once."
+    )
+    key_sentence = -2
     experiments = (
         Experiment(
             "Cold shoulder",
-            "Try to get Ann’s save left behind when the file moves.",
+            "Get “Save essay” to the old server just after it has sent the file.",
             "The old server’s copy is frozen, so it refuses the save.",
             lambda step: _is_save_at_old_server(step, sharding.STOPPED),
         ),
@@ -331,14 +335,14 @@ class _SlowMove(_FullMove):
     triumph = "The essay survives"
 
     def explain(self, step: Happening) -> str:
-        """Say why an attack has failed."""
+        """Describe a near miss."""
         match step.subject:
             case sharding.Write() if _is_save_at_old_server(step, sharding.STOPPED):
                 return "Its copy froze when the file left, so it promises Ann nothing."
             case sharding.Take() if _brings_blank_file(step) and disks_with_essay(step.before):
                 return "It is about to overwrite the essay, but notices that this file is a duplicate. So close!"
             case sharding.Drop() if disks_with_essay(step.before)[1:] and not step.is_ignored:
-                return "There goes the essay! But that order was sent only after the new server had its own copy."
+                return "There goes the old copy! Everything now depends on the new server."
         return super().explain(step)
 
     def outlook(self, world: World) -> tuple[str, str]:
@@ -355,9 +359,9 @@ class _SlowMove(_FullMove):
         if was_blank and not holders and world.saved["s2"]:
             return "The file has arrived, but the essay hasn’t.", "wait"
         if was_blank and not holders:
-            return "The file was sent blank. Can you strand the essay?", "wait"
+            return "The file has left without Ann’s essay.", "wait"
         if was_blank and client.found is None:
-            return "The essay is on one disk. Could you overwrite it?", "wait"
+            return "The essay is saved, but “Blank file” can be resent.", "wait"
         return super().outlook(world)
 
 

@@ -14,12 +14,12 @@ from distlib.node import Send, World
 site: Any = import_module("distlib.caching.fault_tolerance.protocol")
 _chapter: Any = import_module("distlib.caching.fault_tolerance")
 
-_SETTING = "Ann and Bob want the football score, but the cache is empty. "
+_SETTING = "Ann and Bob want the football score, but the cache is empty. Ann gives up if she’s kept waiting. "
 _STATES = {
     "away": Label("not here yet"),
     "waiting": Label("loading", "wait"),
     "served": Label("has the score", "good"),
-    "gone": Label("has left"),
+    "gone": Label("gave up"),
 }
 FANS = {"r1": "Ann", "r2": "Bob"}
 
@@ -156,13 +156,14 @@ class Scores(Story):
     symbols: ClassVar = dict.fromkeys(FANS, "person")
     timers: ClassVar = {
         "come": "Open the page",
-        "patience": "Leave for tea",
+        "patience": "Keep her waiting",
         "again": "Ask again",
         "slice": "Finish query",
     }
     normal_timers = (("r1", "come"), ("database", "slice"), ("r2", "come"))
     lock_button = ""
     when_time_passes = ""
+    when_ann_gives_up = "You outlast her: she gives up and goes for tea, without telling anyone."
     when_stuck = "The cache will wait for Ann forever, and so will Bob."
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -185,8 +186,15 @@ class Scores(Story):
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Return that label only while the button can do something."""
         node = _node(name, world)
+        if name == "r1" and timer == ("patience" if self.is_ann_retrying(world) else "again"):
+            return ""  # a second button would make her card taller than Bob's for the whole game
         is_useful = node.leases if name == "cache" else node.running if name == "database" else node.state != "served"
         return self.timer(name, timer) if is_useful else ""
+
+    def is_ann_retrying(self, world: World) -> bool:
+        """Return whether Ann's one button makes her ask again, because her giving up can no longer hurt Bob."""
+        is_settled = _node("cache", world).pages or _node("r2", world).state == "served"
+        return bool(is_settled) and "Ann" in _told(world, site.Wait)
 
     def status(self, name: str, world: World) -> Label:
         """Return what a fan, the cache or the database is doing."""
@@ -257,6 +265,8 @@ class Scores(Story):
                 return f"{fan} gets to work, and asks the database for the score."
             case site.Wait() if _is_fetching(step.name, step.before):
                 return f"Too late: {fan} has already sent the database a query."
+            case site.Wait() if step.name == "r1":
+                return "Ann stares at the spinner, and her patience wears thin."
             case site.Wait():
                 return f"{fan} stares at the spinner, and will have to ask again."
             case site.Hit():
@@ -290,9 +300,9 @@ class Scores(Story):
             case "slice":
                 return "The query was dropped, so there is no answer to send."
             case "patience" if node.has_queried:
-                return "Ann goes off to make tea, never to return. On her way out, she tries to cancel her query."
+                return "You outlast her: she gives up, tries to cancel her query, and goes for tea."
             case "patience":
-                return "Ann goes off to make tea, never to return. She tells nobody."
+                return self.when_ann_gives_up
             case "page 1" if node.leases:
                 return self.when_time_passes
             case "page 1":
@@ -320,9 +330,9 @@ class Scores(Story):
         if self.holder(world) == "Bob":
             return "Bob is in charge, so he doesn’t need Ann."
         if _has_ann_walked_off(world):
-            return "The cache is waiting for Ann. What happens when Bob asks?"
+            return "Ann won’t be back. What happens when Bob asks?"
         if self.holder(world) == "Ann" and ann.state == "served":
-            return "Ann has sent the score. If it’s lost, it can be resent."
+            return "Ann has sent the score to the cache."
         if self.holder(world) == "Ann":
             return "Bob is safe as long as Ann does her job."
         if ann.state == "gone":
@@ -336,8 +346,8 @@ class Locked(Scores):
     title = "A page for two"
     plays_on = True
     story = _SETTING + (
-        "Only the database knows the score, and one query is enough for both fans. The cache puts one fan in charge "
-        "of fetching the score, and locks itself until the score arrives."
+        "The cache puts one fan in charge of fetching the score from the database, and locks itself until the score "
+        "arrives."
     )
     experiments = (
         Experiment(
@@ -355,34 +365,34 @@ class Locked(Scores):
         Experiment(
             "Absent hero",
             "Have Ann fill the cache while she is away making tea.",
-            "Ann left too late to do any harm: her query finished the job for her.",
+            "Ann gave up too late to do any harm: her query finished the job for her.",
             lambda step: isinstance(step.subject, site.Fill) and _is_saved_by_absent_ann(step.after),
         ),
     )
     hint = "Ann’s query can fill the cache even after she has left. What if she never sends one?"
     why = (
-        "The cache put Ann in charge, but she left and the score never came. Nothing else unlocks the cache, so Bob "
+        "The cache put Ann in charge, but you stalled her until she gave up. Only the score unlocks the cache, so Bob "
         "will hear “Wait” forever. A lock with no timeout can outlive its owner."
     )
     boast = "One fan fetches the score while the rest wait. Why ask the database twice?"
-    last_word = "My design assumed that nobody would want tea during a match."
+    last_word = "My design assumed that a football fan would never lose patience."
     lock_button = "Wait an hour"
     when_time_passes = "An hour later, the cache is still locked, because this lock has no time limit."
 
     def outlook(self, world: World) -> str:
         is_filled = bool(_node("cache", world).pages)
         if _is_saved_by_absent_ann(world) and is_filled:
-            return "Ann’s query has saved Bob. To lock him out, start over."
-        if _is_saved_by_absent_ann(world):
-            return "Ann’s browser has sent the score. If it’s lost, it can be resent."
+            return "Ann’s query has saved Bob. Undo, or start over."
+        if not is_filled and _has_sent(world, site.Fill):
+            return "The score is sent, so the cache can still get it."
         if _has_ann_walked_off(world) and _has_sent(world, site.Row):
-            return "Ann has left, so Bob’s only hope is her query’s result."
+            return "Bob’s only hope is the result of Ann’s query."
         if _has_ann_walked_off(world) and _has_queried("r1", world):
             return "Ann has left, so Bob’s only hope is her query."
         if self.holder(world) == "Bob":
-            return "Bob is in charge, and “Resend” can always rescue him."
+            return "Bob is in charge, and a resend can rescue him."
         if self.holder(world) == "Ann" and _node("r1", world).state == "waiting" and not _has_queried("r1", world):
-            return "The cache can resend a lost “You’re in charge” to Ann."
+            return "Ann is in charge, but she hasn’t heard yet."
         return super().outlook(world)
 
     def is_conceded(self, world: World) -> bool:
@@ -406,9 +416,11 @@ class Leased(Scores):
 
     title = "A page for two, for a while"
     story = _SETTING + (
-        "The cache puts the first fan who asks in charge of fetching it. Its lock is a lease, with a time limit. "
+        "The database answers anyone, but the cache puts one fan in charge with a lease, a lock with a time limit. "
         "When a lease expires, the next request wins a new one, even a duplicate from a fan who has left."
     )
+    prelude = ("timer r1 come", "timer r2 come")
+    opening = "Ann and Bob have both asked for the score. The first request to arrive wins the lease."
     experiments = (
         Experiment(
             "Pickpocket",
@@ -419,7 +431,7 @@ class Leased(Scores):
         Experiment(
             "Haunted cache",
             "While Bob waits, win Ann a second lease, even though she has left.",
-            "Ann’s ghost beat Bob to the lease. That delays him, but does it trap him?",
+            "The cache can’t tell a duplicate from a new request, so Ann’s ghost beat Bob to the lease.",
             lambda step: _is_haunting(step) and _node("r2", step.after).state == "waiting",
         ),
         Experiment(
@@ -453,7 +465,7 @@ class Leased(Scores):
         fan = FANS.get(step.name) or FANS.get(step.source or "", "")
         match step.subject:
             case site.Get() if _is_haunting(step):
-                return "Ann is long gone, but her old request wins a new lease. Bob is stalled until it expires."
+                return "Ann is long gone, but her old request wins a new lease. Bob is shut out again!"
             case site.Get() if step.source == node.holder:
                 return f"It says “Wait”, although {fan} is in charge. Asking twice doesn’t make a lease last longer."
             case site.Miss() if node.state == "waiting" and _has_expired(fan, step.before):
@@ -472,19 +484,17 @@ class Leased(Scores):
         if _node("cache", world).pages:
             return super().outlook(world)
         if _is_stampede(world):
-            return "Stampede! The database suffers, but does Bob?"
+            return "Stampede! Bob’s query is fighting with Ann’s."
         if all(_is_fetching(name, world) for name in FANS):
             return "Both fans think that they are in charge!"
         if _is_fetching("r2", world) and self.holder(world) != "Bob":
-            return "Bob has lost his lease, but has that stopped him?"
+            return "Bob has lost his lease, and still has no score."
         if _has_ann_walked_off(world):
             is_refused = "Bob" in _told(world, site.Wait)
-            return (
-                "Bob is only stalled: this lease can expire." if is_refused else "Ann is in charge, but she has left!"
-            )
+            return "Bob is waiting for a fan who has left!" if is_refused else "Ann is in charge, but she has left!"
         if self._is_up_for_grabs(world):
             has_left = _node("r1", world).state == "gone"
-            return "Can Ann’s old request beat Bob to the next lease?" if has_left else "Who will win the next lease?"
+            return "Ann has left, but her request can be resent." if has_left else "Who will win the next lease?"
         if self.holder(world) == "Bob":
             return "Bob is in charge. Can you take his lease away?"
         if self.holder(world) == "Ann" and _node("r1", world).state == "waiting":
@@ -503,7 +513,7 @@ class Leased(Scores):
             return "r2", "again"
         if nodes["r1"].state == "waiting":
             # Ann retries only after a “Wait”, and gives up if she has had no answer at all.
-            return "r1", "again" if "Ann" in _told(world, site.Wait) else "patience"
+            return "r1", "again" if self.is_ann_retrying(world) else "patience"
         return None
 
 
