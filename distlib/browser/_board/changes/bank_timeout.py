@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.changes.payments import ALICE_HAS_VOTED, BOTH_VOTE, VOTES_IN_FLIGHT, voting
+from distlib.browser._board.changes.payments import ALICE_HAS_VOTED, BOTH_VOTE, LAST_VOTE_IN_FLIGHT, voting
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import Payment
@@ -89,6 +89,11 @@ def _is_ready(name: str, world: World) -> bool:
     return state_of(name, world) == tpc.IN_DOUBT and getattr(world.nodes[name], "is_ready", False)
 
 
+def _is_counting_ready(node: Any) -> bool:
+    """Return whether a node is a coordinator that has both yes votes, and is waiting for `_Ready`."""
+    return bool(getattr(node, "has_warned", False) and node.missing)
+
+
 class _ThreePhases(Payment):
     bank_timer = "Time out: abort"
     verdict = "{moved} was ready and guessed “Commit”, but {idle} cancelled."
@@ -97,7 +102,15 @@ class _ThreePhases(Payment):
         return {_PreCommit: Label("Get ready"), _Ready: Label("Ready")}.get(type(message)) or super().message(message)
 
     def status(self, name: str, world: World) -> Label:
+        if _is_counting_ready(world.nodes[name]):
+            return Label("counting “Ready”", "wait")
         return Label("ready", "wait") if _is_ready(name, world) else super().status(name, world)
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if _is_counting_ready(node):
+            ready = [owner for bank, owner in OWNERS.items() if bank not in node.missing[TRANSFER]]
+            return [("", f"{ready[0]} is ready" if ready else "no “Ready” yet")]
+        return super().memory(name, node, changing)
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         return "Time out: commit" if _is_ready(name, world) else super().action(name, timer, world)
@@ -129,7 +142,7 @@ class _ThreePhases(Payment):
 
 class _Withdrawal(Request):
     request, reply = Label("Withdraw my yes"), Label("You may cancel")
-    bank_timer = "Time out: withdraw"
+    bank_timer = "Withdraw yes"
     verdict = "{idle} withdrew its yes, but a duplicate was counted."
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -138,8 +151,10 @@ class _Withdrawal(Request):
         if step.kind is Kind.DELIVER and step.name == "coordinator" and not before:
             if isinstance(step.subject, MayICancel) and step.is_ignored:
                 return "It has no yes from that bank, so there is nothing to cross out."
+            if isinstance(step.subject, tpc.Vote) and step.is_ignored:
+                return "It has that bank’s yes already, so the duplicate changes nothing for now. You can resend it."
             if isinstance(step.subject, MayICancel):
-                return "It crosses out the yes, and is one vote short again."
+                return "It crosses out the yes, and carries on collecting votes."
             if not step.is_ignored and ("coordinator", step.source, GoAhead(TRANSFER)) in step.before.in_flight:
                 return "This yes was withdrawn, but a duplicate looks just like a new vote!"
         return super().twist(step, before, after)
@@ -167,18 +182,21 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the banks first",
         symbol="timer",
-        rule="Both banks must answer “Get ready” before a commit. On a timeout, a bank commits only if it’s ready.",
-        so_far=VOTES_IN_FLIGHT,
+        rule=(
+            "Both banks must answer “Get ready” before a commit. A bank that times out commits if it’s ready, and "
+            "cancels if not."
+        ),
+        so_far=LAST_VOTE_IN_FLIGHT,
         why=(
-            "A ready bank timed out and committed, but the payment was cancelled elsewhere. This is three-phase "
-            "commit, which is safe only if every message arrives on time."
+            "A ready bank timed out and committed, but the payment was cancelled elsewhere. Adding “Get ready” is "
+            "called three-phase commit, and is safe only if every message arrives on time."
         ),
         hint="Suppose only one bank hears “Get ready”. What will each bank do when it times out?",
         boast="Fixed it in the lift. A bank that’s at lunch can’t say “Ready”, so no commit.",
         last_word="Now they guess “Commit” too soon. I’ve only moved the problem, and I’m late.",
         is_hotfix=True,
         display=_ThreePhases(),
-        arguments={**voting(_ThreePhaseCoordinator, _ThreePhaseBank), "crashes": 0},
+        arguments={**voting(_ThreePhaseCoordinator, _ThreePhaseBank, voted=["p1"], counted=["p2"]), "crashes": 0},
     ),
     Change(
         title="Ask the other bank",
@@ -187,7 +205,8 @@ _A_BANK_TIMES_OUT = (
         so_far=ALICE_HAS_VOTED,
         why=(
             "A bank that hasn’t voted cancels when asked, so a commit becomes impossible. If both have voted, "
-            "they wait for the decision. This is called cooperative termination."
+            "they wait for the decision. Simply waiting is safe too, but asking around (cooperative termination) can "
+            "end the wait sooner."
         ),
         boast="If they must wait, they can at least pester each other. Are we done?",
         last_word="Nobody guesses, and nothing breaks. Sometimes they just wait. How ghastly.",
@@ -206,17 +225,24 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Take the yes back first",
         symbol="undo",
-        rule="A bank that times out asks to withdraw its yes, and cancels once the coordinator has agreed to that.",
-        so_far=VOTES_IN_FLIGHT,
+        rule=(
+            "A bank may cancel once the coordinator has crossed out its yes. The coordinator then keeps collecting "
+            "votes."
+        ),
+        so_far="Alice’s yes has been counted, but a duplicate of it is still in flight, and so is Bob’s yes.",
         why=(
             "The coordinator crossed out the yes but kept the vote open, so a duplicate of that yes counted again. "
             "It must abort the whole payment before releasing a bank."
         ),
-        hint="Suppose the coordinator crosses out a yes. What happens if you resend that yes?",
+        hint="Have Alice’s bank withdraw first. Can the coordinator tell a duplicate from a new yes?",
         boast="The bank takes its yes back, I cross it out, and we all go to lunch. Next!",
         last_word="I crossed that yes out! Who has time to check whether it came back?",
         display=_Withdrawal(),
-        arguments={**voting(_StrikingCoordinator, _WithdrawingBank), "crashes": 0},
+        arguments={
+            **voting(_StrikingCoordinator, _WithdrawingBank, voted=[*OWNERS], counted=["p1"]),
+            "crashes": 0,
+            "timers": {"p2": 0},
+        },
     ),
 )
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Self
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.changes.payments import voting
+from distlib.browser._board.changes.payments import LAST_VOTE_IN_FLIGHT, voting
 from distlib.browser._board.display import Happening, Stake
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, is_settled, state_of, tpc
 from distlib.browser._board.displays.payments import DeafPayment, Payment, contradiction
@@ -138,7 +138,7 @@ _DEAF_BANK = (
         title="Forget cancelled payments",
         symbol="disk",
         rule="A bank that is told to abort erases the payment from its disk, as if it had never voted.",
-        so_far="Both banks have voted yes. The coordinator has Bob’s vote, and Alice’s is still in flight.",
+        so_far=LAST_VOTE_IN_FLIGHT,
         why=(
             "Alice’s bank forgot and voted yes again, but the coordinator remembered the abort, so no money moved. "
             "The bank’s own record would only have spared it a pointless promise."

@@ -6,7 +6,7 @@ from typing import Any
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.changes.payments import BOTH_VOTE, VOTES_IN_FLIGHT, voting
+from distlib.browser._board.changes.payments import BOTH_VOTE, LAST_VOTE_IN_FLIGHT, VOTES_IN_FLIGHT, voting
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, tpc
 from distlib.browser._board.displays.payments import ALSO_IN_DOUBT, Payment
@@ -97,8 +97,8 @@ _EVERYBODY_IN_DOUBT = (
         rule="When both banks are in doubt, they ask the coordinator to abort, and then do whatever it says.",
         so_far="Both banks have voted yes, but Bob’s vote is late, and Alice’s bank has sent “I’m in doubt”.",
         why=(
-            "Only the coordinator decides, so the request either beats the last yes or changes nothing. The price is "
-            "that while the coordinator is down, both banks are blocked."
+            "Only the coordinator decides, so the request either beats the last yes or changes nothing. Simply "
+            "waiting is safe too. Either way, both banks are stuck while the coordinator is down."
         ),
         boast="The banks raise their concerns, and the coordinator decides. Very inclusive.",
         last_word="Everybody gets a say, and only one of them gets to decide. I call it teamwork.",
@@ -138,7 +138,7 @@ _EVERYBODY_IN_DOUBT = (
         title="Check before cancelling",
         symbol="lens",
         rule="When both banks are in doubt, they check with the coordinator, and cancel only if it hasn’t decided yet.",
-        so_far=VOTES_IN_FLIGHT,
+        so_far=LAST_VOTE_IN_FLIGHT,
         why=(
             "“Not yet” was true when it was sent, but the coordinator went on to commit. An answer describes the past, "
             "so it is safe to act on only if it can’t change."
@@ -147,7 +147,7 @@ _EVERYBODY_IN_DOUBT = (
         boast="Now we loop in the coordinator before we cancel. It’s all about communication.",
         last_word="It said “Not yet”. As a team, we chose to hear “Never”.",
         display=_StatusCheck(),
-        arguments={**voting(_ReportingCoordinator, _CheckingBank), "crashes": 0},
+        arguments={**voting(_ReportingCoordinator, _CheckingBank, voted=["p1"], counted=["p2"]), "crashes": 0},
     ),
 )
 

@@ -12,6 +12,7 @@ from distlib.browser._board.changes.payments import (
     AmountBank,
     AmountCoordinator,
     WithAmount,
+    adds_up,
     is_yes,
     same_outcome,
     voting,
@@ -54,6 +55,9 @@ class _Counting(Payment):
             return [("", f"yes votes: {node.count}")]
         return super().memory(name, node, changing)
 
+    def tally(self, coordinator: Any) -> int:
+        return int(coordinator.count)
+
     def twist(self, step: Happening, before: str, after: str) -> str:
         if not is_yes(step) or step.is_ignored:
             return ""
@@ -91,7 +95,8 @@ _ONE_YES = (
         title="Count to two",
         symbol="ticket",
         rule="The coordinator counts the yes votes as they arrive, and commits only when the count reaches two.",
-        hint="Suppose two yes votes arrive. Does that mean that two banks have voted? “Resend” may help.",
+        so_far="Bob’s bank has voted yes. Alice’s bank won’t know the amount until “Prepare” arrives.",
+        hint="Must two yes votes come from two banks? Once a message has arrived, the network can duplicate it.",
         why=(
             "One yes arrived twice and counted twice. Only “Prepare” carries the amount, and the other bank missed it, "
             "so it couldn’t do its half. Count voters, not votes."
@@ -99,7 +104,11 @@ _ONE_YES = (
         boast="One yes, then another yes. Even I can count to two.",
         last_word="Two yes votes! It seemed rude to ask who they were from.",
         display=_Counting(),
-        arguments={"nodes": chapter.banks(2, coordinator=_CountingCoordinator), "crashes": 0},
+        arguments={
+            **voting(_CountingCoordinator, tpc.Bank, voted=["p2"]),
+            "always": {"all or nothing": adds_up},
+            "crashes": 0,
+        },
     ),
     Change(
         title="Wait for the other bank",
@@ -127,7 +136,10 @@ _ONE_YES = (
     Change(
         title="Put the amount in “Commit”",
         symbol="send",
-        rule="“Commit” now carries the amount. One yes is still enough, and a bank that hasn’t voted may still cancel.",
+        rule=(
+            "“Commit” now carries the amount, and one yes is still enough. A bank that hasn’t voted cancels if "
+            "asked for news."
+        ),
         so_far=ALICE_HAS_VOTED,
         hint="One bank can ask the other for news. What if the other has never heard of the payment?",
         why=(

@@ -8,7 +8,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Move
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
+from distlib.browser._board.displays.banks import OWNERS, TRANSFER, is_settled, state_of, tpc
 from distlib.browser._board.displays.payments import Payment
 from distlib.node import Map, Save, Send, Step, World
 from distlib.puzzles import tpc as chapter
@@ -17,6 +17,7 @@ from distlib.runtimes.trace import Kind
 AMOUNTS = Map(p1=-1, p2=1)
 BOTH_VOTE = (Move("deliver customer"), Move("deliver coordinator>p1 Prepare"), Move("deliver coordinator>p2 Prepare"))
 VOTES_IN_FLIGHT = "Both banks have voted yes, but neither vote has reached the coordinator."
+LAST_VOTE_IN_FLIGHT = "Both banks have voted yes. The coordinator has Bob’s vote, and Alice’s is still in flight."
 ALICE_HAS_VOTED = "Alice’s bank has voted yes. Its vote is still in flight, and so is the “Prepare” for Bob’s bank."
 
 
@@ -24,7 +25,7 @@ def voting(coordinator: Any, bank: Any, *, voted: Sequence[str] = (), counted: S
     """Return nodes of the given classes in the middle of the vote.
 
     By default, both yes votes are in flight. If only some banks have `voted`, or have had their votes `counted`, the
-    rest have yet to receive `Prepare`.
+    rest have yet to receive `Prepare`. A bank that is in both lists has a duplicate of its counted vote in flight.
     """
     nodes = chapter.banks(2, coordinator=coordinator, bank=bank)
     del nodes["customer"]
@@ -34,8 +35,9 @@ def voting(coordinator: Any, bank: Any, *, voted: Sequence[str] = (), counted: S
         start[name] = nodes[name].on_prepare("coordinator", TRANSFER, AMOUNTS[name])
     for name in counted:
         counting, _ = counting.on_vote(name, TRANSFER, "yes")
-        voter, effects = start[name]
-        start[name] = voter, tuple(effect for effect in effects if not isinstance(effect, Send))
+        if name not in voted:
+            voter, effects = start[name]
+            start[name] = voter, tuple(effect for effect in effects if not isinstance(effect, Send))
     unread = [request for request in requests if request.target not in start]
     return {"nodes": nodes, "start": {"coordinator": (counting, (Save(Map()), *unread, timer)), **start}}
 
@@ -53,6 +55,15 @@ def ticks(banks: frozenset[str]) -> str:
 def same_outcome(world: World) -> bool:
     """Check that no node has aborted the transfer if another has committed it."""
     return not {tpc.COMMITTED, tpc.ABORTED} <= {state_of(name, world) for name in ("coordinator", *OWNERS)}
+
+
+def adds_up(world: World) -> bool:
+    """Check that once both banks have settled, the total is unchanged and every node agrees on the outcome."""
+    if not all(is_settled(bank, world) for bank in OWNERS):
+        return True
+    logs: list[Any] = [world.saved[bank] for bank in OWNERS]
+    moved = [log[TRANSFER].amount for log in logs if log[TRANSFER].state == tpc.COMMITTED]
+    return same_outcome(world) and not sum(moved)
 
 
 @dataclass(frozen=True)

@@ -37,6 +37,11 @@ class _NumberedVote(tpc.Vote):  # type: ignore[misc]
 
 
 @dataclass(frozen=True)
+class _OldAbort(tpc.Decision):  # type: ignore[misc]
+    """An abort that was sent before the game began. Only the display can tell it from a new one."""
+
+
+@dataclass(frozen=True)
 class _NumberingCoordinator(mistakes.ThriftyCoordinator):  # type: ignore[misc]
     """A coordinator that starts a new attempt at every restart, and ignores votes from earlier attempts."""
 
@@ -70,6 +75,8 @@ class _NumberingBank(tpc.Bank):  # type: ignore[misc]
     """A bank that copies the request's attempt number into its vote."""
 
     def on_message(self, source: str, message: Any) -> Any:
+        if isinstance(message, _OldAbort):
+            return self.on_decision(source, message.transfer, message.state)
         if not isinstance(message, _NumberedPrepare):
             return super().on_message(source, message)
         node, effects = self.on_prepare(source, message.transfer, message.amount)
@@ -90,7 +97,7 @@ def _after_abort(coordinator: Any, bank: Any, saved: Map, *, replies: Sequence[A
     nodes = chapter.banks(2, coordinator=coordinator, bank=bank)
     restarted, effects = nodes["coordinator"].on_start(saved)
     saves = [effect for effect in effects if isinstance(effect, Save)] or [Save(saved)]
-    aborts = [] if replies else [Send(name, tpc.Decision(TRANSFER, tpc.ABORTED)) for name in OWNERS]
+    aborts = [] if replies else [Send(name, _OldAbort(TRANSFER, tpc.ABORTED)) for name in OWNERS]
     start = {"coordinator": (restarted, (*saves, *aborts))}
     for name in OWNERS:
         log = Map({TRANSFER: tpc.Entry(tpc.ABORTED if replies else tpc.IN_DOUBT, AMOUNTS[name])})
@@ -99,7 +106,10 @@ def _after_abort(coordinator: Any, bank: Any, saved: Map, *, replies: Sequence[A
 
 
 class _AfterAbort(Payment):
-    """The display of a game that starts after an abort, with a duplicate of Alice's request in flight."""
+    """The display of a game that starts after an abort, in which the player can have Alice's app retry its request."""
+
+    def offer(self, source: str, target: str, message: Any) -> str:
+        return "Retry" if isinstance(message, tpc.Begin) else ""
 
     def message(self, message: Any) -> Label:
         label = super().message(message)
@@ -111,6 +121,8 @@ class _Numbered(_AfterAbort):
     verdict = "{idle} obeyed the old “Abort”, and {moved} obeyed the new “Commit”."
 
     def message(self, message: Any) -> Label:
+        if isinstance(message, _OldAbort):
+            return Label("Old abort", "bad", "no number")
         label = super().message(message)
         is_numbered = isinstance(message, _NumberedPrepare | _NumberedVote)
         return label._replace(detail=f"attempt {message.attempt}") if is_numbered else label
@@ -199,7 +211,7 @@ class _Tidy(_AfterAbort):
             case _Acknowledgement():
                 return "It has already erased the abort."
             case tpc.Begin() if step.is_ignored:
-                return "It still has a record of this payment, so it ignores the duplicate. You can resend it later."
+                return "It still has a record of this payment, so it ignores the duplicate. Alice can retry later."
             case tpc.Begin():
                 return "It has no record of this payment, so it takes the duplicate for a new one and calls a vote."
             case tpc.Prepare():
@@ -238,7 +250,7 @@ _SHORT_LOG = (
     Change(
         title="Count only fresh votes",
         symbol="ticket",
-        rule="After each restart, voting gets a new attempt number. A yes from an earlier attempt doesn’t count.",
+        rule="“Prepare” and the votes now carry an attempt number, and a yes from an earlier attempt doesn’t count.",
         so_far="In attempt 1, both banks voted yes, but the coordinator aborted, crashed and forgot.",
         hint="The old yes votes are harmless now. What else is left over from attempt 1?",
         why=(
@@ -260,8 +272,8 @@ _SHORT_LOG = (
         so_far="Both yes votes were late, so the coordinator aborted. Both banks have cancelled, and sent “Got it”.",
         hint="Once the abort has been erased, how would the coordinator recognize Alice’s request, or an old yes?",
         why=(
-            "With the abort erased, a duplicate request looked new, and two stale yes votes committed it. Tidying "
-            "up is safe only if a retry, and every message about it, carries a new ID."
+            "With the abort erased, a duplicate request looked new, and two stale yes votes committed it. Old "
+            "messages can arrive at any time, so the coordinator must keep some record that this payment is over."
         ),
         boast="Crash away: I save aborts now. Once both banks know, I get my bytes back.",
         last_word="I erased the only proof that we’d aborted. It was taking up five bytes.",
@@ -284,7 +296,7 @@ _SHORT_LOG = (
         so_far="Both yes votes were late, so the coordinator aborted. Its disk just says “started”.",
         why=(
             "After a crash, “started” without “commit” can only mean abort, so the coordinator never calls a second "
-            "vote. That one record does the same job as saving the abort."
+            "vote. Saving every abort, and never erasing it, would work too."
         ),
         boast="One word on disk, up front, and I still don’t pay for a single abort.",
         last_word="It holds. It also costs me a write for every payment. I need to sit down.",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -11,7 +12,7 @@ from distlib.browser._board.changes.payments import (
     AmountCoordinator,
     CommitWithAmount,
     WithAmount,
-    same_outcome,
+    adds_up,
     voting,
 )
 from distlib.browser._board.display import Happening, Label
@@ -121,6 +122,12 @@ class _Forgetful(_Promising):
 
 
 class _HealthCheck(_Forgetful):
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if name == "coordinator" and node.missing:
+            voted, healthy = ("✓" if "p1" in banks else "?" for banks in (node.voted, node.healthy))
+            return [("", f"Alice: yes {voted} fine {healthy}")]
+        return super().memory(name, node, changing)
+
     def message(self, message: Any) -> Label:
         if isinstance(message, _Health):
             return Label("I crashed", "bad") if message.has_crashed else Label("All fine", detail="no crashes")
@@ -189,11 +196,14 @@ _VOTE_THEN_SAVE = (
     Change(
         title="Add a health check",
         symbol="bolt",
-        rule="After “Prepare”, the coordinator asks “Any crashes?” It commits only on a yes and an “All fine”.",
+        rule=(
+            "Banks still vote before saving, but the coordinator follows “Prepare” with “Any crashes?” It needs a yes "
+            "and an “All fine”."
+        ),
         so_far="Bob’s bank has sent both answers. Alice’s bank has yet to hear either question.",
         why=(
             "The health check overtook “Prepare”, so Alice’s bank said “All fine” before it voted, crashed and forgot. "
-            "A check describes the past, and only a durable promise covers the future."
+            "A check describes the past, and only a promise on disk covers the future."
         ),
         hint="The health check is sent after “Prepare”. Does it have to arrive after it?",
         boast="Crash all you like. Now I ask about crashes, and it costs me no time at all.",
@@ -204,12 +214,16 @@ _VOTE_THEN_SAVE = (
             **voting(_CheckingCoordinator, _CheckedBank, counted=["p2"]),
             "crashes": {"p1": 1},
             "timers": {"p1": 0, "p2": 0},
+            "always": {"all or nothing": adds_up},  # leaves the restart and both commits to the player
         },
     ),
     Change(
         title="Put the amount in “Commit”",
         symbol="page",
-        rule="“Commit” now repeats the amount, so a bank that has forgotten the payment can still do its half.",
+        rule=(
+            "Banks still vote before saving, but “Commit” now repeats the amount. A bank with no record cancels if "
+            "asked for news."
+        ),
         so_far=_BOB_HAS_VOTED,
         why=(
             "Bob’s bank asked for news before “Commit” arrived. With no record of its yes, Alice’s bank felt free to "
@@ -223,7 +237,7 @@ _VOTE_THEN_SAVE = (
             **voting(AmountCoordinator, _RemindedBank, counted=["p2"]),
             "crashes": {"p1": 1},
             "timers": {"p1": 0},
-            "always": {"all or nothing": same_outcome},  # a commit no longer needs a record at every bank
+            "always": {"all or nothing": adds_up},  # a commit no longer needs a record at every bank
         },
     ),
 )

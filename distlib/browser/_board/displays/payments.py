@@ -9,6 +9,7 @@ from typing import Any
 from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.banks import (
     NO_AMOUNT,
+    OPENING,
     OWNERS,
     TRANSFER,
     Banks,
@@ -26,6 +27,15 @@ _SETTING_WITH_AMOUNT = (
     "Alice is paying Bob $40. A coordinator sends each bank the amount, collects votes, and then sends a one-word "
     "decision: commit (pay) or abort (cancel). "
 )
+_REQUEST = "deliver customer"
+_ALICE_VOTES, _BOB_VOTES = (f"deliver coordinator>{bank} Prepare" for bank in OWNERS)
+_ALICE_SAYS = {
+    "": Label("“For you, Bob”"),
+    tpc.IN_DOUBT: Label("“Is it stuck?”", "wait"),
+    tpc.COMMITTED: Label("“Enjoy, Bob!”", "good"),
+    tpc.ABORTED: Label("“Oh, come on”", "wait"),
+}
+"""Alice's remark for each state of the payment at her own bank."""
 ALSO_IN_DOUBT = Label("I’m in doubt", detail="are you?")
 """A bank's request for the decision, worded for games in which asking reveals that it is in doubt."""
 
@@ -94,8 +104,31 @@ class Payment(Banks):
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         return super().memory(name, node, changing) if self.shows_bank_memory or name not in OWNERS else None
 
+    def symbol(self, name: str, world: World) -> str:
+        return "person" if name == "customer" else super().symbol(name, world)
+
     def status(self, name: str, world: World) -> Label:
-        return Label("request sent") if name == "customer" else super().status(name, world)  # it never gets a reply
+        if name == "customer":
+            return Label("“Wait, what?”", "bad") if self.harm(world) else _ALICE_SAYS[state_of("p1", world)]
+        is_counting = getattr(world.nodes[name], "missing", None)
+        return Label("counting votes", "wait") if is_counting else super().status(name, world)
+
+    def figure(self, name: str, world: World) -> str:
+        if name in OWNERS:
+            return super().figure(name, world)
+        if name == "customer":
+            paid = f"Paid ${OPENING - self.balance('p1', world)}"
+            shown = {tpc.IN_DOUBT: "On hold", tpc.COMMITTED: paid, tpc.ABORTED: "Failed"}
+            return shown.get(state_of("p1", world), "Paying…")
+        node = world.nodes[name]
+        if getattr(node, "missing", None):
+            return f"{self.tally(node)}/{len(OWNERS)}"
+        undecided = "Off" if node is None else "Idle"
+        return {tpc.COMMITTED: "Commit", tpc.ABORTED: "Abort"}.get(state_of(name, world), undecided)
+
+    def tally(self, coordinator: Any) -> int:
+        """Return how many answers the coordinator has counted in the vote that is in progress."""
+        return len(OWNERS) - len(coordinator.missing[TRANSFER])
 
     def message(self, message: Any) -> Label:
         return self.question if isinstance(message, tpc.Ask) else super().message(message)
@@ -206,7 +239,7 @@ class _OneYes(Payment):
     hint = "What if one bank is told to commit without ever getting “Prepare”?"
     why = (
         "One yes made the coordinator commit, although the other bank had promised nothing. That bank may not even "
-        "know the amount, and is free to cancel. An atomic commit needs a unanimous vote."
+        "know the amount, and is free to cancel. An atomic (all-or-nothing) commit needs a unanimous vote."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -233,6 +266,8 @@ class _VoteThenSave(Payment):
     boast = "Disks are slow, so my banks vote first and save later. Seen my benchmarks?"
     last_word = "The yes was so fast that it never reached the disk. Lovely benchmarks, though."
     scenery = "harbour"
+    prelude = (_REQUEST, _ALICE_VOTES)
+    opening = "Alice’s bank has sent its yes and saved it. Bob’s bank is next."
     verdict = "{idle} forgot its yes and cancelled, but {moved} committed."
     shows_bank_memory = True
     experiments = (
@@ -262,7 +297,7 @@ class _VoteThenSave(Payment):
     hint = "A crash erases memory, but not the disk. Is there a moment when a yes is sent but not yet saved?"
     why = (
         "A bank voted yes, and then a crash erased its promise and the amount. Its yes still counted, but “Commit” "
-        "carries no amount, so the bank couldn’t do its half. A promise must be durable before it is sent."
+        "carries no amount, so the bank couldn’t do its half. A promise must be durable (on disk) before it is sent."
     )
 
     def pauses(self, step: Happening) -> bool:
@@ -282,12 +317,15 @@ class DeafPayment(Payment):
 
     title = "A deaf bank"
     story = _SETTING + (
-        "These banks are deaf until “Prepare” arrives: they ignore an early “Abort”, and then vote yes anyway."
+        "The coordinator saves its decision first, but the banks are deaf until “Prepare” arrives: they ignore an "
+        "early “Abort”, and vote yes anyway."
     )
     goal = "Get a bank to ignore “Abort”, and then to move the money."
     boast = "No “Prepare”, no file. No file, nothing to abort. We have procedures here."
     last_word = "Vote all you like. No money moves without a “Commit”, properly stamped."
     scenery = "village"
+    prelude = (_REQUEST, "timer coordinator")
+    opening = "The coordinator sent “Prepare”, timed out and sent “Abort”. The banks have heard neither."
     asked = ("coordinator",)
     experiments = (
         Experiment(
@@ -314,10 +352,10 @@ class DeafPayment(Payment):
             lambda step: _is_frozen(step.after),
         ),
     )
-    hint = "A yes moves no money: only “Commit” does. What would make the coordinator send that after an “Abort”?"
+    hint = "Two yes votes normally mean “Commit”. Can you collect both, or make the coordinator forget its abort?"
     why = (
-        "A yes moves no money: only the coordinator’s “Commit” does. Once the coordinator has aborted, it never "
-        "changes its mind, so a deaf bank just hears “Abort” again when it asks."
+        "A yes moves no money: only the coordinator’s “Commit” does. Its abort is on disk, where no late vote, retry "
+        "or crash can change it, so a deaf bank just hears “Abort” again when it asks."
     )
 
     def status(self, name: str, world: World) -> Label:
@@ -329,29 +367,32 @@ class DeafPayment(Payment):
             return "It hasn’t been asked to vote yet, so the decision goes straight in the bin."
         if state_of("coordinator", step.before) != tpc.ABORTED:
             return ""
-        if step.name in OWNERS:
-            return {
-                ("", tpc.IN_DOUBT): "It solemnly votes yes to an aborted payment, but only “Commit” moves money.",
-                (tpc.IN_DOUBT, tpc.ABORTED): "Having voted, it listens and cancels. Its yes never moved a cent.",
-            }.get((before, after), "")
+        if step.name not in OWNERS:
+            return self._coordinator_twist(step)
+        if (before, after) == ("", tpc.IN_DOUBT):
+            if _bank_states(step.after) == {tpc.IN_DOUBT}:
+                return "It votes yes too. Two yes votes normally mean “Commit”…"
+            return "It solemnly votes yes to an aborted payment."
+        return "Now that it has voted, it listens, and cancels its half." if before != after == tpc.ABORTED else ""
+
+    def _coordinator_twist(self, step: Happening) -> str:
+        has_restarted = any(isinstance(message, tpc.Recover) for *_, message in step.before.in_flight)
         match step.kind, step.subject:
-            case Kind.DELIVER, tpc.Vote(answer="yes") if _is_unanimous(step.before):
-                return "So close! Both banks have voted yes, but “abort” is on its disk, and that is set in stone."
+            case Kind.DELIVER, tpc.Vote(answer="yes") if has_restarted:
+                return "It isn’t counting votes, so it ignores this one."
             case Kind.DELIVER, tpc.Vote(answer="yes"):
-                return "The yes is too late, because it stopped counting votes when it aborted."
+                return "It stopped counting votes when it aborted. Would a crash give it a fresh start?"
             case Kind.DELIVER, tpc.Ask():
-                return "It reads “abort” from its disk and repeats it. A bank that has voted yes won’t ignore it."
+                return "It answers “Abort”. Whether that arrives is up to you."
             case Kind.DELIVER, tpc.Begin():
-                return "A fresh vote would suit you nicely, but it finds “abort” on its disk and won’t call one."
+                return "It recognizes this payment, and calls no new vote."
             case Kind.CRASH, _:
-                return "Will it still remember the abort when it restarts?"
+                return "Everything in its memory is gone."
             case Kind.START, _:
-                return "Nice try, but it saved “abort” before it told either bank."
+                return "It reads “abort” from its disk. What if Alice’s request arrived again?"
         return ""
 
     def warning(self, world: World) -> str:
-        if getattr(world.nodes["coordinator"], "missing", None) and "" in _bank_states(world):
-            return "If the coordinator times out now, “Abort” can overtake “Prepare”."
         if state_of("coordinator", world) != tpc.ABORTED:
             return super().warning(world)
         if _is_frozen(world):
@@ -359,21 +400,21 @@ class DeafPayment(Payment):
         for bank, other in permutations(OWNERS):
             match state_of(bank, world), state_of(other, world):
                 case "", "":
-                    return "The payment is off. Can you still get a bank to vote yes?"
+                    return "The payment is off, but neither bank knows."
                 case tpc.IN_DOUBT, "":
                     return "That’s one yes for an aborted payment. Can you get two?"
                 case tpc.IN_DOUBT, tpc.IN_DOUBT:
-                    return "Two yes votes! Now you need the coordinator to take back its “Abort”."
+                    return "Both banks have promised to go ahead with an aborted payment!"
                 case tpc.ABORTED, "":
                     return f"One bank has cancelled, but {OWNERS[other]}’s bank could still vote yes."
                 case tpc.ABORTED, tpc.IN_DOUBT:
-                    return f"One bank has cancelled. Could {OWNERS[other]}’s bank still get a “Commit”?"
+                    return f"One bank has cancelled, but {OWNERS[other]}’s bank is ready to go ahead!"
         return ""
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         if _bank_states(world) == {tpc.ABORTED} and state_of("coordinator", world) == tpc.ABORTED:
-            return stake._replace(note="No money moved, because the coordinator never takes back an “Abort”.")
+            return stake._replace(note="Both banks have cancelled, and no money has moved.")
         return stake
 
 
@@ -385,6 +426,8 @@ class _ImpatientBank(Payment):
     boast = "My banks don’t hang about. No news means no payment, and off they go to lunch."
     last_word = "So a yes is still a promise, even at lunchtime. Can we wrap this up?"
     scenery = "desert"
+    prelude = (_REQUEST, _BOB_VOTES)
+    opening = "Bob’s bank has voted yes, and is already looking at its watch. Alice’s bank has yet to vote."
     bank_timer = "Time out: abort"
     experiments = (
         Experiment(
@@ -438,6 +481,7 @@ class _ImpatientBank(Payment):
 
 class _AgreeingBanks(Payment):
     title = "Everybody in doubt"
+    plays_on = True
     story = _SETTING + (
         "After voting yes, a bank is “in doubt” until it hears the decision. "
         "These banks play it safe: they compare notes, and cancel if both are in doubt."
@@ -446,6 +490,8 @@ class _AgreeingBanks(Payment):
     boast = "I believe in teamwork. If neither bank has heard a decision, there isn’t one."
     last_word = "It was such a good meeting. Perhaps we should have invited the coordinator."
     scenery = "mountains"
+    prelude = (_REQUEST, _ALICE_VOTES, "deliver p1>coordinator Vote")
+    opening = "The coordinator has counted a yes from Alice’s bank, which is now in doubt."
     question = ALSO_IN_DOUBT
     verdict = "{idle} guessed “Abort”, but {moved} heard “Commit”."
     experiments = (
@@ -498,6 +544,8 @@ class _ShortLog(Payment):
     boast = "An abort means that nothing happened. I’m not paying to store nothing."
     last_word = "One forgotten abort: $40. But think what I saved on disk space."
     scenery = "city"
+    prelude = (_REQUEST, _ALICE_VOTES, _BOB_VOTES)
+    opening = "Both banks have voted yes, but the votes are slow, and the coordinator is about to time out."
     goal = HastyBanks.goal
     experiments = (
         Experiment(
@@ -527,6 +575,14 @@ class _ShortLog(Payment):
         "second vote, in which an old yes still counted, so this time the coordinator committed."
     )
 
+    def message(self, message: Any) -> Label:
+        label = super().message(message)
+        return label._replace(detail="never saved") if message == tpc.Decision(TRANSFER, tpc.ABORTED) else label
+
+    def status(self, name: str, world: World) -> Label:
+        is_recounting = getattr(world.nodes[name], "missing", None) and _has_forgotten_an_abort(world)
+        return Label("counting again", "wait") if is_recounting else super().status(name, world)
+
     def pauses(self, step: Happening) -> bool:
         return is_decision(step) and state_of(step.name, step.after) == tpc.ABORTED
 
@@ -551,6 +607,8 @@ class _ShortLog(Payment):
         return "It has no idea that it has announced an abort." if step.kind is Kind.START else ""
 
     def warning(self, world: World) -> str:
+        if getattr(world.nodes["coordinator"], "missing", None) and _has_forgotten_an_abort(world):
+            return "A second vote! Its “Prepare” is new, but the “Abort” is left over from the first."
         return contradiction(world) or super().warning(world)
 
 
