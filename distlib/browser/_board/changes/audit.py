@@ -154,15 +154,15 @@ class _RecheckingReader(Reader):
 
 
 def _with_an_answer_in_flight() -> dict[str, Any]:
-    """Return a game that starts when Alice's bank has answered and got ready, and Bob's is making the reader wait."""
+    """Return a game that starts with Alice's answer and both commits in flight, while Bob's bank delays its read."""
     nodes = {**_NODES, "reader": _RecheckingReader(("x", "y"), _AUDIT_TIMESTAMP)}
     later = _bobs_bank_is_ready(nodes)
     bank, answer = later["x"].on_read_at("reader", _AUDIT_TIMESTAMP)
-    bank, vote = bank.on_prepare("writer", later["writer"].writes["x"])
+    bank, (vote,) = bank.on_prepare("writer", later["writer"].writes["x"])
     start = {
-        "x": (bank, (*answer, *vote)),
+        "x": (bank, answer),
         "y": later["y"].on_read_at("reader", _AUDIT_TIMESTAMP),
-        "writer": (later["writer"], ()),
+        "writer": later["writer"].on_message("x", vote.message),
         "reader": (later["reader"], ()),
     }
     return {"nodes": nodes, "start": start}
@@ -213,15 +213,17 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "an audit without locks": (
         Change(
             title="Freeze after answering",
-            boast="You slipped a payment in after an answer. Try that on a frozen bank.",
+            boast="An answer can’t go stale if the balance can’t move.",
             last_word="I froze it perfectly. It just happened to be half a payment.",
-            is_hotfix=True,
             symbol="lock",
-            rule="A bank now always answers immediately, and then freezes its balance until the audit is over.",
+            rule=(
+                "A bank answers immediately, even while it waits for “Commit”, and then freezes its balance until the "
+                "audit is over."
+            ),
             so_far="Bob’s bank is ready. Neither bank has heard from the auditor yet.",
             why=(
-                "One bank had committed and the other hadn’t, so the auditor froze half a payment. A read lock isn’t "
-                "enough: a bank that is ready must also make the auditor wait, as a write lock would."
+                "One bank had committed and the other hadn’t, so the auditor froze half a payment. Freezing (a read "
+                "lock) isn’t enough: a bank that is ready to commit must also make the auditor wait."
             ),
             hint="Asking early now stops the payment. But do both banks commit at the same moment?",
             display=_Frozen(),
@@ -239,7 +241,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             so_far="Bob’s bank is ready, but Alice’s bank hasn’t heard of the payment and has told the auditor $100.",
             why=(
                 "The payment has one timestamp, so both banks put it on the same side of the audit. "
-                "Each keeps its old balance for the auditor. This is a snapshot read."
+                "Each keeps its old balance, so the auditor sees a single moment: a snapshot read."
             ),
             display=_Postdated(),
             arguments={"nodes": runs.shards()},
@@ -264,11 +266,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Double-check an answer",
-            boast="The first answer is the oldest, so we check it again. That’s just arithmetic.",
+            boast="So the first answer went stale. Now we ask that bank again. Solved!",
             last_word="I double-checked the one answer that was up to date.",
+            is_hotfix=True,
             symbol="lens",
-            rule="Once both answers are in, the auditor goes back to the bank whose answer came first, and asks again.",
-            so_far="Alice’s bank answered $100 and then got ready. Bob’s is ready too, and is making the auditor wait.",
+            rule="Once both answers are in, the auditor takes the one that arrived first, and asks that bank again.",
+            so_far="Alice’s bank sent $100 before it got ready. Bob’s bank will answer as soon as it commits.",
             why=(
                 "You delayed Alice’s stale $100, so the auditor trusted it, double-checked Bob’s $110 instead, and "
                 "counted the $10 twice. The last answer to arrive can still be a stale read."

@@ -38,18 +38,12 @@ class _ResumingOffice(UnsavedPromiseAcceptor):
         return node, (Save(replace(node, promised=0)), *reply)
 
 
-class _WaryOffice(UnsavedPromiseAcceptor):
-    """An acceptor that restarts as if it had promised the highest ballot that any proposer uses."""
-
-    def on_start(self, saved: Any) -> Step[Any]:
-        if saved is None:
-            return self, (Save(self),)  # so that it can tell a restart from its first start
-        return replace(saved, promised=_VIP_BALLOT), ()
+class _NotingOffice(UnsavedPromiseAcceptor):
+    """An acceptor that saves a promise before sending it, but only for the higher ballot."""
 
     def on_prepare(self, proposer: str, ballot: int) -> Step[Self]:
-        if ballot == self.promised:  # it may only have assumed this promise, and never sent it
-            return self, (Send(proposer, Promise(ballot, self.accepted)),)
-        return super().on_prepare(proposer, ballot)
+        node, reply = super().on_prepare(proposer, ballot)
+        return node, (Save(node), *reply) if reply and ballot == _VIP_BALLOT else reply
 
 
 @dataclass(frozen=True)
@@ -138,10 +132,13 @@ class _ResumingSeat(Seat):
         return "It decides to save Bob’s question, and then to promise him that it will ignore Ann."
 
 
-class _WarySeat(Seat):
-    """Shows a box office that will assume the promise when it restarts."""
+class _NotingSeat(Seat):
+    """Shows the word on the box office's disk that stands for its promise."""
 
     triumph = "One seat, one ticket"
+
+    def disk(self, name: str, saved: Any) -> str:
+        return "“VIP”" if name == "a1" and saved and not saved.accepted[0] else super().disk(name, saved)
 
 
 class _AskingSeat(Seat):
@@ -193,8 +190,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             is_hotfix=True,
             symbol="page",
             rule=(
-                "The box office saves the latest “Is the seat free?” on disk. After a crash, it answers that question "
-                "again."
+                "The box office saves the latest “Is the seat free?” on disk, even one that it ignores. After a crash, "
+                "it answers that question."
             ),
             hint="Answering Bob again would renew the promise. But is his question always the last to arrive?",
             why=(
@@ -205,26 +202,26 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             arguments={"nodes": synod(acceptors=1, acceptor=_ResumingOffice)},
         ),
         Change(
-            title="Just guess",
-            boast="You want my box office to guess? Well, it can’t forget a guess.",
-            last_word="Six years at university, and the answer was to guess.",
-            symbol="bolt",
-            rule="After a crash, the box office simply guesses that it promised Bob, even if he never asked.",
+            title="Save one word",
+            boast="Three letters? No name, no date, no seat number? Well, it’s your patch.",
+            last_word="So a promise only counts if it’s in writing. My lawyer did mention that.",
+            symbol="disk",
+            rule="Before answering Bob, the box office saves just the word “VIP”. If it finds that, it ignores Ann.",
             why=(
-                "Keeping a promise that you never made is safe, although a wrong guess shuts Ann out for nothing. "
-                "Paxos, the real protocol, avoids guessing: it saves each promise before sending it."
+                "That one word is the promise, and it reaches the disk before Bob hears anything, so no crash can make "
+                "his answer false. Save, then send."
             ),
-            display=_WarySeat(),
-            arguments={"nodes": synod(acceptors=1, acceptor=_WaryOffice)},
+            display=_NotingSeat(),
+            arguments={"nodes": synod(acceptors=1, acceptor=_NotingOffice)},
             so_far="Ann and Bob have both heard “Seat is free”, and both bookings are in flight.",
             rematch=(
                 Move("deliver p>a1 Prepare"),
                 Move("deliver a1>p Promise"),
                 Move("deliver q>a1 Prepare"),
                 Move("deliver a1>q Promise"),
-                Move("crash a1", "The crash erases the promise, just as it did last time."),
-                Move("start a1", "It remembers nothing, but Bob is the sort of person it would have promised."),
-                Move("deliver p>a1 Accept", "Ann’s booking bounces off a guess."),
+                Move("crash a1", "The crash wipes its memory, just as it did last time."),
+                Move("start a1", "It finds “VIP” on its disk, and knows what that means for Ann."),
+                Move("deliver p>a1 Accept", "Ann’s booking bounces off three letters."),
                 Move("deliver q>a1 Accept", "Bob was told that the seat is free, and it still is."),
                 Move("deliver a1>q Accepted", "Bob gets the only ticket, and has the seat all to himself."),
             ),

@@ -30,7 +30,7 @@ class _Trusting(BikeShop):
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         _, parcels = outbox.saved(world)
-        return stake._replace(note="One order, one bike.") if parcels else stake
+        return stake._replace(note="One order, one bike.", tone="good") if parcels else stake
 
 
 @dataclass(frozen=True)
@@ -168,8 +168,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="shop",
             rule="The shop still charges Mia only once, but it sends “Ship #1” for every duplicate of her order.",
             why=(
-                "Every duplicate still says #1, and the warehouse ships each number only once: it is idempotent. The "
-                "shop’s check saves work, but the warehouse’s check saves bikes."
+                "Every duplicate still says #1, and the warehouse ships each number only once. Ignoring repeats like "
+                "this is called idempotence. The shop’s check saves work, but the warehouse’s check saves bikes."
             ),
             display=_Trusting(),
             arguments={"nodes": lb.business(shop=_TrustingShop)},
@@ -193,7 +193,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="What would make the warehouse forget order #1? And can “Ship #1” arrive again after that?",
             why=(
                 "The crash erased the warehouse’s list, so it took a duplicate of “Ship #1” for a new order and "
-                "shipped a second bike. A deduplication record must survive crashes."
+                "shipped a second bike. The record that catches duplicates must survive crashes."
             ),
             display=_Counting(),
             arguments={"nodes": lb.business(shop=shops.DirectShop, warehouse=_CountingWarehouse)},

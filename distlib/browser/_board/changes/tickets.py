@@ -101,12 +101,13 @@ def _holder_is_up_to_date(world: World) -> bool:
     desk: Any = world.nodes[lock.holder]
     if desk.waits_for(office.Read, lock.token):
         return all(message != office.Count(lock.token, tally.count - 1) for _, _, message in world.in_flight)
-    return not desk.waits_for(_Check | office.Write, lock.token) or bool(desk.seen == tally.count)
+    return not desk.waits_for(office.Write, lock.token) or bool(desk.asks[1].count > tally.count)
 
 
 def _ann_is_checking() -> dict[str, Any]:
     """Return a game that starts when Ann has read the tally, and is won as soon as a lost update is within reach."""
-    nodes = runs.office(mistakes.WriteDisk, _AnsweringLock, _CheckingDesk)
+    nodes = runs.office(mistakes.WriteDisk, _AnsweringLock, _OneShotDesk)
+    nodes["ann"] = runs.office(worker=_CheckingDesk)["ann"]
     lock, _ = nodes["lock"].on_acquire("ann", 0)
     start = {"ann": replace(nodes["ann"], token=1).ask("lock", _Check(1)), "lock": (lock, (lock.expiry(),))}
     claims = {"nothing lost": office.nothing_lost, "no stale read": _holder_is_up_to_date}
@@ -125,7 +126,11 @@ def _both_are_reading() -> dict[str, Any]:
 
 
 class _OneShotTickets(Tickets):
-    """Shows a desk that has given up."""
+    """Shows desks that write as soon as they have read, and that may give up."""
+
+    def value_read(self, name: str, world: World) -> int | None:
+        desk: Any = world.nodes[name]
+        return super().value_read(name, world) if desk.asks else None
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -134,15 +139,18 @@ class _OneShotTickets(Tickets):
     def explain(self, step: Happening) -> str:
         if isinstance(step.subject, office.Refused) and not step.is_ignored:
             return f"{step.name.title()} hears that the write was refused, and gives up."
+        if isinstance(step.subject, office.Count) and not step.is_ignored:
+            value = step.subject.count
+            return f"{step.name.title()} works out that {value} + 1 = {value + 1}, and sends the write."
         return super().explain(step)
 
 
 class _CheckedTickets(_OneShotTickets):
-    """Shows the desks' questions to the lock, and its answers."""
+    """Shows Ann's question to the lock, and its answer."""
 
     def value_read(self, name: str, world: World) -> int | None:
         desk: Any = world.nodes[name]
-        return int(desk.seen) if desk.waits_for(_Check | office.Write, desk.token) else None
+        return int(desk.seen) if desk.waits_for(_Check, desk.token) else super().value_read(name, world)
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
@@ -171,8 +179,6 @@ class _CheckedTickets(_OneShotTickets):
                 return f"That was true when the lock said it. {clerk} believes it, and sends the write."
             case _Verdict():
                 return f"Reassured, {clerk} sends the write."
-            case office.Count(count=value):
-                return f"{clerk} works out that {value} + 1 = {value + 1}, but checks with the lock before writing."
         return super().explain(step)
 
 
@@ -192,13 +198,9 @@ class _LastReaderTickets(_OneShotTickets):
             return stake._replace(note=f"{tally.reader.title()} read last, so only {tally.reader.title()} may write.")
         return stake
 
-    def value_read(self, name: str, world: World) -> int | None:
-        desk: Any = world.nodes[name]
-        return super().value_read(name, world) if desk.asks else None
-
     def explain(self, step: Happening) -> str:
         tally: Any = step.before.nodes["disk"]
-        clerk, sender = step.name.title(), str(step.source).title()
+        sender = str(step.source).title()
         match step.subject:
             case _ if step.is_ignored:
                 return super().explain(step)
@@ -210,8 +212,6 @@ class _LastReaderTickets(_OneShotTickets):
                 return "Bob is the last reader, but his write comes from an earlier read. It erases Ann’s sale."
             case office.Write(token=token) if token > tally.written:
                 return f"{sender} read the tally last, so the sale is counted."
-            case office.Count(count=value):
-                return f"{clerk} works out that {value} + 1 = {value + 1}, and sends the write."
         return super().explain(step)
 
 
@@ -225,16 +225,16 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "a lock with fencing tokens": (
         Change(
             title="Check the lease first",
-            boast="You used an expired lease. Now they check it first, so that’s the end of that.",
+            boast="Ann dawdled until her lease expired. Now she checks it first, so that’s that.",
             last_word="The lease was valid when she checked. Perhaps if she checked twice?",
             is_hotfix=True,
             symbol="lock",
-            rule="Just before writing, Ann and Bob check with the lock that their lease hasn’t expired.",
+            rule="Just before writing, Ann asks the lock whether her lease is still valid. If it isn’t, she gives up.",
             so_far="Ann has the lease, has read 0 and is checking with the lock, while Bob is asking for his turn.",
             hint="How long does “Still yours” stay true?",
             why=(
                 "Ann’s lease expired after her check, so Bob read 0 before her write arrived, and then overwrote her "
-                "sale. However late you check, a gap remains: a time-of-check to time-of-use race."
+                "sale. However late you check, a gap remains, known as a time-of-check to time-of-use race."
             ),
             display=_CheckedTickets(),
             arguments=_ann_is_checking(),
@@ -244,7 +244,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="The last one to read has the latest number. What could be simpler?",
             last_word="He was the last to read. Nobody said he had to look at the answer.",
             symbol="person",
-            rule="The tally remembers who read it last, and refuses a write from anyone else.",
+            rule="Every time a “Read” arrives, the tally notes its sender. Only the latest reader may write.",
             so_far=(
                 "Ann doesn’t know that her lease has expired. Bob has the next one, and both have asked to read the "
                 "tally."
@@ -265,8 +265,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="The tally notes the token on each read, and refuses lower tokens from then on.",
             so_far="Ann read 0 and sent her write, but her lease has expired. Bob has the next one, with token 2.",
             why=(
-                "Bob’s read fences off Ann’s token, so she can’t change the tally behind his back. That prevents lost "
-                "updates, although a retry can still count a sale twice."
+                "Bob’s read fences off Ann’s token, so she can’t change the tally behind his back. Every write "
+                "that gets in is therefore based on the latest number, and erases nothing."
             ),
             display=_FencedTickets(),
             arguments={"nodes": runs.office()},

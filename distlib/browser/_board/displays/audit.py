@@ -44,6 +44,8 @@ class Audit(Story):
         "adds up their balances. A bank answers the auditor immediately, unless it is ready and waiting for “Commit”."
     )
     goal = "Make the auditor count a total that isn’t $200."
+    prelude = ("deliver reader>x", "deliver x>reader")
+    opening = "Alice’s bank has told the auditor $100. Neither bank has heard of the payment yet."
     normal = "When the payment reaches both banks first, the auditor waits for it, and counts $90 + $110."
     experiments = (
         Experiment(
@@ -65,10 +67,10 @@ class Audit(Story):
             lambda step: _is_right_but_stale(step.after) and not _is_right_but_stale(step.before),
         ),
     )
-    hint = "Each bank answers either before the payment or after it. Must both banks do the same?"
+    hint = "Alice’s $100 was counted before the payment. How long can you keep “Balance?” from Bob’s bank?"
     why = (
         "One bank answered before it heard of the payment, and the other after committing, so the auditor saw half a "
-        "payment. No money is lost or created, but the count is wrong. This is called read skew."
+        "payment: an error called read skew. Once both banks have committed they hold $200, but the audit stays wrong."
     )
     top = ("writer", "reader")
     boast = "Who needs locks? If a bank is mid-payment, the auditor just waits."
@@ -88,8 +90,10 @@ class Audit(Story):
             if not missing:
                 return Label("sent “Commit”" if name == "writer" else "finished counting", "good")
             return Label("needs 2 replies" if len(missing) > 1 else "needs 1 more reply", "wait")
+        if node.prepared and self.harm(world):  # the balances on the cards don't add up until it commits
+            return Label("has yet to pay $10" if name == "x" else "has yet to get $10", "wait")
         if node.prepared:
-            return Label("ready to take $10" if name == "x" else "ready to add $10", "wait")
+            return Label("ready to pay $10" if name == "x" else "ready to get $10", "wait")
         return Label("committed", "good") if len(node.versions) > 1 else Label("no payment yet")
 
     def figure(self, name: str, world: World) -> str:
@@ -114,7 +118,7 @@ class Audit(Story):
         """Return the label of an envelope."""
         match message:
             case snapshots.Prepare():
-                return Label("Get ready", detail="to take $10" if message.value < _OPENING else "to add $10")
+                return Label("Get ready", detail="to pay $10" if message.value < _OPENING else "to get $10")
             case snapshots.PreparedAt():
                 return Label("Ready")
             case snapshots.CommitAt():
@@ -175,7 +179,7 @@ class Audit(Story):
         if len(answers) == len(_OWNERS):
             return Stake("These answers add up to $200. Try another order.", "good", figures, coins)
         if early:
-            return Stake(f"{early[0]}’s bank answered before the payment. Will the other?", "wait", figures, coins)
+            return Stake(f"{early[0]}’s bank answered before the payment.", "wait", figures, coins)
         if late:
             return Stake(f"{late[0]}’s bank answered after the payment.", "good", figures, coins)
         return Stake("Neither bank has answered the auditor yet.", "good", figures, coins)

@@ -38,11 +38,13 @@ class Seat(Story):
 
     title = "A promise in memory"
     story = (
-        "Ann and Bob both want the last seat, and will book if they hear that it’s free. Bob is a VIP, so his booking "
-        "goes through even on top of Ann’s. When the box office answers Bob, it promises to ignore Ann, but stores the "
-        "promise only in memory."
+        "Ann and Bob both want the last seat, and each asks before booking. Bob is a VIP, so his booking outranks "
+        "Ann’s. That’s safe, because he backs off if he hears that the seat is taken. To keep “Seat is free” true "
+        "until Bob books, the box office promises to ignore Ann, but stores that promise only in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
+    prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")
+    opening = "Ann has heard “Seat is free”, and has sent her booking. Bob is only just asking."
     normal = "When nothing fails, the promise to Bob keeps Ann’s booking out, and Bob gets the seat."
     experiments = (
         Experiment(
@@ -66,8 +68,9 @@ class Seat(Story):
     )
     hint = "Suppose that Ann and Bob have both heard “Seat is free”. What keeps Ann’s booking out, and for how long?"
     why = (
-        "The crash erased the promise to Bob, so Ann could book. Bob had heard “Seat is free”, so he booked too. The "
-        "box office is a Paxos acceptor, whose promises must survive a crash."
+        "The crash erased the promise, so Ann could book, and the “Seat is free” that Bob relied on was no longer "
+        "true. Paxos, the classic agreement protocol, ranks requests in the same way, and is safe only if its "
+        "promises survive a crash."
     )
     top = ("p", "q")
     boast = "Bookings go on disk. A promise lasts a second, so why wear out the disk?"
@@ -99,7 +102,7 @@ class Seat(Story):
             return f"{_OWNERS[node.accepted[1]]}’s seat" if node.accepted[0] else "Seat is free"
         if node.chosen:
             return "Ticket!" if node.chosen == _VALUES[node.ballot] else "No ticket"
-        return "VIP" if name == "q" else "Not a VIP"
+        return "Outranks Ann" if name == "q" else "Not a VIP"
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":
@@ -220,7 +223,7 @@ def _explain_booking(step: Happening) -> str:
     if step.source == "p" and _is_forgotten(step.before):
         return "Promise? What promise? It cheerfully books the seat for Ann."
     if office.accepted[0]:
-        return "A VIP’s booking always goes through. The promise was meant to keep Ann out of his seat."
+        return "Bob outranks Ann, so his booking goes through. He would have backed off, had he known about hers."
     if step.source == "p":
         return "It decides to save Ann’s booking, and then to confirm it."
     return "It decides to save Bob’s booking, and then to confirm it."

@@ -36,9 +36,9 @@ class BikeShop(Story):
 
     title = "A shop and its warehouse"
     story = (
-        "Mia is buying one bike, and wouldn’t mind two. Her phone repeats order #1 until the shop confirms it. The "
-        "shop charges her and sends “Ship #1” to the warehouse, unless a crash gets in the way. The warehouse ships on "
-        "the shop’s word, and never asks whether Mia has paid."
+        "Mia is buying one bike, and wouldn’t mind two. Her phone repeats order #1 until it’s confirmed, and the "
+        "warehouse never asks whether she has paid. The shop charges her and then sends “Ship #1”, and both shop and "
+        "warehouse skip orders already on their disks."
     )
     goal = "Get Mia a bike that she doesn’t pay for."
     normal = "When nothing fails, Mia pays for one bike and the warehouse ships one bike."
@@ -69,9 +69,9 @@ class BikeShop(Story):
     )
     hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
     why = (
-        "The shop records the payment before it sends “Ship #1”, and the warehouse’s disk remembers what has shipped. "
-        "No bike ever ships unpaid, which is a safety property. The shop can’t promise that Mia eventually gets "
-        "her bike, which would be liveness."
+        "The shop records the payment before it sends “Ship #1”, and the warehouse’s disk remembers what has shipped, "
+        "so no bike leaves unpaid. A crash can still leave Mia with a bill and no bike, but that’s a different flaw: "
+        "the shop guarantees safety (no free bikes), not liveness (every order ships)."
     )
     triumph = "No free bikes"
     boast = "We charge first and ship second, so why check at the door?"
@@ -113,7 +113,8 @@ class BikeShop(Story):
         if name == "warehouse":
             return [Entry(_STOCK[shipped], shade=2, is_firm=shipped < 2, symbol="bike")]
         if not shipped:
-            return [Entry("No bike", is_firm=False, symbol="bike")]
+            is_robbed = paid and not _is_on_its_way(world)
+            return [Entry("Never sent" if is_robbed else "No bike yet", is_firm=False, symbol="bike")]
         own, free = Entry("Mia’s bike", symbol="bike"), Entry("Free bike!", shade=4, symbol="bike")
         return [own if number < paid else free for number in range(shipped)]
 
@@ -147,13 +148,13 @@ class BikeShop(Story):
             case outbox.Order() if orders and not _is_on_its_way(step.before):
                 return "Its disk says “#1 paid”, so it cheerfully confirms. It never tells the warehouse."
             case outbox.Order() if orders:
-                return "Nice try: its disk already says “#1 paid”, so it only confirms."
+                return "It spots “#1 paid”, and only confirms. But the warehouse takes its orders from “Ship #1”…"
             case outbox.Order():
-                return "It has three things to do: record Mia’s payment, tell the warehouse and confirm."
+                return "It must charge Mia, tell the warehouse and confirm. A crash could leave that half done."
             case outbox.Deliver() if parcels:
-                return "It wheels the second bike to the door, finds “#1 shipped” on its disk, and wheels it back."
+                return "It wheels the second bike to the door, spots “#1 shipped” just in time, and wheels it back."
             case outbox.Deliver():
-                return "Out goes a bike. One scan at the door both ships it and writes “#1 shipped” to disk."
+                return "One scan ships the bike and records #1. Only that record guards the second bike."
             case outbox.Taken() if _confirms_in_vain(step):
                 return "Mia goes to wait by the door. She may want a chair."
             case outbox.Taken():
@@ -169,7 +170,7 @@ class BikeShop(Story):
         if step.name == "customer":
             return "It doesn’t remember any confirmation, so it sends order #1 again."
         if step.name == "warehouse" and parcels:
-            return "The crash wiped its memory, but its disk still says “#1 shipped”. So close."
+            return "It’s back, with its memory wiped. Would another “Ship #1” fool it now?"
         if step.name == "warehouse":
             return "It has shipped nothing so far."
         return (
@@ -192,12 +193,14 @@ class BikeShop(Story):
         if not orders:
             return "Can a bike leave before Mia pays?", "good"
         if not _is_on_its_way(world):
-            return "Mia paid, but nothing is coming.", "wait"
+            return "Mia’s order is lost. That’s bad, but it isn’t a free bike.", "wait"
         if not parcels:
             return "“Ship #1” is worth a bike. Or two?", "wait"
         if world.nodes["warehouse"] is None:
             return "The warehouse is down. What survives?", "wait"
-        return "One bike. Can you make it two?", "good"
+        if not _is_confirmed("customer", world):
+            return "One bike is out. Can you make it two?", "wait"
+        return "One bike is out, and one is still in stock.", "good"
 
     def harm(self, world: World) -> str:
         """Return a headline if a bike has been shipped without an order of its own."""

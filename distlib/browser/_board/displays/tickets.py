@@ -13,6 +13,8 @@ from distlib.node import World
 office: Any = import_module("distlib.consistency.leader_election.protocol")
 
 _OTHER = {"ann": "bob", "bob": "ann"}
+_ANNS_TURN = ("deliver ann>lock", "deliver lock>ann", "deliver ann>disk", "deliver disk>ann", "timer ann 0")
+_BOBS_TURN = ("deliver bob>lock", "deliver lock>bob", "deliver bob>disk", "deliver disk>bob", "timer bob 1")
 
 
 def _is_refused(step: Happening) -> bool:
@@ -30,12 +32,14 @@ class Tickets(Story):
         "lower tokens."
     )
     goal = "Get 2 sales accepted while the tally shows 1."
+    prelude = _ANNS_TURN
+    opening = "Ann has the lease, has read 0 and has sent her write. Bob is asking for his turn."
     normal = "When nothing fails, Ann and Bob take turns, and the tally reaches 2."
     experiments = (
         Experiment(
             "Occupied!",
             "Get a request for the lock turned away.",
-            "The lock serves one person at a time, and the other has to retry.",
+            "The lock serves one person at a time, and the other has to ask again.",
             lambda step: isinstance(step.subject, office.Acquire) and step.is_ignored,
         ),
         Experiment(
@@ -61,18 +65,21 @@ class Tickets(Story):
     last_word = "I put a guard on the writes. Who knew that reading could be dangerous?"
     scenery = "fairground"
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Tally"}
-    normal_timers = (("ann", 0), ("bob", "again"), ("bob", 1))
+    normal_moves = (
+        *_ANNS_TURN,
+        *("deliver ann>disk Write", "deliver disk>ann Written", "deliver ann>lock Release"),
+        *_BOBS_TURN,
+        *("deliver bob>disk Write", "deliver disk>bob Written", "deliver bob>lock Release"),
+    )
 
     def timer(self, name: str, timer: Hashable) -> str:
         if isinstance(timer, int):  # a desk names this timer after the value that it read
-            return "Send the write"
-        return "Expire now" if name == "lock" else "Retry"
+            return f"Write {timer + 1}"
+        return "Expire lease" if name == "lock" else ""  # a desk's retry would only do what “Resend” does
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
-        if name == "lock":
-            return f"Expire {node.holder.title()}’s lease" if node.holder else ""
-        return self.timer(name, timer)
+        return "" if name == "lock" and not node.holder else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -97,10 +104,12 @@ class Tickets(Story):
         if name in _OTHER:
             value = self.value_read(name, world)
             if value is not None:
-                return f"Saw {value} sold"
-            return "Sale added" if node.done else "1 sale to add"
+                return f"Saw {value}"
+            if node.done:
+                return "Sale added"
+            return "1 sale to add" if node.asks else "Ready"  # short enough to share a row with the button
         if name == "lock":
-            return f"Token {node.token}" if node.holder else f"Next: token {node.token + 1}"
+            return f"Token {node.token}" if node.holder else "No lease"
         return f"{node.count} sold"
 
     def disk(self, name: str, saved: Any) -> str:
@@ -142,7 +151,7 @@ class Tickets(Story):
         if warning := _warning(world, self.value_read):
             return Stake(warning, "wait", figures, tickets)
         if tally.count > len(_OTHER):
-            return Stake("A retry counted a sale twice, but none was lost.", "wait", figures, tickets)
+            return Stake("One sale was added twice, but none was lost.", "wait", figures, tickets)
         note = "Both sales are on the tally." if tally.count == len(_OTHER) else "The tally is right so far."
         return Stake(note, "good", figures, tickets)
 
@@ -208,7 +217,7 @@ def _explain_lock(step: Happening) -> str:
     holder = old.holder.title()
     match step.subject:
         case office.Acquire() if step.is_ignored:
-            return f"{holder} still holds the lease, so {str(step.source).title()} will have to retry."
+            return f"{holder} still holds the lease, so the request is dropped. “Resend” can bring it back later."
         case office.Acquire() if old.holder:
             return f"{holder} already holds the lease, so the lock repeats token {old.token}."
         case office.Acquire() if new.token == 1:
