@@ -128,7 +128,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="crown",
             rule="Any branch may start the count, not just Leeds, even if another branch has already started one.",
             why=(
-                "Each branch still counts once and then sends “I’ve counted”, so rival counts merge into one snapshot. "
+                "Each branch still counts once and then sends “I’ve counted”, so rival counts merge into one audit. "
                 "Putting a branch in charge only settles when to count and where to send the results."
             ),
             boast="Sack the boss, then. I never knew what Leeds did all day.",
@@ -150,7 +150,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="Mail between two branches may arrive in any order. This time, only Leeds makes a payment.",
             why=(
                 "The $10 and Leeds’s “I’ve counted” swapped places, so York misjudged whether Leeds had counted it. "
-                "“I’ve counted” separates earlier payments from later ones only on in-order (FIFO) links."
+                "“I’ve counted” separates earlier payments from later ones only if mail stays in order (FIFO)."
             ),
             hint="What if the $10 and Leeds’s “I’ve counted” swap places?",
             boast="Shuffle the mail if you like. It all gets there in the end.",

@@ -32,7 +32,7 @@ class _ReceiptMember(LamportMember):
         node, effects = super().on_message(source, message)
         effects = tuple(effect for effect in effects if not isinstance(effect, Send))  # receipts replace the acks
         if isinstance(message, Post):
-            node = replace(node, owed=(*node.owed, _Receipt(message.time + 1, source)))
+            node = replace(node, owed=(*node.owed, _Receipt(node.clock, source)))
         elif isinstance(message, _Receipt) and message.author == self.name:
             node = replace(node, has_receipt=True)
         if node.sent and not node.has_receipt:
@@ -103,6 +103,10 @@ class _Receipts(Chat):
             return Label(f"Got it: {DISHES[message.author]}")
         return super().message(message)
 
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Show Ann's second acknowledgement only to the friend who needs it as a receipt."""
+        return super().is_redundant(target, message) and message.author != target
+
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         new: Any = step.after.nodes[step.name]
@@ -167,8 +171,8 @@ class _Votes(Chat):
             if dinner_of(old):
                 return f"Too late: {friend} is already reading the menu."
             if step.subject.post.sender == "bob":
-                return f"Counting Bob, that’s two votes out of three, so {friend} leaves for pizza."
-            return f"Counting Cat, that’s two votes out of three, so {friend} leaves for sushi."
+                return f"Bob suggested it, so that’s two friends out of three. {friend} leaves for pizza."
+            return f"Cat suggested it, so that’s two friends out of three. {friend} leaves for sushi."
         if dinner_of(old):
             if dinner_of(old) == DISHES[step.subject.sender]:
                 return f"{friend} is already on the way there, and texts “I’m in”."
@@ -218,8 +222,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="page",
             rule="Each phone numbers its own texts, and reads each friend’s texts in that order.",
             why=(
-                "Sequence numbers make each link a FIFO channel, so Bob’s “Got it” can’t count before his “Pizza”. The "
-                "friends never split up, although a lost text could keep one waiting."
+                "The numbers put each friend’s texts back in order (first in, first out, or FIFO), so Bob’s “Got it” "
+                "can’t count before his “Pizza”. A lost text keeps a friend waiting, but never sends one astray."
             ),
             boast="Every text gets a number. These people can count, at least as far as two.",
             last_word="Counting to two. All right, I wish I’d thought of that.",
@@ -246,8 +250,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Let the majority decide",
             symbol="person",
             rule=(
-                "Friends now text “I’m in” for the best idea so far (pizza beats sushi). With its author, that’s "
-                "two out of three, so anyone who gets an “I’m in” leaves."
+                "Friends now text “I’m in” for any idea that’s the best so far (pizza beats sushi). Whoever suggested "
+                "it is in too, which makes a majority, so anyone who gets an “I’m in” leaves."
             ),
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(

@@ -109,9 +109,11 @@ def _five_voters() -> dict[str, Any]:
     return {"a": a, "b": b, "liar": _Flatterer(), "c": _Supporter(), "d": _Supporter()}
 
 
-def _slot(caption: str, value: str) -> Entry:
+def _slot(caption: str, value: str, wording: str = "{}") -> Entry:
     """Return a box that shows a vote, or a question mark if the vote is missing."""
-    return Entry(OWNERS[value], caption, [*OWNERS].index(value)) if value else Entry("?", caption, 2, is_firm=False)
+    if not value:
+        return Entry("?", caption, 2, is_firm=False)
+    return Entry(wording.format(OWNERS[value]), caption, [*OWNERS].index(value))
 
 
 class _Comparing(Liar):
@@ -129,12 +131,12 @@ class _Comparing(Liar):
         node = world.nodes[name]
         if not isinstance(node, _ComparingVoter):
             return None
-        stories = {"Mal told me": node.heard, f"Mal told {VOTERS[node.peers[0]]}": node.reported}
-        return [_slot(caption, node.decided or value) for caption, value in stories.items()]
+        stories = {"Mal’s vote": node.heard, f"{VOTERS[node.peers[0]]}’s report": node.reported}
+        return [_slot(caption, node.decided or value, "for {}") for caption, value in stories.items()]
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Report):
-            return Label(f"Mal said {OWNERS[message.value]}", super().message(message).tone)
+            return Label(f"Report: {OWNERS[message.value]}")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -278,7 +280,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Compare notes",
             symbol="lens",
-            rule="Each server now tells the other what Mal last said, and pays only when the two stories match.",
+            rule=(
+                "Each server now reports every vote from Mal to the other. It pays only when his latest vote matches "
+                "the latest report that it has received."
+            ),
             hint="Mal must tell both servers the same story. Must he stick to it?",
             why=(
                 "Mal changed his story, and each server paid as soon as it held a matching pair. Telling conflicting "
@@ -299,8 +304,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "outnumbered three to one."
             ),
             why=(
-                "Any two quorums now share at least two voters, so they always share an honest one. Mal can still "
-                "force a tie and stall the vote, which is why real protocols add more rounds."
+                "Any two groups of three now share at least two voters, so they share an honest one, who votes only "
+                "once. Mal can still force a tie, which pays nobody, so real protocols then hold another round."
             ),
             so_far="Ann and Bob have voted for themselves, and each is asking Cat for a vote.",
             boast="One more honest voter, and a higher bar. Mal will hate Cat.",
@@ -327,8 +332,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
             hint="Mal’s vote matters only in a close race. Who decides which request Cat and Dan see first?",
             why=(
-                "You split the honest voters 2–2, so the two majorities shared only Mal. What counts is how quorums "
-                "overlap, not the size of the crowd: with five voters, a winner would need four votes."
+                "You split the honest voters 2–2, so the two majorities shared only Mal. Any two groups that are big "
+                "enough to decide (quorums) must share an honest voter, so with five voters a winner needs four votes."
             ),
             so_far="Ann and Bob have voted for themselves, and each is asking Cat and Dan for a vote.",
             boast="Four honest voters against one liar. I almost feel sorry for him.",

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from importlib import import_module
 from typing import Any, ClassVar, NamedTuple
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -85,8 +84,7 @@ class Branches(Story):
     story = (
         "Three branches are auditing their $300, but money in the mail is in nobody’s till. "
         "Leeds counts first, and “I’ve counted” letters set off the others. "
-        "Mail stays in order, and after counting, a branch adds any money that arrives ahead of the sender’s "
-        "“I’ve counted”."
+        "Mail stays in order, and a branch keeps adding late payments until the payer’s “I’ve counted” arrives."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
     normal = "Hull counts before York’s $20 arrives, and then adds it to its count."
@@ -106,14 +104,15 @@ class Branches(Story):
         Experiment(
             "The $30 heist",
             "Hide both payments at the same time. Who else could make York count?",
-            "The perfect crime, except that both getaway letters are stuck behind the loot.",
+            "News via Hull beat the $10 to York, so all three tills missed the money.",
             lambda step: _are_both_payments_hidden(step.after) and not _are_both_payments_hidden(step.before),
         ),
     )
     hint = "News that travels through Hull can beat the $10 to York. But which letter makes York’s count final?"
     why = (
         "Mail stays in order, so a payment sent before “I’ve counted” goes into the recipient’s count, and one sent "
-        "after it is already in the sender’s. This is the Chandy–Lamport snapshot, and that letter is its marker."
+        "after it is already in the sender’s. This way of recording a system without stopping it is the "
+        "Chandy–Lamport snapshot, which calls that letter a marker."
     )
     triumph = "Every dollar counted once"
     boast = "Count the tills, then add what was in the mail. I don’t even close the bank."
@@ -140,30 +139,19 @@ class Branches(Story):
         return not adds_up(world)
 
     def status(self, name: str, world: World) -> Label:
-        """Return whether a branch has counted, and whose marker it still needs."""
+        """Return whether a branch has counted, and whose payments it is still adding."""
         if name in uncounted(world):
             return Label("hasn’t counted")
         if self.is_open(name, world):
-            return Label(f"waiting for {self.name(_PAYERS[name])}", "wait")
+            return Label(f"adds {self.name(_PAYERS[name])}’s mail", "wait")
         return Label("count is final", "good")
 
     def figure(self, name: str, world: World) -> str:
-        """Return the money in a branch's till or, once it has counted, that count and any payments added since."""
+        """Return the money in a branch's till or, once it has counted, its count, with any payments added since."""
         node: Any = world.nodes[name]
         if node.recorded is None:
-            return f"Till holds ${node.balance}"
-        return f"${node.recorded} + ${node.in_flight} mail" if node.in_flight else f"Counted ${node.recorded}"
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a picture of what a branch would do with a payment now, or None if no branch pays it."""
-        if not (payer := _payer(name, world)):
-            return None
-        shade = [*self.names].index(name)
-        if name in uncounted(world):
-            return [Entry("Mail goes in the till", shade=shade, is_firm=False, symbol="send")]
-        if self.is_open(name, world):
-            return [Entry(f"Adds {self.name(payer)}’s mail", shade=shade, symbol="send")]
-        return [Entry("Adds no more mail", shade=shade, is_firm=False, symbol="lock")]
+            return f"Till: ${node.balance}"
+        return f"Count: ${node.recorded + node.in_flight}"
 
     def message(self, message: Any) -> Label:
         """Return the label of a payment or a marker."""
@@ -185,7 +173,7 @@ class Branches(Story):
             case snapshot.Money(amount=amount) if self.is_open(step.name, step.before):
                 return f"Caught! The ${amount} is ahead of {sender}’s “I’ve counted”, so {branch} adds it to its count."
             case snapshot.Money(amount=amount):
-                return f"{sender} has counted this ${amount}, and {branch}’s count is final. No double counting today."
+                return f"{branch}’s count is already final, so the ${amount} goes into its till without being added."
             case snapshot.Marker() | "look" if node.recorded is None:
                 return self.explain_count(step)
             case snapshot.Marker():
@@ -218,10 +206,10 @@ class Branches(Story):
         branch, sender = self.name(step.name), self.name(str(step.source))
         if self.is_open(step.name, step.after):
             payer = self.name(_PAYERS[step.name])
-            return f"Nice try, but {branch}’s money comes from {payer}, so only {payer}’s letter ends its count."
+            return f"{branch} has already counted, and keeps adding {payer}’s mail until {payer}’s letter arrives."
         if not self.is_open(step.name, step.before):
             return f"{branch}’s count is already final, so this goes straight in the bin."
-        return f"Any money behind this letter is already in {sender}’s count, so {branch}’s count is final."
+        return f"{branch} stops adding {sender}’s mail, so its count is final."
 
     def figures(self, world: World) -> list[tuple[str, str]]:
         """Return the count so far, and the money that the player is keeping out of it."""

@@ -2,45 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
-from typing import Any, ClassVar, Self
+from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.consistency.broadcast import ordering
 from distlib.consistency.broadcast.protocol import Post
-from distlib.node import Send, Step, World
+from distlib.node import World
 
 DISHES = {"bob": "Pizza", "cat": "Sushi"}
 """What each friend suggests."""
 TONES = {"bob": "wait", "cat": "good"}
 """The colour of each friend's suggestion on an envelope."""
 _RESTAURANTS = {"bob": "Pizzeria", "cat": "Sushi bar"}
-_LEANINGS = {"bob": "Pizza, so far", "cat": "Sushi, so far"}
 _PIZZA = "Post(sender bob, text X, vector {ann: 0, bob: 1, cat: 0}, past {}, time 1)"
 _SUSHI = "Post(sender cat, text Y, vector {ann: 0, bob: 0, cat: 1}, past {}, time 1)"
-
-
-@dataclass(frozen=True)
-class Ack(ordering.Ack):
-    """An acknowledgement with a ghost field. It prints as the original does, because links hash that text."""
-
-    author: str = field(repr=False)  # of the acknowledged post
-
-    def __str__(self) -> str:
-        return str(ordering.Ack(self.time))
-
-
-class _Phone(ordering.LamportMember):
-    """A member whose acknowledgements record which post they answer. Only the display reads that record."""
-
-    def on_message(self, source: str, message: Post | ordering.Ack) -> Step[Self]:
-        node, effects = super().on_message(source, message)
-        return node, tuple(
-            replace(effect, message=Ack(node.clock, source)) if isinstance(effect, Send) else effect
-            for effect in effects
-        )
 
 
 def _leaves_for(step: Happening) -> str:
@@ -65,7 +41,7 @@ def _bob_misses_the_sushi(step: Happening) -> bool:
 
 
 class Chat(Story):
-    """Three friends, each with a picture of the best idea so far and the name of anyone still to be heard from."""
+    """Three friends, each with the best idea so far and the name of anyone still to be heard from."""
 
     title = "Everyone has acknowledged"
     story = (
@@ -104,21 +80,15 @@ class Chat(Story):
     )
     hint = "Can Ann hear from Bob without hearing about pizza?"
     why = (
-        "Bob’s “Got it” overtook his “Pizza”, so it looked as if he had suggested nothing. The friends were "
-        "running Lamport’s total-order broadcast, with “pizza beats sushi” in place of timestamps. It works only if "
-        "each sender’s texts arrive in order (FIFO)."
+        "Bob’s “Got it” overtook his “Pizza”, so it looked as if he had suggested nothing. Servers use the friends’ "
+        "rule to agree on the order of updates (total-order broadcast), but it works only if each sender’s messages "
+        "arrive in the order they were sent."
     )
     boast = "Once you’ve heard from everyone, you’ve heard everything. Dinner is solved."
     last_word = "But Bob sent “Pizza” first. Does the network have no manners?"
     scenery = "restaurants"
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "cat": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "person")
-
-    def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
-        return {
-            name: _Phone(node.name, node.others, node.script) if type(node) is ordering.LamportMember else node
-            for name, node in nodes.items()
-        }
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -129,15 +99,13 @@ class Chat(Story):
             return Label("waiting for an idea", "wait")
         return Label(f"waiting for {missing[0]}", "wait") if len(missing) == 1 else Label("waiting for both")
 
-    def entries(self, name: str, world: World) -> Sequence[Entry]:
-        """Return a picture of a friend's favourite idea, which is filled in once the friend has left."""
+    def figure(self, name: str, world: World) -> str:
+        """Return a friend's favourite idea, which loses its question mark once the friend has left."""
         phone = world.nodes[name]
         author = _favourite(phone)
         if not author:
-            return [Entry("No ideas yet", is_firm=False, symbol="phone")]
-        dish, has_left = DISHES[author].lower(), bool(dinner_of(phone))
-        text = _RESTAURANTS[author] if has_left else _LEANINGS[author]
-        return [Entry(text, shade=[*world.nodes].index(author), is_firm=has_left, symbol=dish)]
+            return "No ideas yet"
+        return f"{DISHES[author]}!" if dinner_of(phone) else f"{DISHES[author]}?"
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -145,7 +113,7 @@ class Chat(Story):
     def message(self, message: Any) -> Label:
         if isinstance(message, Post):
             return Label(DISHES[message.sender], TONES[message.sender])
-        return Label(f"Got it: {DISHES[message.author]}" if isinstance(message, Ack) else "Got it")
+        return Label("Got it")
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide Ann's second acknowledgement, the only one with a timestamp above 2. Her first does the same job."""

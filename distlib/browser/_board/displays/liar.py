@@ -15,12 +15,11 @@ OWNERS = {"x": "Ann", "y": "Bob"}
 """The payee for each vote value."""
 VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
 """Everyone who may vote. Cat and Dan join only in the second round."""
-_TONES = {"x": "good", "y": "wait"}
 _MOODS = (
     Label("shameless"),
     Label("keeps a straight face"),
     Label("honest by accident", "bad"),
-    Label("not even blushing", "good"),
+    Label("not even blushing"),  # behind a mask, the laugh of a "good" status looks like a scream
 )
 """Mal's status before any payout, after one, after two that agree, and after two that don't."""
 
@@ -90,11 +89,11 @@ class Liar(Story):
     )
     hint = "Who says that Mal may vote only once, or that both servers must get the same envelope?"
     why = (
-        "Each server saw two votes out of three, because Mal voted in both majorities. A node that tells different "
-        "stories to different peers is called Byzantine."
+        "Each server saw two votes out of three, because Mal voted in both majorities. Counting only his first vote "
+        "wouldn’t help, since he can send each server a different one. A node that lies like this is called Byzantine."
     )
     boast = "Two out of three is a majority, and there can’t be two majorities. It’s maths."
-    last_word = "He voted both ways? But he has such an honest face."
+    last_word = "He voted both ways? Fine, that was the warm-up. Now I’ll start trying."
     scenery = "saloon"
     top: Sequence[str] = ("liar",)
     names: ClassVar = {"a": "Ann’s server", "b": "Bob’s server", "liar": "Mal"}
@@ -141,7 +140,7 @@ class Liar(Story):
         return f"Announce “{OWNERS[message.value]}”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
-        return Label(f"Vote for {OWNERS[message.value]}", _TONES[message.value])
+        return Label(f"Vote for {OWNERS[message.value]}")
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]
