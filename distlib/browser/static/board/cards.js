@@ -13,10 +13,11 @@
   const store = (kind, ...content) => [el("span.caption", {}, icon(kind), text(kind)), el("span.content", {}, content)];
   const blank = (key) => el("span.blank", {}, text(key));
   const field = ({ caption, value }) => el("span.field", {}, caption && el("span.blank", {}, caption, " "), value);
+  const picture = (symbol, isFirm) => (symbol === "photo" && isFirm ? dsBoard.snapshot("Ann") : isIcon(symbol) && icon(symbol));
   const entry = ({ text: words, tag, shade, is_firm: isFirm, symbol }) =>
     shade < 0
       ? el("span.blank", {}, words)
-      : el(isFirm ? "span.entry.firm" : "span.entry", { "data-hue": shade % SHADES }, tag && el("span.tag", {}, tag), isIcon(symbol) && icon(symbol), words);
+      : el(isFirm ? "span.entry.firm" : "span.entry", { "data-hue": shade % SHADES }, tag && el("span.tag", {}, tag), picture(symbol, isFirm), words);
 
   /* Return a node's badge: a person's face, whose mood follows their status, or a machine's icon. */
   dsBoard.badge = ({ symbol, portrait, name, status, isUp }) => {

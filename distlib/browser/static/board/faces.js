@@ -105,6 +105,7 @@
   const grin = () => [shape("M24.5 41h15c0 10-15 10-15 0z", "#6b1f2e"), shape("M26 41.5h12l-1 2.2H27z", WHITE), shape("M28 47.5q4-3.5 8 0-4 2-8 0z", "#f2788a")];
   const smirk = () => line("M26.5 44q8 3 13-3.5M38.3 39.5l2.7 1.6", INK, 1.9);
   const gasp = () => [shape("M32 40c6 0 6 9.5 0 9.5s-6-9.5 0-9.5z", "#4d1524"), shape("M29 48q3-3 6 0-3 2.5-6 0z", "#f2788a")];
+  const tongue = () => [grin(), shape("M27.5 44h9v6a4.5 4.5 0 0 1-9 0z", "#f0506e"), line("M32 45v5", "#b82a4a", 1)];
   const stroke = (d) => () => line(d, INK, 1.8);
   const sweat = () => svg("path.sweat", { d: "M46 17c6 8 4 11.5 0 11.5s-6-3.5 0-11.5z", fill: "#56bfff", stroke: WHITE, "stroke-width": 1.1 });
   const blush = () => pair(dot(21.5, 40.5, 4.3, "#f0405a", 0.5));
@@ -118,6 +119,7 @@
     worried: { eyes: ["open", "open"], brows: ["sad", "sad"], mouth: stroke("M26.5 45.5q2-3 4-1.5t3.5 0 3.5 1.5"), extra: sweat },
     shocked: { eyes: ["wide", "wide"], brows: ["high", "high"], mouth: gasp },
     sheepish: { eyes: ["open", "open"], brows: ["sad", "sad"], mouth: stroke("M28 44.5q5 2 8.5-2"), extra: blush, look: -1.3, tilt: 9 },
+    silly: { eyes: ["wide", "shut"], brows: ["high", "level"], mouth: tongue, extra: blush, tilt: 10 },
   };
 
   /* Return the portrait of `who`, an untranslated name, in one of the MOODS. “Ann’s laptop” gets Ann’s face. */
@@ -151,5 +153,15 @@
       ),
     );
     return svg("svg.face", { viewBox: "0 0 64 64", "aria-hidden": true, "data-mood": mood }, shape("M0 0h64v64H0z", backdrop), bust);
+  };
+
+  /* Return an instant photo of `who` at a party, wearing a lampshade. It takes the place of an icon. */
+  dsBoard.snapshot = (who) => {
+    const confetti = [[6, 9, ROSE], [57, 7, TEAL], [4, 30, GOLD], [60, 40, ROSE], [6, 47, TEAL], [13, 3, WHITE], [59, 20, WHITE]];
+    const tassels = [11, 17, 23, 29, 35, 41, 47, 53].map((x) => dot(x, 22.5, 1.9, RED));
+    const lampshade = moved("rotate(14 32 42)", shape("M21-2h22l12 23H9z", GOLD), line("M26-2l-6 23M32-2v23M38-2l6 23", "#d9950b", 1), line("M9 20.5h46", RED, 2), tassels);
+    const guest = moved("translate(1 7) scale(.9)", dsBoard.face(who, "silly").lastChild, lampshade);
+    const party = svg("svg", { x: 4, y: 4, width: 64, height: 62, viewBox: "0 2 64 62" }, shape("M0 0h64v64H0z", NAVY), confetti.map(([x, y, colour]) => dot(x, y, 1.8, colour)), guest);
+    return svg("svg.icon.snapshot", { viewBox: "0 0 72 74", "aria-hidden": true }, shape("M0 0h72v74H0z", WHITE), party);
   };
 })();

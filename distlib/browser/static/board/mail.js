@@ -1,6 +1,6 @@
 /* The envelopes in flight. Each waits in its receiver's lane, between the two rows of cards, and an arrow leads on from
  * it. The envelopes of one link queue in the order in which they were sent, with the oldest nearest to the receiver.
- * An envelope stays where it is for as long as there is room for the others.
+ * An envelope stays where it is for as long as there is room for the others and they look tidy together.
  * On a narrow or crowded stage, a tray holds each receiver's envelopes and takes the place of their arrows. */
 "use strict";
 (() => {
@@ -15,6 +15,13 @@
 
   const overlap = (one, other, margin) =>
     Math.abs(one.x - other.x) < (one.width + other.width) / 2 + margin && Math.abs(one.y - other.y) < (one.height + other.height) / 2 + margin;
+
+  /* Return whether a grid of slots would fit in fewer rows. */
+  const hasGaps = (slots) => {
+    const depths = slots.map(({ depth }) => depth);
+    const rows = 1 + Math.round((Math.max(...depths) - Math.min(...depths)) / (slots[0].height + GAP));
+    return rows > Math.ceil(slots.length / new Set(slots.map(({ x }) => Math.round(x))).size);
+  };
 
   dsBoard.Mail = class {
     /* `cardOf` returns the element of a node's card. If `mayReorder`, envelopes wait side by side rather than in a queue.
@@ -107,23 +114,31 @@
       return [...lanes.values()];
     }
 
+    /* Whether a lane's envelopes form a grid that is centred on their receiver, as they do if there is room for one. */
+    isGrid({ queue }) {
+      return this.width >= NARROW_PIXELS && (this.hasTrays || (this.mayReorder && queue.length > 1));
+    }
+
     /* Return the places in a lane where an envelope might wait, best first. `depth` is measured from the receiver's edge of
      * the network. `depths` has those of the possible rows, and `isPacked` wastes no room between the columns. */
-    places({ x, isCentral, left, room }, { size, lean }, depths, isPacked) {
+    places(lane, { size, lean }, depths, isPacked) {
+      const { x, isCentral, left, room, queue } = lane;
+      const isGrid = this.isGrid(lane) && !isPacked;
       const pitch = size.width + GAP;
-      const columns = Math.max(1, Math.min(MOST_ABREAST, Math.floor(room / pitch)));
+      const most = Math.max(1, Math.min(MOST_ABREAST, Math.floor(room / pitch)));
+      const columns = isGrid ? Math.ceil(queue.length / Math.ceil(queue.length / most)) : most;
       const inLane = (wish, count) => {
         const half = Math.min(room / 2, (count * pitch) / 2 + (this.hasTrays ? Tray.RIM : 0));
         return Math.max(left + half, Math.min(left + room - half, wish));
       };
       const home = lean && columns > 1 && (isCentral || isPacked) ? inLane(x, 2) + (lean * pitch) / 2 : inLane(x, 1);
       const grid = Array.from({ length: columns }, (_, column) => inLane(x, columns) + (column - (columns - 1) / 2) * pitch);
-      const xs = isPacked ? grid : [0, -1, 1].map((column) => inLane(home + column * pitch, 1));
+      const xs = isPacked || isGrid ? grid : [0, -1, 1].map((column) => inLane(home + column * pitch, 1));
       const isAbreast = isPacked || this.mayReorder || this.hasTrays;
       const cost = (place) => {
         const sideways = Math.abs(place.x - home) / pitch;
         const isAcross = lean * (place.x - home) < -GAP; // on another sender's side
-        return place.depth / size.height + sideways * (isAbreast && (isPacked || !isAcross) ? 0.5 : 4);
+        return place.depth / size.height + sideways * (isAbreast && (isPacked || isGrid || !isAcross) ? 0.5 : 4);
       };
       return depths.flatMap((depth) => xs.map((x) => ({ x, depth }))).sort((one, other) => cost(one) - cost(other));
     }
@@ -132,6 +147,7 @@
     layOut(area, lanes, obstacle, { keeps, lead, isPacked }) {
       const { hasTrays } = this;
       const slots = new Map();
+      const clearance = hasTrays || this.width < NARROW_PIXELS ? 6 : 2 * GAP; // from the opposite row of cards
       const isBlocking = ({ side, left, room }) =>
         obstacle && side * (obstacle.y - area.y) + obstacle.height / 2 > area.height / 2 - LEAST_LEAD && Math.abs(obstacle.x - left - room / 2) < (obstacle.width + room) / 2 - GAP;
       const beyondObstacle = ({ side }) => area.height / 2 - side * (obstacle.y - area.y) + obstacle.height / 2 + (hasTrays ? Tray.LEAD - GAP : LEAST_LEAD);
@@ -143,7 +159,7 @@
         const { side, left, room, queue } = lane;
         const { width, height } = envelope.size;
         const slot = { x, y: area.y + side * (area.height / 2 - depth - height / 2), width, height, depth, side };
-        const isInside = Math.abs(x - left - room / 2) <= (room - width) / 2 + 1 && depth >= nearest(lane) && depth + height <= area.height - 6;
+        const isInside = Math.abs(x - left - room / 2) <= (room - width) / 2 + 1 && depth >= nearest(lane) && depth + height <= area.height - clearance;
         const isOutOfOrder = (other, place) =>
           other.message.from === envelope.message.from && slots.has(other) && (place - queue.indexOf(envelope)) * (slots.get(other).depth - depth) < 0;
         const isSwapped = (other) => other.lean * envelope.lean < 0 && envelope.lean * (x - slots.get(other)?.x) < -width / 2;
@@ -153,7 +169,11 @@
         return slots.set(envelope, slot);
       };
 
-      for (const lane of keeps ? lanes : []) for (const envelope of lane.queue) if (envelope.slot) take(lane, envelope, envelope.slot);
+      const isInLine = (lane, envelope) => !this.isGrid(lane) || this.places(lane, envelope, [0], isPacked).some(({ x }) => Math.abs(x - envelope.slot.x) < 1);
+      for (const lane of keeps ? lanes : []) {
+        if (lane.queue.some((envelope) => envelope.slot && !isInLine(lane, envelope))) continue;
+        for (const envelope of lane.queue) if (envelope.slot) take(lane, envelope, envelope.slot);
+      }
       for (const lane of lanes) {
         for (const envelope of lane.queue.filter((one) => !slots.has(one))) {
           const others = lane.queue.map((other) => slots.get(other)).filter(Boolean);
@@ -162,6 +182,7 @@
           if (!this.places(lane, envelope, depths, isPacked).some((place) => take(lane, envelope, place))) return undefined;
         }
       }
+      if (keeps && lanes.some((lane) => this.isGrid(lane) && hasGaps(lane.queue.map((envelope) => slots.get(envelope))))) return undefined;
       const trays = this.trays(slots);
       const collides = (tray) => trays.some((other) => tray.side !== other.side && overlap(tray, other, 4)) || (obstacle && overlap(tray, obstacle, 0));
       return trays.some(collides) ? undefined : slots;
