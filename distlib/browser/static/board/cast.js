@@ -43,7 +43,7 @@
       const fields = { node: this.name(event.node), ...(event.envelope && this.about(event.envelope)) };
       if (event.missed) return this.failedStart(event.missed);
       if (event.done !== undefined) return say("cut", fields);
-      if (event.timer?.isNamed) return [say(isChosen ? "chose" : "acted", { ...fields, timer: event.timer.text }), " ", event.note || this.result(event)];
+      if (event.timer?.isNamed && event.timer.text) return [say(isChosen ? "chose" : "acted", { ...fields, timer: event.timer.text }), " ", event.note || this.result(event)];
       let key = SENTENCES.get(event.kind);
       if (event.kind === "duplicate" && event.envelope.offer) key = event.isBroadcast ? "broadcast" : "offered";
       if (event.kind === "deliver") key = event.isIgnored ? "ignored" : "delivered";
