@@ -256,7 +256,7 @@
       mood: hasEnded ? (won ? "won" : "held") : isFresh ? "fresh" : "",
       scene: isDareOver ? { ...scene, stake: { ...scene.stake, note: text("noDanger") } } : scene,
       flying: hasEnded ? [] : flying,
-      working: hasEnded ? undefined : (run.job ?? run.now).event?.node,
+      working: hasEnded || isFresh ? undefined : (run.job ?? run.now).event?.node,
       isLively,
       buttons: isOver ? undefined : (node) => cardButtons(game, node),
       envelope: finale ? finalEnvelope : isOver ? undefined : (message) => envelope(game, message),
