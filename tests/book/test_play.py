@@ -77,7 +77,8 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
         board.scroll_into_view_if_needed()
         found = explore(**puzzle(name), stop_at_violation=True)
         if traces := [*found.violations.values(), *found.stuck.values()]:
-            assert f"Broken in {traces[0][-1].time_seconds:g} steps" in win_by_keyboard(board), name
+            steps = traces[0][-1].time_seconds - len(DISPLAYS[name].prelude)
+            assert f"Flaw exposed at step {steps:g}." in win_by_keyboard(board), name
         else:
             make_an_attempt(board)
             board.get_by_role("button", name="Nobody can break it").press("Enter")
@@ -90,7 +91,6 @@ def test_a_puzzle_that_nobody_can_break_is_solved_by_trying_and_then_saying_so(p
     board = page.locator("[data-boards=a-shop-and-its-warehouse]")
     board.scroll_into_view_if_needed()
     declare = board.get_by_role("button", name="Nobody can break it")
-    expect(declare).to_be_disabled()
     declare.press("Enter")
     board.locator(".db-note").get_by_text("Try to break it first").wait_for()
     assert not board.locator(".db-verdict").count()
@@ -141,9 +141,10 @@ def test_a_medal_is_awarded_with_its_finding_and_kept_after_a_reload(page):
     press(board, "all", "deliver customer>shop")
     experiment = DISPLAYS["a shop and its warehouse"].experiments[0]
     expect(board.locator(".db-result")).to_have_text(experiment.title)
-    expect(board.get_by_role("button", name="Nobody can break it")).to_be_enabled()  # after only three moves
     press(board, "reset")
     expect(board.locator(".db-result")).to_have_count(0)
+    press(board, "declare")  # after only three moves
+    board.locator(".db-held").wait_for()
     page.reload()
     board.scroll_into_view_if_needed()
     expect(board.get_by_role("button", name="Medal earned")).to_contain_text(experiment.finding)
@@ -170,7 +171,7 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # the flaw did no harm, so the game isn't won
     expect(board.locator(".db-verdict")).to_have_count(0)
     press(board, "undo", "undo", "undo", "deliver coordinator>p2 Decision", "deliver coordinator>p1")
-    expect(board.locator(".db-facts")).to_have_text("Broken in 3 steps. No win is shorter.")
+    expect(board.locator(".db-facts")).to_have_text("Flaw exposed at step 3. No attack is quicker!")
     expect(board.locator(".db-verdict")).to_have_text("$40 vanished")
 
 
@@ -197,7 +198,7 @@ def test_the_step_count_stops_at_the_flaw_and_the_diagram_marks_it(page):
     board = page.locator("[data-boards=one-yes]")
     board.scroll_into_view_if_needed()
     press(board, "deliver customer", "deliver coordinator>p1", "deliver p1")
-    expect(board.locator(".db-step")).to_have_text("Flaw found at step 3")
+    expect(board.locator(".db-step")).to_have_text("Flaw exposed at step 3")
     expect(board.locator("[data-do=declare]")).to_have_attribute("aria-disabled", "true")
     press(board, "deliver coordinator>p2 Decision")
     expect(board.locator(".db-step")).to_have_count(0)
@@ -215,9 +216,9 @@ def test_a_win_that_is_longer_than_the_shortest_earns_its_star_and_leaves_the_se
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-bank-times-out]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver customer", "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
+    press(board, "deliver coordinator>p1", "deliver p1", "deliver p2")
     press(board, "deliver coordinator>p1", "timer p2")  # the model checker times out first, and so is a step sooner
-    expect(board.locator(".db-facts")).to_have_text("Broken in 7 steps. The model checker needs only 6.")
+    expect(board.locator(".db-facts")).to_have_text("Flaw exposed at step 5. The quickest attack takes 4.")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
     press(board, "reset")
     expect(board.get_by_role("button", name="Round 2")).to_be_visible()
@@ -275,20 +276,35 @@ def test_another_move_finishes_a_to_do_list_only_if_the_player_has_not_started_o
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=vote-then-save]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver customer>coordinator", "deliver coordinator>p1", "deliver coordinator>p2", "next")
-    expect(board.get_by_role("group", name="Alice’s bank", exact=True).locator(".db-disk")).to_contain_text("will pay")
+    disk = board.get_by_role("group", name="Bob’s bank", exact=True).locator(".db-disk")
+    press(board, "deliver coordinator>p2", "deliver p1>coordinator")
+    expect(disk).to_contain_text("expects")
+    press(board, "reset", "deliver coordinator>p2", "next")
     board.locator("[aria-busy=false] [data-do^='deliver p1>coordinator']").press("Enter")
     board.locator(".db-note").get_by_text("Finish the to-do list first").wait_for()
-    expect(board.get_by_role("group", name="Bob’s bank", exact=True).locator(".db-disk")).to_contain_text("Empty")
+    expect(disk).to_contain_text("Empty")
+
+
+def test_a_prelude_cannot_be_undone_but_is_part_of_a_shared_run(page):
+    page.goto("/book/puzzles.html")
+    board = page.locator("[data-boards=a-bank-times-out]")
+    board.scroll_into_view_if_needed()
+    press(board, "deliver coordinator>p1", "undo", "undo")
+    expect(board.locator(".db-said")).to_have_text(f"So far: {DISPLAYS['a bank times out'].opening}")
+    expect(board.get_by_role("group", name="Bob’s bank", exact=True)).to_contain_text("in doubt")
+    win_by_keyboard(board)
+    harm = board.locator(".db-verdict").text_content()
+    replay_to_the_end(board, copied_link(board))
+    expect(board.locator(".db-verdict")).to_have_text(harm)
 
 
 def test_a_restart_notice_does_not_crowd_the_payment_puzzles(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-short-log]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver customer>coordinator", "crash coordinator", "start coordinator", "resend")
-    expect(board.locator(".db-letter b")).to_have_text(["Prepare", "Prepare"])
-    expect(board.locator(".db-options b")).to_have_text(["Pay Bob"])
+    press(board, "crash coordinator", "start coordinator", "resend")
+    expect(board.locator(".db-letter b")).to_have_text(["Yes", "Yes"])
+    expect(board.locator(".db-options b")).to_have_text(["Prepare", "Prepare", "Pay Bob"])
 
 
 def test_the_essay_is_gone_only_once_the_player_has_lost_its_envelope(page: Page) -> None:
@@ -341,7 +357,7 @@ def test_a_retry_runs_without_a_to_do_list(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=vote-then-save]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver customer>coordinator", "deliver coordinator>p1", "all", "timer p1")
+    press(board, "timer p1")
     board.locator(".db-said", has_text="Ask Bob’s bank").wait_for()
     assert not board.locator(".db-todo").is_visible()
 
@@ -373,7 +389,7 @@ def test_a_hint_is_visible_to_a_mouse_user_and_forfeits_the_star(page: Page) -> 
         expect(ready).to_have_css("outline-width", "4px")
         ready.click()
     expect(ready).to_have_accessible_name("Stars: 0 of 3")
-    expect(board.locator(".db-facts")).to_contain_text("No win is shorter.")
+    expect(board.locator(".db-facts")).to_contain_text("No attack is quicker!")
 
 
 def test_markup_in_a_scene_is_shown_as_text(page: Page) -> None:

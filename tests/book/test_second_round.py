@@ -44,7 +44,7 @@ def play_by_keyboard(board, name, change):
     keyboard = board.page.keyboard
     if steps := shortest_attack(name, change):
         expect(board.locator(".db-race")).to_contain_text(f"Target: {steps:g} steps")
-        assert f"Broken in {steps:g} steps" in win_by_keyboard(board), change.title
+        assert f"Flaw exposed at step {steps:g}." in win_by_keyboard(board), change.title
     else:
         ready = board.locator("[aria-busy=false] :is(.db-pointed:focus, .db-held)")
         while ready.evaluate("at => at.matches('button')"):
@@ -113,7 +113,7 @@ def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
     verdict = win_by_keyboard(board)  # with hints, which doesn't count as solving it
     skip_to_the_patches(board)
     board.get_by_role("button", name="Grow to five voters").click()
-    board.get_by_role("button", name="Break it yourself").click()
+    board.get_by_role("button", name="Break it for a star").click()
     break_the_five_voters(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
     assert not page.locator(".solved").count()
@@ -122,21 +122,22 @@ def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
     expect(board.locator(".db-facts")).to_contain_text(verdict)
 
 
-def test_the_right_patch_leads_to_the_last_challenge_whose_star_survives_a_reload(page):
+def test_the_right_patch_earns_a_star_that_survives_a_reload_and_leads_to_a_bonus_challenge(page):
     open_solved_puzzles(page)
     board = board_of(page, LIAR)
     press(board, "round 2")
     win_by_keyboard(board)  # the hotfix, which earns no star because of the hints
     press(board, "onward")
     board.get_by_role("button", name="Grow to four voters").click()
-    expect(board.locator(":focus")).to_have_text("Now break “Grow to five voters”")
+    expect(board.locator(":focus")).to_have_text("Bonus: break “Grow to five voters”")
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")
     page.keyboard.press("Enter")
     break_the_five_voters(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")
     page.reload()
     expect(page.locator("#a-majority-with-a-liar > h2")).to_have_attribute("data-stars", "★★☆")
     skip_to_the_patches(board_of(page, LIAR))
-    expect(board.locator(".db-change:has(.db-pill) .db-name")).to_have_text("Grow to five voters")
+    expect(board.locator(".db-change:has(.db-pill) .db-name")).to_have_text("Grow to four voters")
 
 
 @pytest.mark.parametrize("name", ["a deaf bank", "a bank times out"])  # only the second can be broken
@@ -144,11 +145,10 @@ def test_the_engineer_boasts_and_complains_whether_or_not_the_protocol_can_be_br
     page.goto("/book/puzzles.html")
     board = board_of(page, name)
     speech, face = board.locator(".db-speech"), board.locator(".db-opponent .db-face")
-    press(board, "deliver customer")
+    press(board, "deliver coordinator>p1 Prepare")
     expect(speech).to_contain_text(games.board(name).display.boast)
     expect(face).to_have_attribute("data-mood", "smug")
-    expect(board.locator("[data-do=declare]")).to_have_attribute("data-countdown", "in 7 moves")
-    press(board, "lose coordinator>p1")
+    press(board, "lose p1>coordinator")
     expect(speech).to_contain_text("a perfectly good message")
     expect(face).to_have_attribute("data-mood", "suspicious")
 
