@@ -225,7 +225,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "One bank had committed and the other hadn’t, so the auditor froze half a payment. Freezing (a read "
                 "lock) isn’t enough: a bank that is ready to commit must also make the auditor wait."
             ),
-            hint="Asking early now stops the payment. But do both banks commit at the same moment?",
+            hint="An early answer now blocks the payment. But do both banks commit at the same moment?",
             display=_Frozen(),
             arguments=_before_the_freeze(),
         ),
@@ -270,7 +270,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="I double-checked the one answer that was up to date.",
             is_hotfix=True,
             symbol="lens",
-            rule="Once both answers are in, the auditor takes the one that arrived first, and asks that bank again.",
+            rule="Once both answers are in, the auditor double-checks with the bank whose answer arrived first.",
             so_far="Alice’s bank sent $100 before it got ready. Bob’s bank will answer as soon as it commits.",
             why=(
                 "You delayed Alice’s stale $100, so the auditor trusted it, double-checked Bob’s $110 instead, and "

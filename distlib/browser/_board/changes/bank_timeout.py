@@ -183,12 +183,12 @@ _A_BANK_TIMES_OUT = (
         title="Warn the banks first",
         symbol="timer",
         rule=(
-            "Both banks must answer “Get ready” before a commit. A bank that times out commits if it’s ready, and "
+            "A commit now needs “Ready” from both banks. A bank that times out commits if it’s ready, and "
             "cancels if not."
         ),
         so_far=LAST_VOTE_IN_FLIGHT,
         why=(
-            "A ready bank timed out and committed, but the payment was cancelled elsewhere. Adding “Get ready” is "
+            "A ready bank timed out and committed, but the payment was cancelled elsewhere. This protocol is "
             "called three-phase commit, and is safe only if every message arrives on time."
         ),
         hint="Suppose only one bank hears “Get ready”. What will each bank do when it times out?",

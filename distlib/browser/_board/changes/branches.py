@@ -167,7 +167,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="lens",
             rule="To be safe, York and Hull never stop adding late money. The audit fails if it finds over $300.",
             why=(
-                "One branch counted its till and then sent money, which the next branch counted again. Money behind "
+                "One branch counted its till and then sent money, which the next branch counted too. Money sent after "
                 "the marker (“I’ve counted”) is already in the sender’s count, so the recipient must stop adding."
             ),
             hint="Can the same $10 be in Leeds’s count and in York’s?",

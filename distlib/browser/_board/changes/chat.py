@@ -223,7 +223,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="Each phone numbers its own texts, and reads each friend’s texts in that order.",
             why=(
                 "The numbers put each friend’s texts back in order (first in, first out, or FIFO), so Bob’s “Got it” "
-                "can’t count before his “Pizza”. A lost text keeps a friend waiting, but never sends one astray."
+                "can’t count before his “Pizza”. A lost text keeps a friend waiting, but never misleads anyone."
             ),
             boast="Every text gets a number. These people can count, at least as far as two.",
             last_word="Counting to two. All right, I wish I’d thought of that.",
@@ -251,7 +251,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="person",
             rule=(
                 "Friends now text “I’m in” for any idea that’s the best so far (pizza beats sushi). Whoever suggested "
-                "it is in too, which makes a majority, so anyone who gets an “I’m in” leaves."
+                "it counts too, so one “I’m in” makes a majority, and anyone who gets one leaves for dinner."
             ),
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(

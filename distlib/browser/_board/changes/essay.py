@@ -249,7 +249,7 @@ _PATCHES = (
         last_word="Always get a receipt. My accountant has been saying so for years.",
         symbol="ticket",
         rule=(
-            "The old server sends the file, refuses all saves for as long as the new server’s receipt takes to "
+            "The old server sends the file, refuses all saves for however long the new server’s receipt takes to "
             "arrive, and then wipes its copy."
         ),
         so_far="The old server has the essay, Ann has seen “Saved”, and the directory has started the move.",
@@ -297,7 +297,7 @@ _PATCHES = (
         symbol="timer",
         rule=(
             "The old server wipes its copy only when the new server’s receipt arrives, and refuses saves until then, "
-            "or until it tires of waiting."
+            "or until it times out."
         ),
         why=(
             "The old server stopped waiting and accepted the essay, but the blank file had already left. "

@@ -97,7 +97,7 @@ _EVERYBODY_IN_DOUBT = (
         rule="When both banks are in doubt, they ask the coordinator to abort, and then do whatever it says.",
         so_far="Both banks have voted yes, but Bob’s vote is late, and Alice’s bank has sent “I’m in doubt”.",
         why=(
-            "Only the coordinator decides, so the request either beats the last yes or changes nothing. Simply "
+            "Only the coordinator decides, so a request to abort works only if it beats the last yes. Simply "
             "waiting is safe too. Either way, both banks are stuck while the coordinator is down."
         ),
         boast="The banks raise their concerns, and the coordinator decides. Very inclusive.",

@@ -281,7 +281,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Compare notes",
             symbol="lens",
             rule=(
-                "Each server now reports every vote from Mal to the other. It pays only when his latest vote matches "
+                "The servers now tell each other how Mal voted. A server pays only when his latest vote matches "
                 "the latest report that it has received."
             ),
             hint="Mal must tell both servers the same story. Must he stick to it?",
@@ -289,7 +289,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "Mal changed his story, and each server paid as soon as it held a matching pair. Telling conflicting "
                 "stories is called equivocation, and servers that remember only the latest one can’t catch it."
             ),
-            so_far="Ann and Bob have voted for themselves, so Mal’s vote decides. Announce it.",
+            so_far="Ann and Bob have voted for themselves, so Mal’s vote decides. You cast it.",
             boast="Now the servers gossip. If Mal tells them different things, he gets nowhere.",
             last_word="I checked that his stories matched. I never asked how many he had.",
             is_hotfix=True,

@@ -213,8 +213,8 @@ _PATCHES = (
         last_word="I did wake him. It’s hardly my fault that he wasn’t asleep yet.",
         symbol="timer",
         rule=(
-            "The cache honours Ann’s “Unlock” even if it comes early, and sends one wake-up call when it unlocks, "
-            "so Bob naps whenever he hears “Wait”."
+            "The cache honours Ann’s “Unlock” even if it comes early, and sends Bob one wake-up call when it unlocks. "
+            "Bob naps whenever he hears “Wait”."
         ),
         so_far=BOTH_HAVE_ASKED,
         hint="Bob gets exactly one wake-up call. When would it be of no use to him?",

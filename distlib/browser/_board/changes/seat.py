@@ -206,7 +206,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Three letters? No name, no date, no seat number? Well, it’s your patch.",
             last_word="So a promise only counts if it’s in writing. My lawyer did mention that.",
             symbol="disk",
-            rule="Before answering Bob, the box office saves just the word “VIP”. If it finds that, it ignores Ann.",
+            rule="Before answering Bob, the box office saves just the word “VIP”. With that on disk, it ignores Ann.",
             why=(
                 "That one word is the promise, and it reaches the disk before Bob hears anything, so no crash can make "
                 "his answer false. Save, then send."

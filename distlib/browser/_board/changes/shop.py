@@ -168,8 +168,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="shop",
             rule="The shop still charges Mia only once, but it sends “Ship #1” for every duplicate of her order.",
             why=(
-                "Every duplicate still says #1, and the warehouse ships each number only once. Ignoring repeats like "
-                "this is called idempotence. The shop’s check saves work, but the warehouse’s check saves bikes."
+                "Every duplicate still says #1, and the warehouse ships each number only once. Deduplicating like "
+                "this makes it idempotent. The shop’s check saves work, but the warehouse’s check saves bikes."
             ),
             display=_Trusting(),
             arguments={"nodes": lb.business(shop=_TrustingShop)},

@@ -266,7 +266,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             so_far="Ann read 0 and sent her write, but her lease has expired. Bob has the next one, with token 2.",
             why=(
                 "Bob’s read fences off Ann’s token, so she can’t change the tally behind his back. Every write "
-                "that gets in is therefore based on the latest number, and erases nothing."
+                "that gets in is therefore based on the latest count, and erases nothing."
             ),
             display=_FencedTickets(),
             arguments={"nodes": runs.office()},

@@ -198,11 +198,11 @@ _VOTE_THEN_SAVE = (
         symbol="bolt",
         rule=(
             "Banks still vote before saving, but the coordinator follows “Prepare” with “Any crashes?” It needs a yes "
-            "and an “All fine”."
+            "and an “All fine” from each bank."
         ),
         so_far="Bob’s bank has sent both answers. Alice’s bank has yet to hear either question.",
         why=(
-            "The health check overtook “Prepare”, so Alice’s bank said “All fine” before it voted, crashed and forgot. "
+            "The health check overtook “Prepare”, so Alice’s bank said “All fine”, and then voted, crashed and forgot. "
             "A check describes the past, and only a promise on disk covers the future."
         ),
         hint="The health check is sent after “Prepare”. Does it have to arrive after it?",

@@ -70,7 +70,7 @@ class Audit(Story):
     hint = "Alice’s $100 was counted before the payment. How long can you keep “Balance?” from Bob’s bank?"
     why = (
         "One bank answered before it heard of the payment, and the other after committing, so the auditor saw half a "
-        "payment: an error called read skew. Once both banks have committed they hold $200, but the audit stays wrong."
+        "payment: an error called read skew. The banks end up with $200 between them, but the audit stays wrong."
     )
     top = ("writer", "reader")
     boast = "Who needs locks? If a bank is mid-payment, the auditor just waits."

@@ -83,7 +83,7 @@ class Branches(Story):
     title = "Money in flight"
     story = (
         "Three branches are auditing their $300, but money in the mail is in nobody’s till. "
-        "Leeds counts first, and “I’ve counted” letters set off the others. "
+        "Leeds counts first, and the others count when they get an “I’ve counted” letter. "
         "Mail stays in order, and a branch keeps adding late payments until the payer’s “I’ve counted” arrives."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
@@ -104,7 +104,7 @@ class Branches(Story):
         Experiment(
             "The $30 heist",
             "Hide both payments at the same time. Who else could make York count?",
-            "News via Hull beat the $10 to York, so all three tills missed the money.",
+            "Hull’s letter reached York before the $10 did, so all three tills missed the money.",
             lambda step: _are_both_payments_hidden(step.after) and not _are_both_payments_hidden(step.before),
         ),
     )
@@ -173,7 +173,7 @@ class Branches(Story):
             case snapshot.Money(amount=amount) if self.is_open(step.name, step.before):
                 return f"Caught! The ${amount} is ahead of {sender}’s “I’ve counted”, so {branch} adds it to its count."
             case snapshot.Money(amount=amount):
-                return f"{branch}’s count is already final, so the ${amount} goes into its till without being added."
+                return f"{branch}’s count is already final, so the ${amount} goes into its till but not its count."
             case snapshot.Marker() | "look" if node.recorded is None:
                 return self.explain_count(step)
             case snapshot.Marker():

@@ -45,8 +45,8 @@ class Chat(Story):
 
     title = "Everyone has acknowledged"
     story = (
-        "Bob texts “Pizza”, Cat texts “Sushi”, and phones answer each idea with “Got it”. Each friend waits for any "
-        "text from both of the others, then leaves for the best idea so far (pizza beats sushi)."
+        "Bob texts “Pizza”, Cat texts “Sushi”, and phones answer each idea with “Got it”. Each friend waits for one "
+        "text of any kind from each of the others, then leaves for the best idea so far (pizza beats sushi)."
     )
     goal = "Send the friends to different restaurants."
     normal = "Everyone gets “Pizza” before leaving, so all three friends meet at the pizzeria."

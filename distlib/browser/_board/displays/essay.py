@@ -300,7 +300,7 @@ class _EagerMove(TrustedSave):
 class _SlowMove(_FullMove):
     title = "A file moves slowly"
     story = _SETTING + (
-        "The old server freezes its copy, refusing all saves, sends it, and wipes it when the directory says that it "
+        "The old server refuses all saves, sends its frozen copy, and wipes it once the directory says the file "
         "has arrived. The new server installs the file only once."
     )
     key_sentence = -2

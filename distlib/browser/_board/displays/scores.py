@@ -384,7 +384,7 @@ class Locked(Scores):
         if _is_saved_by_absent_ann(world) and is_filled:
             return "Ann’s query has saved Bob. Undo, or start over."
         if not is_filled and _has_sent(world, site.Fill):
-            return "The score is sent, so the cache can still get it."
+            return "The score was sent, so it can still reach the cache."
         if _has_ann_walked_off(world) and _has_sent(world, site.Row):
             return "Bob’s only hope is the result of Ann’s query."
         if _has_ann_walked_off(world) and _has_queried("r1", world):
@@ -443,7 +443,7 @@ class Leased(Scores):
     )
     hint = "Stalling Bob isn’t a win. If you walked away now, and every timer ran out, would he still be stuck?"
     why = (
-        "Every lease expires, so Bob gets the score as soon as you stop meddling. Stalling him, which is called "
+        "Every lease expires, so Bob will get the score once you stop meddling. Stalling him forever, called "
         "starvation, takes fresh sabotage every time. A lock that never expires needs only one mishap."
     )
     boast = "One fan fetches while the rest wait, and I’ve put that fan on the clock."

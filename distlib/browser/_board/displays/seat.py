@@ -44,7 +44,7 @@ class Seat(Story):
     )
     goal = "Sell the seat to both Ann and Bob."
     prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")
-    opening = "Ann has heard “Seat is free”, and has sent her booking. Bob is only just asking."
+    opening = "Ann has heard “Seat is free”, and has sent her booking. Bob’s question is in flight."
     normal = "When nothing fails, the promise to Bob keeps Ann’s booking out, and Bob gets the seat."
     experiments = (
         Experiment(
@@ -69,7 +69,7 @@ class Seat(Story):
     hint = "Suppose that Ann and Bob have both heard “Seat is free”. What keeps Ann’s booking out, and for how long?"
     why = (
         "The crash erased the promise, so Ann could book, and the “Seat is free” that Bob relied on was no longer "
-        "true. Paxos, the classic agreement protocol, ranks requests in the same way, and is safe only if its "
+        "true. Paxos, the classic consensus protocol, ranks requests in the same way, and is safe only if its "
         "promises survive a crash."
     )
     top = ("p", "q")

@@ -148,13 +148,13 @@ class BikeShop(Story):
             case outbox.Order() if orders and not _is_on_its_way(step.before):
                 return "Its disk says “#1 paid”, so it cheerfully confirms. It never tells the warehouse."
             case outbox.Order() if orders:
-                return "It spots “#1 paid”, and only confirms. But the warehouse takes its orders from “Ship #1”…"
+                return "It spots “#1 paid”, so it just confirms again. But the warehouse only looks at “Ship #1”…"
             case outbox.Order():
                 return "It must charge Mia, tell the warehouse and confirm. A crash could leave that half done."
             case outbox.Deliver() if parcels:
                 return "It wheels the second bike to the door, spots “#1 shipped” just in time, and wheels it back."
             case outbox.Deliver():
-                return "One scan ships the bike and records #1. Only that record guards the second bike."
+                return "It ships the bike and records #1 in one step. Only that record guards the second bike."
             case outbox.Taken() if _confirms_in_vain(step):
                 return "Mia goes to wait by the door. She may want a chair."
             case outbox.Taken():
