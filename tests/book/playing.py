@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Locator
 
 MOST_PRESSES = 150  # A step takes several presses if it has a to-do list or a choice of outcomes.
-MOVES_BEFORE_VERDICT = 8
+MOVES_BEFORE_VERDICT = 4
 
 
 def press(board: Locator, *actions: str) -> None:
@@ -18,7 +18,7 @@ def press(board: Locator, *actions: str) -> None:
 def win_by_keyboard(board: Locator) -> str:
     """Turn on the hints, press Enter on whatever they focus until the game is won, and return the verdict."""
     board.locator("[data-do=hint]").press("Enter")
-    board.locator(".db-pointed, .db-said:has-text('again'), .db-said:has-text('Still stuck')").first.wait_for()
+    board.locator(".db-pointed, .db-said:has-text('again'), .db-said:has-text('For more help')").first.wait_for()
     if not board.locator(".db-pointed").count():  # the first hint was a nudge
         board.page.keyboard.press("Enter")
     ready = board.locator(".db-pointed:focus, .db-headline")

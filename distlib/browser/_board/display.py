@@ -158,6 +158,9 @@ class Display:
     top: Sequence[str] = ()
     """The nodes in the upper row. By default, it holds the first half of the nodes."""
 
+    offstage: Sequence[str] = ()
+    """The nodes that get no card, because the `prelude` ends their part. Messages to them must be redundant."""
+
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the nodes to play with. They must behave as the given ones do, but may record more for the display."""
         return nodes

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from distlib.browser._board import cover
 from distlib.browser._board.board import Board
-from distlib.browser._board.changes.change import search
+from distlib.browser._board.changes.change import Change, search
 from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.browser._board.displays.puzzles import for_puzzle
 from distlib.browser._board.displays.reactions import with_reactions
@@ -27,16 +27,25 @@ def board(name: str) -> Board:
 
 
 def levels(name: str) -> Iterator[Json]:
-    """Yield the level of a game's first round, and then that of each change in its second round.
+    """Yield the level of a game's first round, and then that of each change in its later rounds.
 
     Raise a ValueError if a level has too many states to precompute its scenes.
     """
     first, changes = board(name), CHANGES.get(name, ())
     level = {**first.level(), "scenes": required_scenes(first), "search": search(first)}
+    later = [{**change.level(arguments(name)), "scenery": level["scenery"]} for change in changes]
+    level |= {"changes": [change.card() for change in changes], "hotfixes": _hotfixes(changes, later)}
     # A game has three challenges, and each takes the next turn, so that a player doesn't hear the same remark twice.
     turn = 3 * [*CHANGES].index(name) if changes else 0
-    yield with_reactions({**level, "changes": [each.card() for each in changes]}, turn)
-    for change in changes:
-        changed = {**change.level(arguments(name)), "scenery": level["scenery"]}
+    yield with_reactions(level, turn)
+    for changed in later:
         turn += "scenes" in changed
         yield with_reactions(changed, turn)
+
+
+def _hotfixes(changes: Sequence[Change], later: Sequence[Json]) -> list[int]:
+    """Return the positions of the changes that the engineer ships as hotfixes, in the order in which they come."""
+    if not any(change.is_hotfix for change in changes):
+        return []
+    breakable = [place for place, level in enumerate(later) if level["search"]["distance"] is not None]
+    return sorted(breakable, key=lambda place: not changes[place].is_hotfix)

@@ -54,7 +54,7 @@ class Painter:
         ]
         texts |= {"prompt": display.opening, "boast": display.boast, "lastWord": display.last_word}
         layout = {"top": [*top], "keySentence": display.key_sentence, "scenery": display.scenery}
-        return {**texts, "experiments": experiments, **layout}
+        return {**texts, "experiments": experiments, **layout, "offstage": [*display.offstage]}
 
     def scene(self, world: World, timers: Mapping[str, Iterable[Any]]) -> Json:
         """Return the scene for a state, given each node's pending timers."""

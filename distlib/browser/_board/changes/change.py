@@ -47,7 +47,7 @@ class Change:
     last_word: str = ""
     """What the engineer says once that attack has succeeded or failed."""
     is_hotfix: bool = False
-    """Whether the engineer ships this patch as soon as the puzzle is broken. If so, it must be breakable too."""
+    """Whether this is the first of the two breakable patches that the engineer ships once the puzzle is broken."""
     display: Display
     """Draws the changed protocol. Its `goal` and `triumph` are used, and its other texts are not."""
     arguments: Mapping[str, Any]
@@ -69,7 +69,7 @@ class Change:
 
     def card(self) -> Json:
         """Return what the player sees before choosing this change."""
-        return {"title": self.title, "text": self.rule, "symbol": self.symbol, "isHotfix": self.is_hotfix}
+        return {"title": self.title, "text": self.rule, "symbol": self.symbol}
 
     def level(self, original: Mapping[str, Any]) -> Json:
         """Return the level, with the model checker's result and either every scene or the frames of the rematch."""

@@ -20,9 +20,9 @@
       : el(isFirm ? "span.entry.firm" : "span.entry", { "data-hue": shade % SHADES }, tag && el("span.tag", {}, tag), picture(symbol, isFirm), words);
 
   /* Return a node's badge: a person's face, whose mood follows their status, or a machine's icon. */
-  dsBoard.badge = ({ symbol, portrait, name, status, isUp }) => {
+  dsBoard.badge = ({ symbol, portrait, name, status, isUp, mood }) => {
     if (symbol !== "person" && symbol !== "mask") return el("span.badge", {}, icon(isIcon(symbol) ? symbol : "server"));
-    return el("span.badge.portrait", {}, dsBoard.face(portrait ?? name, MOODS.get(isUp === false ? "bad" : status?.tone)));
+    return el("span.badge.portrait", {}, dsBoard.face(portrait ?? name, mood ?? MOODS.get(isUp === false ? "bad" : status?.tone)));
   };
 
   dsBoard.Card = class {
@@ -103,7 +103,7 @@
 
   /* Show the display's stake in `element` or, if it has none, whether each claim holds. */
   dsBoard.drawStake = (element, { stake, won, crashes }, claims, isLively) => {
-    const left = Number.isInteger(crashes) && el("span.crashes", { "data-count": crashes }, icon("plug"), el("span", {}, text("crashesLeft", { count: crashes })));
+    const left = Number.isInteger(crashes) && el("span.crashes", { "data-count": crashes, "data-short": text("fewCrashesLeft", { count: crashes }) }, icon("plug"), el("span", {}, text("crashesLeft", { count: crashes })));
     element.hidden = !stake && !claims.length && !left;
     element.dataset.tone = stake?.tone ?? (won ? "bad" : "good");
     const [first, ...others] = stake?.figures.map(figure) ?? [];

@@ -19,6 +19,7 @@
     pause: "M8 5v14M16 5v14",
     previous: "M15 5l-7 7 7 7",
     next: "M9 5l7 7-7 7",
+    skip: "M5 5l7 7-7 7M13 5l7 7-7 7",
     check: "M4 13l5 5L20 6",
     cross: "M6 6l12 12M18 6 6 18",
     dot: "M12 9a3 3 0 1 0 .01 0",

@@ -3,7 +3,6 @@
 (() => {
   const { el, icon, button, say, text } = dsBoard;
   const LESSONS = 2; // how many to-do lists come with an explanation
-  const MOST_PIPS = 12;
   const MOVES_BEFORE_HELP = 25; // then the Hint button draws attention to itself, or sooner in a tutorial's dead end
 
   /* Return a button that queues one of the game's actions. */
@@ -26,7 +25,10 @@
   /* Return what has happened before the player's first move, or null. */
   dsBoard.soFar = ({ isChange, prelude, prompt }) => ((isChange || prelude) && prompt ? el(".said", {}, el("b", {}, text("soFar")), " ", prompt) : null);
 
-  const secondRound = ({ workshop }, look) => workshop && button("round 2", () => workshop.enter(), { look, symbol: "next" }, workshop.invitation);
+  const secondRound = ({ workshop }, look) => {
+    const entrance = workshop?.entrance();
+    return entrance && button("round 2", entrance.go, { look, symbol: "next" }, entrance.label);
+  };
 
   const cardButtons = (game, { id, name, timers }) => {
     const { run } = game;
@@ -101,7 +103,7 @@
     const isAtStart = run.isAtStart && !game.proof;
     const [symbol, word] = game.hasEnded && !game.wasGuided && game.experiments.open.length ? ["medal", "untried"] : ["reset", "startOver"];
     const back = [
-      options.back && !(options.back.isSkip && game.hasEnded) && button("back", options.back.go, { symbol: "previous" }, options.back.label),
+      options.back && !(options.back.isSkip && game.hasEnded) && button("back", options.back.go, { symbol: options.back.isSkip ? "skip" : "previous" }, options.back.label),
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
       offer(game, "reset", () => game.startOver(), { symbol, isOff: isAtStart }, text(word)),
     ];
@@ -137,15 +139,17 @@
     return el("span.stars", { role: "img", "aria-label": text("stars", { count }) }, [0, 1, 2].map(star));
   };
 
+  const headlineOf = ({ won, level }) => (won ? won.harm || text("broken") : level.triumph || text("held"));
+
   /* Return the verdict on the stage, a character's reaction to it, and the invitation to the next round. */
   const stamp = (game) => {
     const { won, level, options } = game;
-    const headline = won ? won.harm || text("broken") : level.triumph || text("held");
+    const headline = headlineOf(game);
     const onward = options.workshop && button("onward", options.onward.go, { look: "invitation", symbol: "next" }, options.onward.label);
     return [el(won ? ".verdict" : ".verdict.held", {}, headline), dsBoard.reactionTo(headline, level), onward || secondRound(game, "invitation")];
   };
 
-  /* Return the sentences that say how long a win was, or how thorough a proof was. */
+  /* Return the sentences that say how short a win was, or how thorough a proof was. */
   const facts = ({ won, proof, level, options, run }) => {
     if (proof) {
       const assumes = run.keepsMessages && level.claims.some(({ isGoal }) => isGoal) && text("assumesDelivery");
@@ -155,16 +159,16 @@
       const { name, isGoal } = level.claims.find((claim) => claim.id === id);
       return text(isGoal ? "stuck" : "violated", { name });
     };
-    const [count, least] = [run.stepsToFlaw, options.isPuzzle && level.search && level.search.distance - run.headStart];
+    const count = run.stepsToFlaw;
+    if (options.isPuzzle) return [count + run.headStart === level.search?.distance && text("shortest")];
     const isTold = level.goal && won.harm; // the story has its own goal, and never mentions the claims
-    const length = options.isPuzzle ? "flawFoundAt" : count === 1 ? "wonInOne" : "wonIn";
-    return [text(length, { count }), ...(isTold ? [] : won.claims.map(failure)), least && text(count > least ? "shorter" : "shortest", { count: least })];
+    return [text(count === 1 ? "wonInOne" : "wonIn", { count }), ...(isTold ? [] : won.claims.map(failure))];
   };
 
   const ending = (game) => {
     const { won, level, options, stars } = game;
     const isScored = stars !== undefined && !game.isBorrowed;
-    const progress = game.wasGuided && !game.isSolved ? "usedHint" : ["twoStarsLeft", "twoStarsLeft", "oneStarLeft", "noStarsLeft"][stars];
+    const progress = game.wasGuided && !game.isSolved ? "usedHint" : ["usedHint", "twoStarsLeft", "oneStarLeft", "noStarsLeft"][stars];
     const remark = game.message ?? (isScored && text(progress));
     return [
       el(".headline", {}, text(!won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && dsBoard.drawStars(stars)),
@@ -173,13 +177,6 @@
       remark && el(".remark", {}, remark),
       !game.workshop && !options.workshop && dsBoard.exits(options), // otherwise the stage has an invitation
     ];
-  };
-
-  /* Return the race against the model checker: a pip for each step of its win, filled as the player takes steps. */
-  const race = ({ run, options: { par } }) => {
-    const pip = (_, place) => el(place >= run.length ? "span.pace" : place < par ? "span.pace.used" : "span.pace.over");
-    const pips = Array.from({ length: Math.min(Math.max(par, run.length), MOST_PIPS) }, pip);
-    return el(".race", {}, el("span", {}, say("race", { par, count: run.length })), el("span.paces", { "aria-hidden": true }, pips));
   };
 
   const guidance = (game) => {
@@ -205,11 +202,10 @@
     return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), last, isOpenQuestion && item("shield", "keyVerdict"));
   };
 
-  /* Return the step counter, which stops at the flaw because a win is measured up to there. */
-  const counter = (run) => {
-    if (run.flawedFrame === run.now) return el("span.step.flawed", {}, text("flawFound", { count: run.length }));
-    const isStep = !run.flawedFrame && run.now.run !== run.frames.at(-2).run; // resending a message, for example, isn't one
-    return isStep && el("span.step", {}, text("stepTaken", { count: run.length }));
+  /* Return the step counter. A puzzle has none, because its goal is the harm, which takes more taps than the flaw does. */
+  const counter = ({ run, options }) => {
+    const isStep = run.now.run !== run.frames.at(-2).run; // resending a message, for example, isn't one
+    return isStep && !options.isPuzzle && !run.flawedFrame && el("span.step", {}, text("stepTaken", { count: run.length }));
   };
 
   const commentary = (game) => {
@@ -229,9 +225,9 @@
       const shortcut = game.isDecided && game.workshop && el(".actions", {}, secondRound(game));
       return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || key(game)];
     }
-    if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale", { count: run.stepsToFlaw }))];
+    if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale"))];
     const { effects, done } = now.event;
-    const step = !now.isAftermath && [counter(run), " "];
+    const step = !now.isAftermath && [counter(game), " "];
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
     const hasButtons = now.scene.nodes.some((node) => cardButtons(game, node).flat().some(Boolean));
     const closing = el(".opening", {}, el(".remark", {}, text(game.proof ? "settling" : "aftermath")), skip);
@@ -250,11 +246,13 @@
     const { finale } = run.now;
     const finalEnvelope = (message) => dsBoard.scriptedEnvelope(view, message, finale.event, () => game.act(() => game.deliverFinale()));
     const isFresh = run.isAtStart;
+    const reaction = hasEnded && game.level.reactions?.find(({ title }) => title === headlineOf(game));
+    const reacting = (node) => (reaction && node.portrait === reaction.portrait ? { ...node, mood: reaction.mood } : node);
     const isDareOver = scene.stake?.tone === "wait" && (proof || game.isPlayedOut); // the stake would still egg the player on
     view.draw({
       mode: "play",
       mood: hasEnded ? (won ? "won" : "held") : isFresh ? "fresh" : "",
-      scene: isDareOver ? { ...scene, stake: { ...scene.stake, note: text("noDanger") } } : scene,
+      scene: { ...scene, nodes: scene.nodes.map(reacting), ...(isDareOver && { stake: { ...scene.stake, note: text("noDanger") } }) },
       flying: hasEnded ? [] : flying,
       working: hasEnded || isFresh ? undefined : (run.job ?? run.now).event?.node,
       isLively,
@@ -266,7 +264,7 @@
       todo: run.job && todo(game),
       tools: tools(game, isOver),
       opponent: game.level.boast && dsBoard.drawEngineer(dsBoard.engineerIn(game)),
-      experiments: game.options.par ? race(game) : experiments.draw(run.now, () => game.draw()),
+      experiments: experiments.draw(run.now, () => game.draw()),
       badge: !hasEnded && !run.job && experiments.badge(run.now),
     });
     if (isLively && !run.job) experiments.flash(run.now, view.experiments);

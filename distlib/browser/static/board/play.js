@@ -7,7 +7,7 @@
   const SETTLING_MILLISECONDS = 500;
   const SPEED_UP = 0.8; // each step of a recovery is shorter than the last, so that a long one doesn't drag
   const MOST_SETTLING_STEPS = 40;
-  const MOVES_BEFORE_VERDICT = 8; // unless an experiment has been done, or a run has been played out
+  const MOVES_BEFORE_VERDICT = 4; // unless an experiment has been done, or a run has been played out
   const STEPS_BEFORE_QUIET_END = 4;
   const STEPS_BEFORE_DEAD_END = 6;
   const STEPS_OF_SUSPENSE = 12;
@@ -57,7 +57,7 @@
     /* Whether the player knows that the protocol can be broken. */
     get isKnownBreakable() {
       const { options, level } = this;
-      return Boolean(options.showsDeadEnds || options.par || this.hasGuessedWrongly || (this.isDecided && level.search?.distance));
+      return Boolean(options.showsDeadEnds || options.par || this.hasGuessedWrongly || this.run.flawedFrame || (this.isDecided && level.search?.distance));
     }
 
     /* The number of stars that the whole puzzle has earned, or undefined if it awards none. */
@@ -125,7 +125,7 @@
     get watchesForDeadEnds() {
       const { run, options } = this;
       const hasTried = run.length >= Math.min(options.par ?? Infinity, run.now.flying.length ? STEPS_BEFORE_DEAD_END : STEPS_BEFORE_QUIET_END);
-      return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || this.hasGuessedWrongly || this.experiments.done.size > 0));
+      return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || run.flawedFrame || this.hasGuessedWrongly || this.experiments.done.size > 0));
     }
 
     /* Look ahead, if the player has asked for hints or the level points out dead ends. */

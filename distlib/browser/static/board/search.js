@@ -39,7 +39,9 @@
   dsBoard.drawSearch = async (element, { layers, distance }, { isLively = false } = {}) => {
     const picture = svg("svg.tree", { "aria-hidden": true });
     const count = el("b");
-    const frame = el(".search", {}, el(".caption", {}, text("checker"), count), picture, el(".legend", {}, text("searchLegend")));
+    const ends = [text("searchStart"), text("searchLegend"), text("searchEnd", { count: layers.length - 1 })];
+    const legend = el(".legend", {}, ends.map((words) => el("span", {}, words)));
+    const frame = el(".search", {}, el(".caption", {}, text("checker"), count), picture, legend);
     element.replaceChildren(frame);
     const box = picture.getBoundingClientRect();
     const height = (WIDTH * box.height) / box.width || WIDTH / 2;

@@ -48,9 +48,10 @@
       this.level = level;
       this.skipped = 0; // how many of the `starts` have scrolled out of sight
       this.cast = new Cast(scene.nodes);
-      this.cards = new Map(this.cast.ids.map((id) => [id, new Card(this.cast.name(id), this.cast.hue(id))]));
+      const onstage = this.cast.ids.filter((id) => !level.offstage?.includes(id));
+      this.cards = new Map(onstage.map((id) => [id, new Card(this.cast.name(id), this.cast.hue(id))]));
       const row = (isTop) => {
-        const ids = isTop ? level.top : this.cast.ids.filter((id) => !level.top.includes(id));
+        const ids = isTop ? level.top : onstage.filter((id) => !level.top.includes(id));
         return el(".row", { "data-count": ids.length }, ids.map((id) => this.cards.get(id).element));
       };
       for (const part of ["brief", "stake", "opponent", "experiments", "stamp", "note", "tools"]) this[part] = el(`.${part}`);
@@ -67,9 +68,10 @@
       this.stage = el(".stage", {}, dsBoard.scenery(level.scenery), row(true), this.network, row(false));
       const arena = el(".arena", {}, this.stage, this.diagram, this.sheet);
       this.table = el(".table", {}, el(".gauges", {}, this.stake, el(".sidelines", {}, this.opponent, this.experiments)), arena, this.note, this.tools);
-      this.root = el(".layout", {}, this.brief, this.table, this.reader);
+      this.root = el(level.isChange ? ".layout.later" : ".layout", {}, this.brief, this.table, this.reader);
       const habits = { mayReorder: ["set", "multiset"].includes(level.network), isGame: Boolean(level.opening) };
-      this.mail = new Mail(this.stage, this.network, this.cast, (id) => this.cards.get(id).element, habits);
+      const cardOf = (id) => (this.cards.get(id) ?? this.cards.get(level.top[0])).element; // mail from offstage starts there
+      this.mail = new Mail(this.stage, this.network, this.cast, cardOf, habits);
       this.padlock = new Padlock(this.cards);
       this.steadier = new dsBoard.Steadier(this);
       place.replaceChildren(el(".board", { role: "group", "aria-label": level.title || text("board") }, this.root));
@@ -161,7 +163,7 @@
       fill(this.experiments, experiments);
       for (const node of scene.nodes) {
         const result = badge?.node === node.id && badge.content;
-        this.cards.get(node.id).draw(node, buttons?.(node), { isWorking: node.id === working, isLively, result });
+        this.cards.get(node.id)?.draw(node, buttons?.(node), { isWorking: node.id === working, isLively, result });
       }
       this.padlock.draw(scene.nodes, isLively);
       fill(this.stamp, stamp);

@@ -1,15 +1,18 @@
-/* A puzzle's later rounds. The player chooses one of three changes to the protocol, and the model checker judges it.
- * A change that can be broken becomes a game of its own, and one that holds gets a rematch.
- * If one of the changes is a hotfix, the player has to break that before choosing. */
+/* The rounds that follow a game's first, in which one rule of its protocol is changed in three different ways.
+ *
+ * A change that can be broken becomes a game of its own, which is worth a star, and the one that holds gets a rematch.
+ * If the changes include hotfixes, the player breaks each in turn, and is then shown the real fix. Otherwise the player
+ * chooses a change, and the model checker judges it. */
 "use strict";
 (() => {
   const { el, icon, button, say, text, fill, drawSearch, statesIn, isStill } = dsBoard;
   const BANNER_MILLISECONDS = 2200;
 
-  /* The sentences that depend on whether the player is patching a broken protocol or sabotaging a correct one. */
+  /* The sentences that depend on whether the player is patching a broken protocol, sabotaging a correct one, or
+   * breaking hotfixes. */
   const PATCHING = {
     title: "fixIt",
-    role: "engineer",
+    role: "fixer",
     goal: "pickPatch",
     holds: "rightPatch",
     breaks: "wrongPatch",
@@ -19,6 +22,7 @@
     another: "anotherPatch",
     others: "breakOthers",
     last: "seeLastPatch",
+    complete: "roundComplete",
     before: "beforePatching",
     during: "whilePatching",
     after: "afterPatching",
@@ -35,59 +39,53 @@
     another: "anotherRule",
     others: "anotherRule",
     last: "seeLastRule",
+    complete: "roundComplete",
     before: "beforeSabotage",
     during: "whileSabotaging",
     after: "afterSabotage",
   };
+  const HOTFIXING = {
+    ...PATCHING,
+    title: "realFix",
+    role: "thirdTime",
+    goal: "oneFixHolds",
+    headline: "fixHolds",
+    complete: "puzzleComplete",
+    before: "whilePatching",
+    after: "afterHotfixes",
+  };
+  /* The sentences of the first hotfix and of the second. */
+  const HOTFIXES = [
+    { invitation: "breakHotfix", banner: "deployed", title: "hotfix" },
+    { invitation: "breakSecondHotfix", banner: "deployedAgain", title: "secondHotfix" },
+  ];
 
   dsBoard.Workshop = class {
     /* `game` is the first round. Its `options.load` takes the number of a change, and returns a promise of its level. */
     constructor(game) {
+      const { level, options } = game;
       this.game = game;
-      this.words = game.level.search.distance === null ? SABOTAGING : PATCHING;
-      this.changes = game.level.changes.map((change, place) => {
-        const hasStar = Boolean(game.options.starred?.includes(place));
-        return { ...change, level: null, isPlayed: hasStar, isBroken: false, hasStar };
+      this.changes = level.changes.map((change, place) => {
+        const hasStar = Boolean(options.starred?.includes(place));
+        return { ...change, level: null, isPlayed: hasStar, isBroken: hasStar, hasStar }; // `level` is set once it is judged
       });
-      this.hotfix = this.changes.find(({ isHotfix }) => isHotfix);
+      this.hotfixes = level.hotfixes.map((place) => this.changes[place]);
+      this.words = this.hotfixes.length ? HOTFIXING : level.search.distance === null ? SABOTAGING : PATCHING;
       this.chosen = null;
-      this.firstRound = game.options.round ?? 1;
-      this.number = this.firstRound + (this.hotfix ? 2 : 1);
+      this.number = (options.round ?? 1) + 1;
       this.host = el("");
       for (const part of ["brief", "changes", "bench", "note", "tools"]) this[`${part}Part`] = el(`.${part}`);
       this.notePart.role = "status";
       this.root = el(".workshop", {}, this.briefPart, this.changesPart, this.benchPart, this.notePart, this.toolsPart);
     }
 
-    get invitation() {
-      return text(this.isHotfixDue ? "breakHotfix" : this.words.title, this);
-    }
-
-    get isHotfixDue() {
-      return Boolean(this.hotfix) && !this.hotfix.isPlayed;
+    get open() {
+      return this.changes.filter(({ isPlayed }) => !isPlayed);
     }
 
     get stars() {
       const { options, isSolved } = this.game;
       return options.starred && Number(isSolved) + this.changes.filter(({ hasStar }) => hasStar).length;
-    }
-
-    /* Return whether a change can still earn a star. The two patches that follow a hotfix share one, which goes to a player
-     * who picks the right patch first, or who breaks the wrong one. */
-    offersStar(change) {
-      const rivals = this.hotfix && !change.isHotfix ? this.changes.filter(({ isHotfix }) => !isHotfix) : [change];
-      return this.stars !== undefined && !rivals.some(({ hasStar }) => hasStar);
-    }
-
-    award(change) {
-      if (!this.offersStar(change)) return;
-      change.hasStar = true;
-      const detail = this.changes.flatMap(({ hasStar }, place) => (hasStar ? [place] : []));
-      this.host.dispatchEvent(new CustomEvent("boardstarred", { bubbles: true, detail }));
-    }
-
-    get open() {
-      return this.changes.filter(({ isPlayed }) => !isPlayed);
     }
 
     /* The button that leads on from this round. */
@@ -96,12 +94,16 @@
       return (this.changes.some(({ level }) => level?.rematch) && sequel) || onward;
     }
 
-    /* The button to offer once the change that holds has been found, or undefined. */
-    get nextChallenge() {
-      const { sequel } = this.game.options;
-      const [last, ...others] = this.open;
-      if (sequel || !last || others.length) return sequel;
-      return { label: text(this.offersStar(last) ? "breakNext" : "breakAsBonus", last), go: () => this.attack(last) };
+    /* Return the button that leads on from the first round or, if one is given, from a hotfix. */
+    entrance(hotfix) {
+      if (!this.hotfixes.length) return { label: text(this.words.title, this), go: () => this.show() };
+      const next = this.hotfixes.slice(this.hotfixes.indexOf(hotfix) + 1).find(({ hasStar }) => !hasStar);
+      if (!next) return { label: text("seeRealFix"), go: () => this.revealFix() };
+      return { label: text(this.wordsOf(next).invitation), go: () => this.deploy(next) };
+    }
+
+    wordsOf(hotfix) {
+      return HOTFIXES[this.hotfixes.indexOf(hotfix)];
     }
 
     /* Load a change's level, and return whether that worked. */
@@ -110,53 +112,57 @@
       return Boolean(change.loaded);
     }
 
-    /* Go on from the first round, to the hotfix if there is one to break, and otherwise to the choice. */
-    async enter() {
-      if (!this.isHotfixDue) return this.show();
-      const game = await this.attack(this.hotfix, { isOwnRound: true });
-      return game && this.announceHotfix(game.view.stage);
+    /* Record that the player knows whether a change holds. One that does needn't be played. */
+    judge(change) {
+      change.level = change.loaded;
+      change.isPlayed ||= Boolean(change.level.rematch);
     }
 
-    /* Open a change that is known to be breakable, without showing the model checker's search first. */
-    async attack(change, options) {
-      if (!(await this.load(change))) return void this.showJudged(change); // which tries again, and reports a failure
+    /* Open a hotfix as a round of its own. */
+    async deploy(hotfix) {
+      if (!(await this.load(hotfix))) return this.showAndChoose(hotfix); // which tries again, and reports a failure
+      this.judge(hotfix);
+      const { stage } = this.begin(hotfix).view;
+      if (isStill()) return undefined;
+      const banner = el(".banner", { "aria-hidden": true }, text(this.wordsOf(hotfix).banner), el("b", {}, hotfix.title));
+      const unfolding = { opacity: [0, 1, 1, 0], scale: ["1 0", "1", "1", "1 0"], offset: [0, 0.1, 0.88, 1] };
+      stage.parentNode.append(banner);
+      banner.animate(unfolding, BANNER_MILLISECONDS).onfinish = () => banner.remove();
+      return undefined;
+    }
+
+    async revealFix() {
+      const fix = this.changes.find((change) => !this.hotfixes.includes(change));
+      if (!(await this.load(fix))) return this.showAndChoose(fix);
+      this.judge(fix);
+      return this.show(fix);
+    }
+
+    /* Put an element in place of the first round, or of whatever has followed it. */
+    mount(element) {
       this.game.view.root.parentNode.replaceWith(this.host);
-      this.chosen = Object.assign(change, { level: change.loaded });
-      return this.begin(options);
+      this.host.replaceChildren(element);
     }
 
-    announceHotfix(stage) {
-      if (isStill()) return;
-      const banner = el(".banner", { "aria-hidden": true }, text("deployed"), el("b", {}, this.hotfix.title));
-      stage.firstChild.after(banner);
-      banner.animate({ opacity: [0, 1, 1, 0], scale: ["1 0", "1", "1", "1 0"], offset: [0, 0.1, 0.88, 1] }, BANNER_MILLISECONDS).onfinish = () => banner.remove();
-    }
-
-    /* Show the three changes in place of the first round, or of a change's own board. */
-    show() {
-      this.game.view.root.parentNode.replaceWith(this.host);
-      this.host.replaceChildren(el(".board", { role: "group", "aria-label": text(this.words.title, this) }, this.root));
-      this.chosen = null;
+    /* Show the three changes, and the verdict on the `chosen` one if there is one. */
+    show(chosen = null) {
+      this.mount(el(".board", { role: "group", "aria-label": text(this.words.title, this) }, this.root));
+      this.chosen = chosen;
       this.draw();
       this.drawInterval();
       this.bringIntoView();
       this.focus(this.open.length ? `[data-do="change ${this.changes.indexOf(this.open[0])}"]` : "[data-do=onward]");
     }
 
-    /* Until a change is chosen, show the engineer where the model checker will be. */
-    drawInterval() {
-      const { words, stars, open } = this;
-      const hasStarted = this.changes.some(({ isPlayed, isHotfix }) => isPlayed && !isHotfix);
-      const key = !open.length ? words.after : hasStarted ? words.during : this.hotfix?.isPlayed ? "afterHotfix" : words.before;
-      const engineer = dsBoard.drawEngineer({ mood: !open.length ? "sheepish" : hasStarted ? "suspicious" : "smug", words: text(key) });
-      const verdict = !open.length && [el(".verdict.held", {}, text("roundComplete", this)), stars !== undefined && dsBoard.drawStars(stars)];
-      this.benchPart.replaceChildren(el(".interval", {}, dsBoard.scenery(this.game.level.scenery), verdict, el(".opponent", {}, engineer)));
-      if (verdict) dsBoard.confetti(this.benchPart.firstChild);
+    showAndChoose(change) {
+      this.show();
+      return this.choose(change);
     }
 
     leave() {
       const { view } = this.game;
       this.host.replaceWith(view.root.parentNode);
+      this.game.draw(); // its stars and its invitation may have changed
       view.bringIntoView();
       view.control("round 2")?.focus({ preventScroll: true });
     }
@@ -169,65 +175,60 @@
       this.root.querySelector(selector)?.focus({ preventScroll: true });
     }
 
+    /* Show the model checker's search of a change, and then its verdict. */
     async choose(change) {
-      const place = this.changes.indexOf(change);
       this.chosen = change;
       this.message = !change.level && text("checking");
       this.draw();
-      this.focus(`[data-do="change ${place}"]`);
+      this.focus(`[data-do="change ${this.changes.indexOf(change)}"]`);
       const isLoaded = await this.load(change);
       if (this.chosen !== change) return;
-      if (isLoaded) await this.judge(change);
-      else this.message = text("cannotLoad");
+      if (isLoaded) {
+        await drawSearch(this.benchPart, change.loaded.search, { isLively: !change.level });
+        change.isFirstChoice ??= this.changes.every((other) => !other.level);
+        this.judge(change);
+      } else this.message = text("cannotLoad");
       if (this.chosen !== change) return;
       this.draw();
       this.bringIntoView();
-      this.focus(".db-note .db-primary");
+      this.focus(".db-note .db-primary, [data-do=begin]");
       if (change.level?.rematch && this.words === PATCHING) dsBoard.confetti(this.benchPart.firstChild);
     }
 
-    /* Show the model checker's search, after which the player knows whether the change holds. */
-    async judge(change) {
-      await drawSearch(this.benchPart, change.loaded.search, { isLively: !change.level });
-      change.isFirstChoice ??= this.changes.every((other) => other.isHotfix || !(other.level || other.isPlayed));
-      change.level = change.loaded;
-      change.isPlayed ||= Boolean(change.level.rematch);
-      if (change.level.rematch && this.hotfix && change.isFirstChoice) this.award(change);
+    /* Record that the player has broken a change, which earns a star if it `isSolved` without the gold ring. */
+    credit(change, { isSolved }) {
+      change.isPlayed = change.isBroken = true;
+      change.hasStar ||= isSolved && this.stars !== undefined;
+      const detail = this.changes.flatMap(({ hasStar }, place) => (hasStar ? [place] : []));
+      this.host.dispatchEvent(new CustomEvent("boardstarred", { bubbles: true, detail }));
     }
 
-    /* Return the button that leads on from the chosen change's own board. */
-    afterwards(isOwnRound) {
-      const { chosen, words } = this;
-      const left = this.open.filter((other) => other !== chosen);
+    /* Return the button that leads on from a change's own board. */
+    afterwards(change) {
+      if (this.hotfixes.includes(change)) return this.entrance(change);
+      const { words } = this;
+      const left = this.open.filter((other) => other !== change);
       const go = () => this.show();
-      if (isOwnRound) return { label: text(words.title, this), go };
-      if (!left.length) return { label: text("finishRound", this), go };
-      if (chosen.level.rematch) return { label: text(words.others), go };
-      const isFound = this.changes.some(({ level }) => level?.rematch);
-      if (left.length > 1 || isFound) return { label: text(words.another), go };
-      return { label: text(words.last), go: () => this.showJudged(left[0]) };
+      if (!left.length) return { label: text(words === HOTFIXING ? "finishPuzzle" : "finishRound", this), go };
+      if (change.level.rematch) return { label: text(words.others), go };
+      if (left.length > 1 || this.changes.some(({ level }) => level?.rematch)) return { label: text(words.another), go };
+      return { label: text(words.last), go: () => this.showAndChoose(left[0]) };
     }
 
-    showJudged(change) {
-      this.show();
-      return this.choose(change);
-    }
-
-    /* Open the chosen change on a board of its own, and return that game. If it `isShown`, the model checker plays
-     * instead of the player. A hotfix `isOwnRound` the first time. */
-    begin({ isShown = false, isOwnRound = false } = {}) {
-      const { chosen, words } = this;
+    /* Open a change on a board of its own, and return that game. If it `isShown`, the model checker plays instead. */
+    begin(change, { isShown = false } = {}) {
+      const { words } = this;
       const place = el("");
       place.addEventListener("boardwon", (event) => {
         event.stopPropagation(); // it would count as a win of the first round
-        chosen.isPlayed = chosen.isBroken = true;
-        if (event.detail.isSolved) this.award(chosen);
+        this.credit(change, event.detail);
       });
-      this.host.replaceChildren(place);
-      const back = { label: text(isOwnRound ? "skipRound" : words.back), go: () => this.show(), isSkip: isOwnRound };
-      const level = chosen.isHotfix ? { ...chosen.level, title: text("hotfix", chosen) } : chosen.level;
-      chosen.isPlayed ||= isShown;
-      const again = this.afterwards(isOwnRound);
+      this.mount(place);
+      change.isPlayed ||= isShown;
+      const isHotfix = this.hotfixes.includes(change);
+      const level = isHotfix ? { ...change.level, title: text(this.wordsOf(change).title, change) } : change.level;
+      const again = this.afterwards(change);
+      const back = isHotfix ? { label: text("skipRound"), go: again.go, isSkip: true } : { label: text(words.back), go: () => this.show() };
       const { sequel } = this.game.options;
       const exits = sequel && this.open.length ? { onward: sequel, aside: again } : { onward: again, aside: this.onward };
       const game = level.rematch
@@ -239,11 +240,22 @@
       return game;
     }
 
+    // Drawing ---------------------------------------------------------------------------------------------------------
+
+    /* Until the model checker is called on, show the engineer in its place. */
+    drawInterval() {
+      const { words, stars, open } = this;
+      const hasStarted = open.length < this.changes.length;
+      const [mood, key] = !open.length ? ["sheepish", words.after] : hasStarted ? ["suspicious", words.during] : ["smug", words.before];
+      const engineer = el(".opponent", {}, dsBoard.drawEngineer({ mood, words: text(key) }));
+      const verdict = !open.length && [el(".verdict.held", {}, text(words.complete, this)), stars !== undefined && dsBoard.drawStars(stars)];
+      this.benchPart.replaceChildren(el(".interval", {}, dsBoard.scenery(this.game.level.scenery), verdict, engineer));
+      if (verdict) dsBoard.confetti(this.benchPart.firstChild);
+    }
+
     card(change, place) {
       const { title, text: rule, symbol, level, isBroken, hasStar } = change;
-      const tone = !level ? "wait" : level.rematch ? "good" : "bad";
-      const verdict = level && (level.rematch ? "holds" : isBroken ? "youBrokeIt" : "breakable");
-      const result = (verdict || hasStar) && text(verdict || "starred"); // a star from an earlier visit has no verdict yet
+      const result = isBroken ? text("youBrokeIt") : level && text(level.rematch ? "holds" : "breakable");
       const attributes = { type: "button", "data-do": `change ${place}`, "data-hue": place, "aria-pressed": change === this.chosen };
       return el(
         "button.change",
@@ -251,7 +263,7 @@
         el("span.badge", {}, icon(symbol)),
         el("b.name", {}, title),
         el("span.new-rule", {}, rule),
-        result && el("span.pill", { "data-tone": tone }, hasStar && icon("star"), result),
+        result && el("span.pill", { "data-tone": level?.rematch ? "good" : "bad" }, hasStar && icon("star"), result),
       );
     }
 
@@ -260,34 +272,34 @@
       if (!chosen) return this.open.length > 0 && el(".said", {}, say("checkerWaits"));
       if (!chosen.level) return el(".said", {}, this.message);
       const { search, rematch, why, goal } = chosen.level;
-      const praise = rematch && words === PATCHING && chosen.isFirstChoice && [el("b", {}, text("firstTry")), " "];
-      const reward = rematch && chosen.hasStar && el(".headline", {}, text("firstTry"), dsBoard.drawStars(this.stars));
-      const verdict = rematch ? say(words.holds, { count: statesIn(search).toLocaleString("en") }) : say(words.breaks, { count: search.distance });
-      // A player who has found the patch that works is sent on to a real challenge, rather than to the rematch.
-      const next = rematch && this.nextChallenge;
-      const challenge = next && button("challenge", next.go, { look: "primary" }, next.label);
-      const label = rematch ? words.rematch : this.offersStar(chosen) ? "breakForStar" : "breakItYourself";
-      const begin = button("begin", () => this.begin(), { look: !next && "primary", symbol: "next" }, text(label));
-      const spoiler = !rematch && button("show", () => this.begin({ isShown: true }), {}, text("showAttack"));
-      const detail = rematch ? why : goal !== this.game.level.goal && say("newGoal", { goal });
-      return [reward, el(".said", {}, !reward && praise, verdict, detail && [" ", detail]), el(".actions", {}, challenge, begin, spoiler)];
+      const begin = (look, word) => button("begin", () => this.begin(chosen), { look, symbol: "next" }, text(word));
+      if (!rematch) {
+        const spoiler = button("show", () => this.begin(chosen, { isShown: true }), {}, text("showAttack"));
+        const newGoal = goal !== this.game.level.goal && [" ", say("newGoal", { goal })];
+        return [el(".said", {}, say(words.breaks, { count: search.distance }), newGoal), el(".actions", {}, begin("primary", "breakItYourself"), spoiler)];
+      }
+      const praise = words === PATCHING && chosen.isFirstChoice && [el("b", {}, text("firstTry")), " "];
+      const { sequel } = this.game.options;
+      const next = sequel && button("sequel", sequel.go, { look: "primary" }, sequel.label);
+      const verdict = say(words.holds, { count: statesIn(search).toLocaleString("en") });
+      return [el(".said", {}, praise, verdict, " ", why), el(".actions", {}, next, begin(!next && this.open.length > 0 && "primary", words.rematch))];
     }
 
     draw() {
-      const { words, changes, game } = this;
-      const { onward } = this;
-      const { aside } = game.options;
-      const goal = el(".goal", {}, el("b", {}, text(words.role)), " ", text(this.hotfix?.level || this.hotfix?.isPlayed ? "pickBetterPatch" : words.goal));
-      const story = !game.options.round && dsBoard.storyOf(game.level);
+      const { words, changes, chosen, game, onward } = this;
+      const { aside, round, sequel } = game.options;
+      const goal = el(".goal", {}, el("b", {}, text(words.role)), " ", text(words.goal));
+      const story = !round && dsBoard.storyOf(game.level);
       if (story) story.prepend(text("originalRule"), " ");
       fill(this.briefPart, el(".title", {}, text(words.title, this)), goal, story);
       fill(this.changesPart, changes.map((change, place) => this.card(change, place)));
       fill(this.notePart, this.note());
+      const isInNote = sequel && chosen?.level?.rematch;
       fill(
         this.toolsPart,
-        button("back", () => this.leave(), { symbol: "previous" }, text("round", { number: this.firstRound })),
+        button("back", () => this.leave(), { symbol: "previous" }, text("round", { number: this.number - 1 })),
         aside && button("aside", aside.go, {}, aside.label),
-        onward && !(this.chosen?.level?.rematch && onward === game.options.sequel) && button("onward", onward.go, { look: !this.open.length && "primary", symbol: "next" }, onward.label),
+        onward && !isInNote && button("onward", onward.go, { look: !this.open.length && "primary", symbol: "next" }, onward.label),
       );
     }
   };
