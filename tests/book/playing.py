@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import pytest
-from playwright.sync_api import Locator
+from playwright.sync_api import Locator, expect
 
 MOST_PRESSES = 150  # A step takes several presses if it has a to-do list or a choice of outcomes.
 MOVES_BEFORE_VERDICT = 4
+SHORTEST = "No attack reaches the flaw any sooner."
 
 
 def press(board: Locator, *actions: str) -> None:
@@ -15,12 +16,29 @@ def press(board: Locator, *actions: str) -> None:
         board.locator(f"[aria-busy=false] [data-do^='{action}']").click()
 
 
-def win_by_keyboard(board: Locator) -> str:
-    """Turn on the hints, press Enter on whatever they focus until the game is won, and return the verdict."""
+def turn_on_the_hints(board: Locator) -> None:
+    """Make the gold ring appear, by keyboard."""
     board.locator("[data-do=hint]").press("Enter")
     board.locator(".db-pointed, .db-said:has-text('again'), .db-said:has-text('For more help')").first.wait_for()
     if not board.locator(".db-pointed").count():  # the first hint was a nudge
         board.page.keyboard.press("Enter")
+
+
+def win_by_keyboard(board: Locator) -> str:
+    """Turn on the hints, press Enter on whatever they focus until the game is won, and return the verdict."""
+    turn_on_the_hints(board)
+    return follow_the_hints(board)
+
+
+def win_in(board: Locator, steps: float) -> None:
+    """Win a puzzle by keyboard, and check that its hints know a win of this length and lead to it."""
+    turn_on_the_hints(board)
+    expect(board.locator(".db-remark")).to_contain_text(f"You can win in {steps:g} moves")
+    assert follow_the_hints(board) == SHORTEST
+
+
+def follow_the_hints(board: Locator) -> str:
+    """Press Enter on whatever the hints focus until the game is won, and return the verdict."""
     ready = board.locator(".db-pointed:focus, .db-headline")
     for _ in range(MOST_PRESSES):
         if not ready.evaluate("next => next.matches('button')"):

@@ -13,7 +13,7 @@ from distlib.browser._board.cell_to_board import PUZZLE
 from distlib.browser._board.displays.puzzles import DISPLAYS
 from distlib.puzzles import puzzle
 from tests.book.firefox import PATIENCE_SECONDS
-from tests.book.playing import copied_link, make_an_attempt, press, replay_to_the_end, win_by_keyboard
+from tests.book.playing import SHORTEST, copied_link, make_an_attempt, press, replay_to_the_end, win_by_keyboard, win_in
 from tests.repository import ROOT
 
 pytestmark = pytest.mark.browser
@@ -77,8 +77,7 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
         board.scroll_into_view_if_needed()
         found = explore(**puzzle(name), stop_at_violation=True)
         if traces := [*found.violations.values(), *found.stuck.values()]:
-            steps = traces[0][-1].time_seconds - len(DISPLAYS[name].prelude)
-            assert f"Flaw exposed at step {steps:g}." in win_by_keyboard(board), name
+            win_in(board, traces[0][-1].time_seconds - len(DISPLAYS[name].prelude))
         else:
             make_an_attempt(board)
             board.get_by_role("button", name="Nobody can break it").press("Enter")
@@ -171,7 +170,7 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # the flaw did no harm, so the game isn't won
     expect(board.locator(".db-verdict")).to_have_count(0)
     press(board, "undo", "undo", "undo", "deliver coordinator>p2 Decision", "deliver coordinator>p1")
-    expect(board.locator(".db-facts")).to_have_text("Flaw exposed at step 3. No attack is quicker!")
+    expect(board.locator(".db-facts")).to_have_text(SHORTEST)
     expect(board.locator(".db-verdict")).to_have_text("$40 vanished")
 
 
@@ -193,15 +192,14 @@ def test_a_message_that_can_be_overtaken_says_that_it_was_sent_first(page):
     expect(board.locator(".db-envelope", has_text="Sent first").locator("b")).to_have_text(["Pizza", "Pizza"])
 
 
-def test_the_step_count_stops_at_the_flaw_and_the_diagram_marks_it(page):
+def test_the_board_announces_the_flaw_and_the_diagram_marks_it(page):
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=one-yes]")
     board.scroll_into_view_if_needed()
     press(board, "deliver customer", "deliver coordinator>p1", "deliver p1")
-    expect(board.locator(".db-step")).to_have_text("Flaw exposed at step 3")
+    expect(board.locator(".db-remark")).to_contain_text("You’ve found a crack")
     expect(board.locator("[data-do=declare]")).to_have_attribute("aria-disabled", "true")
     press(board, "deliver coordinator>p2 Decision")
-    expect(board.locator(".db-step")).to_have_count(0)
     press(board, "deliver coordinator>p1")
     expect(board.locator(".db-bubble")).to_be_visible()
     press(board, "replay")
@@ -218,8 +216,8 @@ def test_a_win_that_is_longer_than_the_shortest_earns_its_star_and_leaves_the_se
     board.scroll_into_view_if_needed()
     press(board, "deliver coordinator>p1", "deliver p1", "deliver p2")
     press(board, "deliver coordinator>p1", "timer p2")  # the model checker times out first, and so is a step sooner
-    expect(board.locator(".db-facts")).to_have_text("Flaw exposed at step 5. The quickest attack takes 4.")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
+    expect(board.locator(".db-note")).not_to_contain_text(SHORTEST)
     press(board, "reset")
     expect(board.get_by_role("button", name="Round 2")).to_be_visible()
 
@@ -389,7 +387,7 @@ def test_a_hint_is_visible_to_a_mouse_user_and_forfeits_the_star(page: Page) -> 
         expect(ready).to_have_css("outline-width", "4px")
         ready.click()
     expect(ready).to_have_accessible_name("Stars: 0 of 3")
-    expect(board.locator(".db-facts")).to_contain_text("No attack is quicker!")
+    expect(board.locator(".db-facts")).to_contain_text(SHORTEST)
 
 
 def test_markup_in_a_scene_is_shown_as_text(page: Page) -> None:
@@ -419,14 +417,12 @@ def test_surviving_mutants_are_reported_after_the_verdict(page: Page) -> None:
     assert "The claims also hold if any one of these is removed" in str(answers.nth(1).text_content())
 
 
-def test_only_a_move_that_counts_as_a_step_is_numbered_but_every_vote_is_in_the_diagram(page):
+def test_every_vote_is_in_the_diagram_even_if_sending_it_was_not_a_step(page):
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-majority-with-a-liar]")
     board.scroll_into_view_if_needed()
     press(board, "send liar>a Vote(value x", "deliver liar>a")
-    expect(board.locator(".db-step")).to_have_text("Step 1")
     press(board, "send liar>a Vote(value y")
-    expect(board.locator(".db-step")).to_have_count(0)
     press(board, "deliver liar>b Vote(value y", "replay")
     board.get_by_role("slider").press("End")
     expect(board.get_by_role("button", name="Back to the result")).to_be_visible()

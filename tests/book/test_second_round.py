@@ -1,4 +1,4 @@
-"""After a puzzle's first round, a reader can break its hotfix, and patch or sabotage its protocol and play the result."""
+"""After a puzzle's first round, a reader can break its hotfixes, or patch or sabotage it and play the result."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from distlib import explore
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.puzzles import PUZZLES
-from tests.book.playing import make_an_attempt, press, win_by_keyboard
+from tests.book.playing import make_an_attempt, press, win_by_keyboard, win_in
 from tests.book.reader import barriers
 
 pytestmark = pytest.mark.browser
@@ -43,8 +43,8 @@ def play_by_keyboard(board, name, change):
     """Play the board of a change to its end. Apart from turning on the hints, this only ever presses Enter."""
     keyboard = board.page.keyboard
     if steps := shortest_attack(name, change):
-        expect(board.locator(".db-race")).to_contain_text(f"Target: {steps:g} steps")
-        assert f"Flaw exposed at step {steps:g}." in win_by_keyboard(board), change.title
+        expect(board.locator(".db-story")).to_have_text(change.rule)
+        win_in(board, steps)
     else:
         ready = board.locator("[aria-busy=false] :is(.db-pointed:focus, .db-held)")
         while ready.evaluate("at => at.matches('button')"):
@@ -56,23 +56,32 @@ def play_by_keyboard(board, name, change):
 
 
 def play_every_change_by_keyboard(board, name):
-    """Break the hotfix if there is one, and then choose each of the other changes and play it."""
-    hotfixes = [change for change in CHANGES[name] if change.is_hotfix]
-    for change in hotfixes:
-        play_by_keyboard(board, name, change)
-    for place, change in enumerate(CHANGES[name]):
-        if not change.is_hotfix:
+    """Play a game's later rounds to their end."""
+    changes = CHANGES[name]
+    if not any(change.is_hotfix for change in changes):
+        for place, change in enumerate(changes):
             board.locator(f"[data-do='change {place}']").press("Enter")
             steps = shortest_attack(name, change)
             expect(board.locator(".db-said")).to_contain_text(f"in {steps:g} steps" if steps else "holds in all")
             board.locator("[data-do=begin]").press("Enter")
             play_by_keyboard(board, name, change)
-    expect(board.locator(".db-verdict")).to_have_text(f"Round {2 + len(hotfixes)} complete")
+        expect(board.locator(".db-verdict")).to_have_text("Round 2 complete")
+        return
+    *hotfixes, fix = sorted(changes, key=lambda change: (not change.is_hotfix, not shortest_attack(name, change)))
+    for hotfix in hotfixes:
+        play_by_keyboard(board, name, hotfix)
+    expect(board.locator(".db-said")).to_contain_text(fix.why)
+    board.locator("[data-do=begin]").press("Enter")
+    play_by_keyboard(board, name, fix)
+    expect(board.locator(".db-verdict")).to_have_text("Puzzle complete")
 
 
-def skip_to_the_patches(board):
+def skip_the_hotfixes(board):
     press(board, "round 2")
-    board.get_by_role("button", name="Skip round").click()
+    for title in ("Hotfix", "Second try"):
+        expect(board.locator(".db-title:visible")).to_contain_text(title)
+        board.get_by_role("button", name="Skip round").click()
+    board.locator(".db-workshop").wait_for()
 
 
 def test_every_change_can_be_played_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page):
@@ -111,33 +120,32 @@ def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
     page.goto("/book/puzzles.html")
     board = board_of(page, LIAR)
     verdict = win_by_keyboard(board)  # with hints, which doesn't count as solving it
-    skip_to_the_patches(board)
+    skip_the_hotfixes(board)
     board.get_by_role("button", name="Grow to five voters").click()
-    board.get_by_role("button", name="Break it for a star").click()
+    board.get_by_role("button", name="Break it yourself").click()
     break_the_five_voters(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
     assert not page.locator(".solved").count()
-    press(board, "back")
+    press(board, "onward")
     board.get_by_role("button", name="Round 1").click()
     expect(board.locator(".db-facts")).to_contain_text(verdict)
 
 
-def test_the_right_patch_earns_a_star_that_survives_a_reload_and_leads_to_a_bonus_challenge(page):
+def test_a_hotfix_earns_a_star_only_if_it_is_broken_unaided_and_that_star_survives_a_reload(page):
     open_solved_puzzles(page)
     board = board_of(page, LIAR)
     press(board, "round 2")
-    win_by_keyboard(board)  # the hotfix, which earns no star because of the hints
+    board.locator(".db-later").wait_for()
+    win_by_keyboard(board)
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
     press(board, "onward")
-    board.get_by_role("button", name="Grow to four voters").click()
-    expect(board.locator(":focus")).to_have_text("Bonus: break “Grow to five voters”")
-    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")
-    page.keyboard.press("Enter")
     break_the_five_voters(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")
     page.reload()
     expect(page.locator("#a-majority-with-a-liar > h2")).to_have_attribute("data-stars", "★★☆")
-    skip_to_the_patches(board_of(page, LIAR))
-    expect(board.locator(".db-change:has(.db-pill) .db-name")).to_have_text("Grow to four voters")
+    press(board_of(page, LIAR), "round 2")
+    board.get_by_role("button", name="Skip round").click()  # the next round is left out too, as it has its star
+    expect(board.locator(".db-change:has-text('You broke it') .db-name")).to_have_text("Grow to five voters")
 
 
 @pytest.mark.parametrize("name", ["a deaf bank", "a bank times out"])  # only the second can be broken
@@ -156,14 +164,15 @@ def test_the_engineer_boasts_and_complains_whether_or_not_the_protocol_can_be_br
 def test_the_attack_on_a_change_is_shown_and_explained_on_request_but_not_credited_to_the_player(page):
     open_solved_puzzles(page)
     board = board_of(page, LIAR)
-    skip_to_the_patches(board)
+    skip_the_hotfixes(board)
     board.locator("[data-do='change 0']").click()
     board.get_by_role("button", name="Show me the attack").click()
     board.get_by_role("slider").press("End")
     board.get_by_role("button", name="What went wrong?").click()
     expect(board.locator(".db-said")).to_have_text(CHANGES[LIAR][0].why)
     expect(board.locator(".db-headline")).to_contain_text("That’s how it breaks.")
-    press(board, "back")
+    press(board, "onward")
+    board.get_by_role("button", name="Skip round").click()
     expect(board.locator("[data-do='change 0'] .db-pill")).to_have_text("Can be broken")
 
 
@@ -185,7 +194,7 @@ def test_the_choice_of_a_change_fits_on_a_phone_and_is_accessible(page, theme):
     open_solved_puzzles(page)
     board = board_of(page, "a promise in memory")  # which has the longest rules
     board.get_by_role("button", name="Play").click()
-    skip_to_the_patches(board)
+    skip_the_hotfixes(board)
     for place in (0, 1):
         board.locator(f"[data-do='change {place}']").click()
         board.locator("[data-do=begin]").wait_for()

@@ -47,7 +47,7 @@ def test_a_character_reacts_to_every_ending_of_a_second_round(name):
 
 
 @pytest.mark.parametrize("name", [*PUZZLES][1:])
-def test_a_puzzle_that_can_be_broken_has_one_hotfix_which_can_be_broken_too(name):
+def test_a_puzzle_that_can_be_broken_has_one_first_hotfix_which_can_be_broken_too(name):
     hotfixes = [level for change, level in zip(CHANGES[name], levels(name), strict=True) if change.is_hotfix]
     is_breakable = search(games.board(name))["distance"] is not None
     assert [holds(level) for level in hotfixes] == ([False] if is_breakable else [])

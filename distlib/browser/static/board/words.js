@@ -150,7 +150,7 @@ dsBoard.WORDS = {
   shown: "That’s how it breaks.",
   wonInOne: "Broken in 1 step.",
   wonIn: "Broken in {count} steps.",
-  shortest: "The model checker couldn’t have done it in fewer moves.",
+  shortest: "No attack reaches the flaw any sooner.",
   stars: "Stars: {count} of 3",
   twoStarsLeft: "That’s your first star. There are two more to win.",
   oneStarLeft: "Two stars! There’s one more to win.",
@@ -171,7 +171,7 @@ dsBoard.WORDS = {
   // The model checker's search
   checker: "Model checker",
   statesChecked: "States checked: {count}",
-  searchLegend: "Each dot stands for states that an attacker can reach.",
+  searchLegend: "Dots stand for reachable states.",
   searchStart: "Start",
   searchEnd: "{count} moves later",
   noAttack: "No attack exists",

@@ -292,7 +292,8 @@
       const story = !round && dsBoard.storyOf(game.level);
       if (story) story.prepend(text("originalRule"), " ");
       fill(this.briefPart, el(".title", {}, text(words.title, this)), goal, story);
-      fill(this.changesPart, changes.map((change, place) => this.card(change, place)));
+      const inOrder = [...new Set([...this.hotfixes, ...changes])];
+      fill(this.changesPart, inOrder.map((change) => this.card(change, changes.indexOf(change))));
       fill(this.notePart, this.note());
       const isInNote = sequel && chosen?.level?.rematch;
       fill(
