@@ -7,7 +7,7 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.display import Happening, Label
+from distlib.browser._board.display import Happening
 from distlib.browser._board.displays.branches import (
     OPENING,
     TOTAL,
@@ -29,28 +29,39 @@ def _is_within_total(world: World) -> bool:
     return bool(snapshot.adds_up(world) <= TOTAL)
 
 
+def _excess(world: World) -> int:
+    """Return how far Leeds and York are above their true total, using the till of a branch that hasn't counted."""
+    leeds, york, _ = world.of(snapshot.Branch)
+    shares = (each.balance if each.recorded is None else each.recorded + each.in_flight for each in (leeds, york))
+    return int(sum(shares) - 2 * OPENING)
+
+
 class _Reordered(Branches):
     """Shows branches whose links may reorder messages. Only Leeds makes a payment."""
 
     def figures(self, world: World) -> list[tuple[str, str]]:
-        count, loot = super().figures(world)
-        return [count, ("Your loot", "$10") if self.mistake(world) else loot]
+        count, missed = super().figures(world)
+        if not self.mistake(world) or "b" in uncounted(world):
+            return [count, missed]
+        return [count, ("Counted twice" if _excess(world) > 0 else "Missed", "$10")]
 
     def tempting_double(self, world: World) -> str:
         """Describe a counted payment. Don't suggest counting it twice, because a shorter attack exists."""
         return "The $10 is in the mail, but Leeds has already counted it." if super().tempting_double(world) else ""
 
     def mistake(self, world: World) -> str:
-        leeds, york, _ = world.of(snapshot.Branch)
-        if leeds.recorded is None:
+        waiting, excess = uncounted(world), _excess(world)
+        if "a" in waiting:
             return ""
-        share = york.balance if york.recorded is None else york.recorded + york.in_flight
-        excess = leeds.recorded + share - 2 * OPENING
         if excess > 0:
             if self.is_fooled(world):
                 return "Leeds and York both counted the same $10."
-            return "The $10 will be counted twice! Now finish the audit."
-        if excess == 0 or york.recorded is None or self.is_open("b", world):
+            if "b" in waiting:
+                return "York has the $10 now. What if York counts its till?"
+            if self.is_open("b", world):
+                return "York’s count is still open. Can you make it final?"
+            return "The audit isn’t over until Hull has counted."
+        if excess == 0 or "b" in waiting or self.is_open("b", world):
             return ""
         if self.is_fooled(world):
             return "Neither Leeds nor York counted the $10."
@@ -62,7 +73,7 @@ class _Reordered(Branches):
             case snapshot.Money() if is_mistaken and self.mistake(step.before):
                 return "Too late! York’s count is final, so the $10 is in nobody’s count."
             case snapshot.Money() if is_mistaken:
-                return "The $10 overtook “I’ve counted”! Leeds has counted it, and it ends up in York’s count too."
+                return "The $10 overtook “I’ve counted”! York has no idea that Leeds has already counted it."
             case snapshot.Marker() if is_mistaken and not self.mistake(step.before):
                 return "“I’ve counted” overtook the $10! York’s count is final, and the money isn’t in it."
         return super().explain(step)
@@ -75,9 +86,6 @@ class _Greedy(Branches):
 
     def is_open(self, name: str, world: World) -> bool:
         return name != "a" and name not in uncounted(world)  # no branch pays Leeds
-
-    def status(self, name: str, world: World) -> Label:
-        return Label("keeps adding", "wait") if self.is_open(name, world) else super().status(name, world)
 
     def figures(self, world: World) -> list[tuple[str, str]]:
         return [("Real total", f"${TOTAL}"), ("Counted", f"${snapshot.adds_up(world)}")]
@@ -93,7 +101,7 @@ class _Greedy(Branches):
         if has_doubled_ten and self.is_fooled(world):
             return "Leeds and York both counted the same $10."
         if has_doubled_ten and hull.recorded is None:
-            return "The $10 was counted twice! Now get Hull to count."
+            return "The total can’t pass $300 until Hull has counted."
         return ""
 
     def tempting_theft(self, world: World) -> str:

@@ -98,6 +98,8 @@ class _VotingMember(LamportMember):
 class _Receipts(Chat):
     """Shows which idea each acknowledgement answers, and when a phone holds one back."""
 
+    lonely_dish = "Sushi"
+
     def message(self, message: Any) -> Label:
         if isinstance(message, _Receipt):
             return Label(f"Got it: {DISHES[message.author]}")
@@ -156,6 +158,8 @@ class _Numbers(Chat):
 class _Votes(Chat):
     """Shows votes in place of acknowledgements."""
 
+    lonely_dish = "Pizza"
+
     def status(self, name: str, world: World) -> Label:
         return super().status(name, world) if dinner_of(world.nodes[name]) else Label("needs an “I’m in”")
 
@@ -206,13 +210,16 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Wait for a receipt",
             symbol="ticket",
-            rule="Bob holds back his “Got it” until a friend has acknowledged “Pizza”. Cat does the same for “Sushi”.",
+            rule=(
+                "Friends again leave after one text from each of the others. But Bob can’t send “Got it” until a "
+                "friend has acknowledged “Pizza”, nor Cat until one has acknowledged “Sushi”."
+            ),
             hint="One friend has acknowledged “Pizza”. What does that tell Bob about the other friend?",
             why=(
                 "“Pizza” had reached one friend, but Bob’s “Got it” overtook it on the way to the other. An "
                 "acknowledgement from one friend says nothing about what the other has received."
             ),
-            boast="Bob won’t say another word until “Pizza” has been signed for. Airtight.",
+            boast="Forget democracy. Bob won’t say another word until “Pizza” is signed for.",
             last_word="So “delivered” meant “left with a neighbour”. How like a courier.",
             display=_Receipts(),
             arguments={"nodes": group(_ReceiptMember, RACE)},
@@ -226,7 +233,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "can’t count before his “Pizza”. A lost text keeps a friend waiting, but never misleads anyone."
             ),
             boast="Every text gets a number. These people can count, at least as far as two.",
-            last_word="Counting to two. All right, I wish I’d thought of that.",
+            last_word="Counting to two. And it took me only four designs.",
             display=_Numbers(),
             arguments={"nodes": group(_NumberingMember, RACE)},
             so_far="Ann has “Sushi”, so she only needs to hear from Bob.",
@@ -250,8 +257,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Let the majority decide",
             symbol="person",
             rule=(
-                "Friends now text “I’m in” for any idea that’s the best so far (pizza beats sushi). Whoever suggested "
-                "it counts too, so one “I’m in” makes a majority, and anyone who gets one leaves for dinner."
+                "Friends now answer the best idea so far with “I’m in” (pizza beats sushi). An idea plus an “I’m in” "
+                "is two friends out of three, so anyone who gets an “I’m in” leaves for that restaurant."
             ),
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(

@@ -8,7 +8,7 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.liar import OWNERS, VOTERS, Liar, RememberingVoter
+from distlib.browser._board.displays.liar import OWNERS, TONES, VOTERS, Liar, RememberingVoter
 from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, count
 from distlib.node import Message, Node, Send, Step, World
 from distlib.puzzles import puzzle
@@ -136,7 +136,7 @@ class _Comparing(Liar):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Report):
-            return Label(f"Report: {OWNERS[message.value]}")
+            return Label(f"Mal said {OWNERS[message.value]}", TONES[message.value])
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -187,8 +187,14 @@ class _Crowd(Liar):
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
         if isinstance(node, _Newcomer):
-            return Label(f"for {OWNERS[node.value]}") if node.value else Label("undecided")
+            return Label("has voted", "good") if node.value else Label("undecided")
         return Label("shameless") if name == "liar" else super().status(name, world)
+
+    def figure(self, name: str, world: World) -> str:
+        node = world.nodes[name]
+        if isinstance(node, _Newcomer):
+            return f"{OWNERS[node.value]}!" if node.value else "Hmm…"
+        return super().figure(name, world)
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Plea):
@@ -254,7 +260,8 @@ class _FiveVoters(_Crowd):
         return f"Tell {VOTERS[target]} “{OWNERS[message.value]}”" if source == "liar" else ""
 
     def figure(self, name: str, world: World) -> str:
-        return ""  # five cards leave room for only one row, so the status names the payee
+        """Omit a server's figure, for which five cards leave no room. Its status names the payee."""
+        return "" if isinstance(world.nodes[name], Voter) else super().figure(name, world)
 
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
@@ -300,16 +307,16 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Grow to four voters",
             symbol="person",
             rule=(
-                "Cat, who is honest, backs whoever asks first. Winning takes three votes out of four, and Mal is "
-                "outnumbered three to one."
+                "Dan leaves, but winning still takes three votes, now out of four. Cat, who is honest, backs whoever "
+                "asks first."
             ),
             why=(
                 "Any two groups of three now share at least two voters, so they share an honest one, who votes only "
                 "once. Mal can still force a tie, which pays nobody, so real protocols then hold another round."
             ),
             so_far="Ann and Bob have voted for themselves, and each is asking Cat for a vote.",
-            boast="One more honest voter, and a higher bar. Mal will hate Cat.",
-            last_word="He can stall it, but he can’t rob it. I’ll say that it was my idea.",
+            boast="One voter fewer, and the bar stays at three. Mal will hate this.",
+            last_word="He can stall it, but he can’t rob it. And I’ve saved Dan’s salary.",
             display=_FourVoters(),
             arguments={"nodes": {**_with_servers(_Candidate, quorum=3, newcomers=("c",)), "c": _Newcomer()}},
             rematch=(
@@ -336,7 +343,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "enough to decide (quorums) must share an honest voter, so with five voters a winner needs four votes."
             ),
             so_far="Ann and Bob have voted for themselves, and each is asking Cat and Dan for a vote.",
-            boast="Four honest voters against one liar. I almost feel sorry for him.",
+            boast="Forget the gossip. It’s now four honest voters to one liar. I almost pity him.",
             last_word="I hired two more honest people, and Mal still had the casting vote. Twice.",
             display=_FiveVoters(),
             arguments={"nodes": _five_voters()},

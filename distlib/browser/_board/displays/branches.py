@@ -139,11 +139,11 @@ class Branches(Story):
         return not adds_up(world)
 
     def status(self, name: str, world: World) -> Label:
-        """Return whether a branch has counted, and whose payments it is still adding."""
+        """Return whether a branch has counted, and whether it would still add a late payment."""
         if name in uncounted(world):
             return Label("hasn’t counted")
         if self.is_open(name, world):
-            return Label(f"adds {self.name(_PAYERS[name])}’s mail", "wait")
+            return Label("count still open", "wait")
         return Label("count is final", "good")
 
     def figure(self, name: str, world: World) -> str:
@@ -151,7 +151,7 @@ class Branches(Story):
         node: Any = world.nodes[name]
         if node.recorded is None:
             return f"Till: ${node.balance}"
-        return f"Count: ${node.recorded + node.in_flight}"
+        return f"${node.recorded} + ${node.in_flight}" if node.in_flight else f"Count: ${node.recorded}"
 
     def message(self, message: Any) -> Label:
         """Return the label of a payment or a marker."""
@@ -206,15 +206,15 @@ class Branches(Story):
         branch, sender = self.name(step.name), self.name(str(step.source))
         if self.is_open(step.name, step.after):
             payer = self.name(_PAYERS[step.name])
-            return f"{branch} has already counted, and keeps adding {payer}’s mail until {payer}’s letter arrives."
+            return f"{branch} has already counted, but its count stays open until {payer}’s letter arrives."
         if not self.is_open(step.name, step.before):
             return f"{branch}’s count is already final, so this goes straight in the bin."
-        return f"{branch} stops adding {sender}’s mail, so its count is final."
+        return f"Only {sender} pays {branch}, so this letter makes {branch}’s count final."
 
     def figures(self, world: World) -> list[tuple[str, str]]:
         """Return the count so far, and the money that the player is keeping out of it."""
-        loot = sum(each.amount for each in _hidden(world))
-        return [("Counted", f"${snapshot.adds_up(world)} of ${TOTAL}"), ("Your loot", f"${loot}")]
+        missed = sum(each.amount for each in _hidden(world))
+        return [("Counted", f"${snapshot.adds_up(world)} of ${TOTAL}"), ("Missed", f"${missed}")]
 
     def stake(self, world: World) -> Stake:
         """Return how the heist is going."""
@@ -238,7 +238,7 @@ class Branches(Story):
         return Stake(self.last_wait(world), "wait", figures, coins)
 
     def tempting_double(self, world: World) -> str:
-        """Describe a counted payment whose payee's count isn't final yet, unless there is loot to talk about."""
+        """Describe a counted payment whose payee's count isn't final yet, unless another has been missed."""
         for payer, payee, amount in () if _hidden(world) else _payments(world):
             if has_counted_payment(world.nodes[payer]) and (payee in uncounted(world) or self.is_open(payee, world)):
                 return f"{self.name(payer)} has counted the ${amount}. Can {self.name(payee)} count it too?"

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.consistency.broadcast import ordering
 from distlib.consistency.broadcast.protocol import Post
@@ -15,6 +16,7 @@ DISHES = {"bob": "Pizza", "cat": "Sushi"}
 TONES = {"bob": "wait", "cat": "good"}
 """The colour of each friend's suggestion on an envelope."""
 _RESTAURANTS = {"bob": "Pizzeria", "cat": "Sushi bar"}
+_SHADES = {"bob": 1, "cat": 2}
 _PIZZA = "Post(sender bob, text X, vector {ann: 0, bob: 1, cat: 0}, past {}, time 1)"
 _SUSHI = "Post(sender cat, text Y, vector {ann: 0, bob: 0, cat: 1}, past {}, time 1)"
 
@@ -89,23 +91,28 @@ class Chat(Story):
     scenery = "restaurants"
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "cat": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "person")
+    lonely_dish = ""
+    """The dish whose diner the headline names if each restaurant has one friend. By default, it names neither."""
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if dinner := dinner_of(node):
-            return Label("off for pizza" if dinner == "Pizza" else "off for sushi", "good")
+            is_alone = self.harm(world) and len(diners(world, dinner)) == 1
+            return Label("table for one", "bad") if is_alone else Label("out to dinner", "good")
         missing = _awaited(node)
         if not missing:
             return Label("waiting for an idea", "wait")
         return Label(f"waiting for {missing[0]}", "wait") if len(missing) == 1 else Label("waiting for both")
 
-    def figure(self, name: str, world: World) -> str:
-        """Return a friend's favourite idea, which loses its question mark once the friend has left."""
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        """Return a faint picture of a friend's favourite idea, which becomes the restaurant once the friend leaves."""
         phone = world.nodes[name]
         author = _favourite(phone)
         if not author:
-            return "No ideas yet"
-        return f"{DISHES[author]}!" if dinner_of(phone) else f"{DISHES[author]}?"
+            return [Entry("No ideas yet", is_firm=False, symbol="phone")]
+        has_left = bool(dinner_of(phone))
+        text = _RESTAURANTS[author] if has_left else f"{DISHES[author]}?"
+        return [Entry(text, shade=_SHADES[author], is_firm=has_left, symbol=DISHES[author].lower())]
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -140,19 +147,16 @@ class Chat(Story):
         return f"Hardly poetry, but it counts as hearing from {sender}. {waiting}"
 
     def stake(self, world: World) -> Stake:
-        figures = [(_RESTAURANTS[author], str(len(diners(world, dish)))) for author, dish in DISHES.items()]
-        plates = [
-            Token(DISHES.get(_favourite(phone), "phone").lower(), is_missing=not dinner_of(phone))
-            for phone in world.nodes.values()
-        ]
-        return Stake(*_outlook(world), figures, plates)
+        tables = [(_RESTAURANTS[author], ", ".join(diners(world, dish)) or "empty") for author, dish in DISHES.items()]
+        return Stake(*_outlook(world), tables)
 
     def harm(self, world: World) -> str:
         pizza, sushi = diners(world, "Pizza"), diners(world, "Sushi")
         if not (pizza and sushi):
             return ""
-        have_all_left = len(pizza) + len(sushi) == len(world.nodes)
-        return f"{min(sushi, pizza, key=len)[0]} eats alone" if have_all_left else "The friends split up"
+        if len(pizza) != len(sushi):
+            return f"{min(sushi, pizza, key=len)[0]} eats alone"
+        return f"{diners(world, self.lonely_dish)[0]} eats alone" if self.lonely_dish else "The friends split up"
 
 
 def _outlook(world: World) -> tuple[str, str]:

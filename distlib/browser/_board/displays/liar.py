@@ -13,6 +13,8 @@ from distlib.node import Step, World
 
 OWNERS = {"x": "Ann", "y": "Bob"}
 """The payee for each vote value."""
+TONES = {"x": "calm", "y": "wait"}
+"""The colour of each vote on an envelope."""
 VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
 """Everyone who may vote. Cat and Dan join only in the second round."""
 _MOODS = (
@@ -140,7 +142,7 @@ class Liar(Story):
         return f"Announce “{OWNERS[message.value]}”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
-        return Label(f"Vote for {OWNERS[message.value]}")
+        return Label(f"{OWNERS[message.value]}!", TONES[message.value], "a vote")
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]
