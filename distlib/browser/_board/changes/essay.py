@@ -129,6 +129,7 @@ class _AcknowledgedMove(TrustedSave):
 
 class _ImpatientMove(_AcknowledgedMove):
     cause = "The receipt was for the blank file, but the old server wiped the essay."
+    can_ann_retry = False
     timers: ClassVar = {**Essay.timers, "unfreeze": "Stop waiting"}
 
     def explain(self, step: Happening) -> str:
@@ -157,6 +158,7 @@ class _ImpatientMove(_AcknowledgedMove):
 
 class _SavingTwice(TrustedSave):
     cause = "The blank file arrived after the essay, and took its place."
+    can_ann_retry = False
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -189,6 +191,7 @@ class _SavingTwice(TrustedSave):
 
 class _Unfrozen(Essay):
     cause = "The new server got the blank file, and the essay was wiped with the old copy."
+    can_ann_retry = False
 
     def outlook(self, world: World) -> tuple[str, str]:
         files = [message for *_, message in world.in_flight if isinstance(message, sharding.Take)]
@@ -278,10 +281,10 @@ _PATCHES = (
         is_hotfix=True,
         symbol="server",
         rule=(
-            "Ann saves to both servers and sees “Saved” once her essay is on the new one, "
-            "which still installs the file when it arrives."
+            "Ann saves to both servers, and sees “Saved” once the new one has her essay. "
+            "The old server’s file still replaces that copy, even if the file is blank."
         ),
-        so_far="Ann has sent her essay to both servers. Her blank file is still on the old server.",
+        so_far="Ann has sent her essay to both servers. Her file is on the old server, and is still blank.",
         why=(
             "The old server missed the save and sent a blank file, which the new server installed over the essay. "
             "Saving in two places is called a dual write, and nothing keeps its halves in step."
@@ -292,7 +295,7 @@ _PATCHES = (
     ),
     Change(
         title="Freeze, with a timeout",
-        boast="No receipt, no wipe, and Ann never waits long. Safe and polite.",
+        boast="Take two: no receipt, no wipe, and Ann never waits long. Safe and polite.",
         last_word="I did have a receipt. It just didn’t say what for.",
         symbol="timer",
         rule=(

@@ -231,7 +231,7 @@ _PATCHES = (
     ),
     Change(
         title="Check the postmark",
-        boast="Hoard all the old syncs you like. The phone reads the date on the envelope.",
+        boast="New plan. Hoard all the old syncs you like: the phone now reads the date.",
         last_word="An old photo in a new envelope? That’s laundering.",
         symbol="send",
         rule=(

@@ -91,6 +91,3 @@ class ChangedScores(Scores):
         is_waiting = "r2" in nodes["cache"].refused and nodes["r2"].state == "waiting"
         is_stuck = is_waiting and nodes["r1"].state == "gone" and self.is_blocking(nodes["cache"])
         return "Bob waits forever" if is_stuck and not self.has_hope(world) else ""
-
-    def brings_bad_news(self, target: str, message: Any) -> bool:
-        return target == "r2" and isinstance(message, site.Wait)

@@ -244,14 +244,8 @@ class _Banning(_Instant):
     def harm(self, world: World) -> str:
         nodes: Any = world.nodes
         is_sent = any(isinstance(message, site.Row | site.Fill) for *_, message in world.in_flight)
-        has_bob_tried = {("cache", "r2", site.Miss()), ("r2", "database", site.Fetch("page 1"))}.isdisjoint(
-            world.in_flight
-        )
         is_stuck = nodes["database"].banned == FANS.keys() and not is_sent and not nodes["cache"].pages
-        return "Everybody is banned" if is_stuck and has_bob_tried else ""
-
-    def brings_bad_news(self, target: str, message: Any) -> bool:
-        return target == "r2" and isinstance(message, _Refusal)
+        return "Everybody is banned" if is_stuck else ""
 
 
 _SABOTAGE = (

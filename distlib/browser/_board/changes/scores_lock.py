@@ -209,14 +209,11 @@ _PATCHES = (
     ),
     Change(
         title="Give Bob a wake-up call",
-        boast="No more asking and asking. Bob naps, and I wake him. It’s five-star service.",
+        boast="Take two. An early “Unlock” counts now, and Bob gets five-star service.",
         last_word="I did wake him. It’s hardly my fault that he wasn’t asleep yet.",
         symbol="timer",
-        rule=(
-            "The cache honours Ann’s “Unlock” even if it comes early, and sends Bob one wake-up call when it unlocks. "
-            "Bob naps whenever he hears “Wait”."
-        ),
-        so_far=BOTH_HAVE_ASKED,
+        rule="Bob naps when he hears “Wait”, and the cache sends him one wake-up call when it unlocks.",
+        so_far="Both fans have asked the empty cache for the score. Ann still sends “Unlock” if she gives up.",
         hint="Bob gets exactly one wake-up call. When would it be of no use to him?",
         why=(
             "“Wake up” overtook “Wait”, so Bob got his call first and fell asleep afterwards. This is called a lost "
@@ -228,7 +225,7 @@ _PATCHES = (
     Change(
         title="Let Bob jump the queue",
         boast="A lock is more of a suggestion. If Bob is in a hurry, he can walk round it.",
-        last_word="It works, it’s rude, and I wish I’d thought of it.",
+        last_word="It’s rude, but it works. Please don’t tell the database.",
         symbol="bolt",
         rule="If Bob has waited too long, he ignores the lock and asks the database himself.",
         so_far="The cache has put Ann in charge, and she has given up. Bob’s request is in flight.",

@@ -29,6 +29,10 @@ def was_sent(world: World, kind: type) -> bool:
     return any(isinstance(message, kind) for *_, message in world.in_flight)
 
 
+def _has_move_started(world: World) -> bool:
+    return was_sent(world, sharding.Give) or was_sent(world, sharding.Take)
+
+
 def _has_heard(world: World) -> bool:
     """Return whether Ann has been told that her essay is saved."""
     client: Any = world.nodes["client"]
@@ -72,6 +76,8 @@ class Essay(Story):
     normal = "When nothing fails, Ann saves her essay, and it moves to the new server with the file."
     cause = "The old server said that the essay was safe and then wiped its disk, so one lost envelope was fatal."
     """What the stake says once the essay is gone."""
+    can_ann_retry = True
+    """Whether Ann's card has a button while she waits."""
     top = ("client", "directory")
     names: ClassVar = {"client": "Ann", "directory": "Directory", "s1": "Old server", "s2": "New server"}
     timers: ClassVar = {"again": "Ask the directory", "move": "Move the file"}
@@ -89,8 +95,7 @@ class Essay(Story):
         if name == "client":
             return Label("uses old server" if node.place == "s1" else "uses new server", self.mood(world))
         if name == "directory":
-            is_moving = was_sent(world, sharding.Give) or was_sent(world, sharding.Take)
-            return Label("move complete" if node.moved else "moving…" if is_moving else "not moved yet")
+            return Label("move complete" if node.moved else "moving…" if _has_move_started(world) else "not moved yet")
         texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: "no file"}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
 
@@ -99,8 +104,13 @@ class Essay(Story):
         return "good" if _has_heard(world) else "calm"
 
     def figure(self, name: str, world: World) -> str:
-        """Show “Saved” in place of Ann's button."""
-        return "“Saved”" if name == "client" and _has_heard(world) else ""
+        """Show the directory's progress, and Ann's screen whenever she has no button."""
+        node: Any = world.nodes[name]
+        if name == "directory":
+            return "Done" if node.moved else "50%" if _has_move_started(world) else "0%"
+        if name != "client":
+            return ""
+        return "“Saved”" if _has_heard(world) else "" if self.can_ann_retry else "Saving…"
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide Ann's read, which no win or medal needs."""
@@ -166,7 +176,7 @@ class Essay(Story):
             case sharding.Answer():
                 return "Her screen says “Saved”, so she throws away her notes and goes to bed."
             case sharding.Give() if node.copy.state == sharding.NONE:
-                return "It sends the file and wipes its own disk, with touching faith in the network."
+                return "It takes the file off its disk and sends it, with touching faith in the network."
             case sharding.Give():
                 return "It sends the file, and keeps a frozen copy that accepts no more changes."
             case sharding.Take() if step.before.saved[step.name]:
@@ -223,16 +233,7 @@ class Essay(Story):
         return "" if sharding.nothing_lost(world) else "Ann’s essay is gone"
 
 
-class _FullMove(Essay):
-    """A game in which Ann and the directory each have a button until their work is done."""
-
-    def figure(self, name: str, world: World) -> str:
-        """Fill the row left empty when a button disappears, so that the card doesn't collapse."""
-        node: Any = world.nodes[name]
-        return "Done" if name == "directory" and node.moved else super().figure(name, world)
-
-
-class TrustedSave(_FullMove):
+class TrustedSave(Essay):
     """A game in which the old server deletes its copy without being told."""
 
     def is_redundant(self, target: str, message: Any) -> bool:
@@ -251,7 +252,7 @@ class _EagerMove(TrustedSave):
     plays_on = True
     story = _SETTING + (
         "Ann sees “Saved” only after a server has written her essay to its disk. "
-        "The old server sends the file to the new one, then wipes its own disk."
+        "The old server takes the file off its disk, then sends it to the new server."
     )
     boast = "“Saved” means it’s on disk. And my moves never leave clutter behind."
     last_word = "The essay was perfectly safe until I put the only copy in the post."
@@ -297,7 +298,7 @@ class _EagerMove(TrustedSave):
         return super().outlook(world)
 
 
-class _SlowMove(_FullMove):
+class _SlowMove(Essay):
     title = "A file moves slowly"
     story = _SETTING + (
         "The old server refuses all saves, sends its frozen copy, and wipes it once the directory says the file "

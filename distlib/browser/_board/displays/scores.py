@@ -148,7 +148,7 @@ class _TrackedReader(Fan):
 class Scores(Story):
     """Two fans, the database, and a cache that puts one fan in charge and locks itself."""
 
-    goal = "Keep Bob out, even after you stop meddling."
+    goal = "Lock Bob out for good. A delay doesn’t count."
     scenery = "stadium"
     normal = "When nothing fails, Ann fetches the score and fills the cache, where Bob finds it."
     top = ("r1", "r2")
@@ -219,7 +219,7 @@ class Scores(Story):
         if name in FANS:
             return {"served": "2–1", "gone": "Tea break"}.get(node.state, "?–?")
         if name == "database":
-            return ("Zzz", "Busy", "Help!")[len(node.running)]
+            return ("2–1", "Busy", "Help!")[len(node.running)]
         return "2–1" if node.pages else "?–?"
 
     def message(self, message: Any) -> Label:
@@ -314,7 +314,7 @@ class Scores(Story):
         bob: Any = world.nodes["r2"]
         figures = [
             ("Cache waits for", self.holder(world) or "nobody"),
-            ("Bob sees", {"served": "2–1", "waiting": "a spinner"}.get(bob.state, "nothing")),
+            ("Bob sees", "2–1" if bob.state == "served" else "no score"),
         ]
         if self.harm(world):
             return Stake(self.when_stuck, "bad", figures)
@@ -375,7 +375,7 @@ class Locked(Scores):
         "will hear “Wait” forever. A lock with no timeout can outlive its owner."
     )
     boast = "One fan fetches the score while the rest wait. Why ask the database twice?"
-    last_word = "My design assumed that a football fan would never lose patience."
+    last_word = "So fans lose patience. Fine, that was the warm-up. Now I’ll concentrate."
     lock_button = "Wait an hour"
     when_time_passes = "An hour later, the cache is still locked, because this lock has no time limit."
 
@@ -443,8 +443,8 @@ class Leased(Scores):
     )
     hint = "Stalling Bob isn’t a win. If you walked away now, and every timer ran out, would he still be stuck?"
     why = (
-        "Every lease expires, so Bob will get the score once you stop meddling. Stalling him forever, called "
-        "starvation, takes fresh sabotage every time. A lock that never expires needs only one mishap."
+        "Every lease expires, so you can only delay Bob. Stalling him forever, called starvation, "
+        "takes fresh sabotage every time. A lock that never expires needs only one mishap."
     )
     boast = "One fan fetches while the rest wait, and I’ve put that fan on the clock."
     last_word = "You can stall Bob all day, but you’ll need lunch. My clock won’t."
@@ -490,8 +490,7 @@ class Leased(Scores):
         if _is_fetching("r2", world) and self.holder(world) != "Bob":
             return "Bob has lost his lease, and still has no score."
         if _has_ann_walked_off(world):
-            is_refused = "Bob" in _told(world, site.Wait)
-            return "Bob is waiting for a fan who has left!" if is_refused else "Ann is in charge, but she has left!"
+            return "Ann’s lease can still expire. Can you get round that?"
         if self._is_up_for_grabs(world):
             has_left = _node("r1", world).state == "gone"
             return "Ann has left, but her request can be resent." if has_left else "Who will win the next lease?"
