@@ -213,7 +213,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "an audit without locks": (
         Change(
             title="Freeze after answering",
-            boast="An answer can’t go stale if the balance can’t move.",
+            boast="Forget double-checking. An answer can’t go stale if the balance can’t move.",
             last_word="I froze it perfectly. It just happened to be half a payment.",
             symbol="lock",
             rule=(
@@ -231,8 +231,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Postdate the payment",
-            boast="So we stop nothing, and just argue about the date? Accountants will love it.",
-            last_word="Two banks, one timestamp. I’d have thought of that by Friday.",
+            boast="This time I stop nothing, and just change the date. Accountants will love it.",
+            last_word="Two banks, one timestamp. I was saving that idea for last.",
             symbol="timer",
             rule=(
                 "A bank that has already answered the auditor asks the app to stamp the payment “after audit”. Both "

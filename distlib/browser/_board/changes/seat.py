@@ -16,7 +16,7 @@ from distlib.runtimes.trace import Kind
 
 _PEOPLE = {"p": "Ann", "q": "Bob"}
 _FREE = (0, "")
-_VIP_BALLOT = 2
+_BOBS_BALLOT = 2
 
 
 @dataclass(frozen=True)
@@ -43,7 +43,7 @@ class _NotingOffice(UnsavedPromiseAcceptor):
 
     def on_prepare(self, proposer: str, ballot: int) -> Step[Self]:
         node, reply = super().on_prepare(proposer, ballot)
-        return node, (Save(node), *reply) if reply and ballot == _VIP_BALLOT else reply
+        return node, (Save(node), *reply) if reply and ballot == _BOBS_BALLOT else reply
 
 
 @dataclass(frozen=True)
@@ -129,16 +129,16 @@ class _ResumingSeat(Seat):
             return f"It has already answered {_PEOPLE[str(step.source)]}, but it decides to save the question again."
         if step.source == "p":
             return "It decides to save Ann’s question, and then to tell her that the seat is free."
-        return "It decides to save Bob’s question, and then to promise him that it will ignore Ann."
+        return "It decides to save Bob’s question, and then to send him a slip and ignore Ann."
 
 
 class _NotingSeat(Seat):
-    """Shows the word on the box office's disk that stands for its promise."""
+    """Shows the promise on the box office's disk."""
 
     triumph = "One seat, one ticket"
 
     def disk(self, name: str, saved: Any) -> str:
-        return "“VIP”" if name == "a1" and saved and not saved.accepted[0] else super().disk(name, saved)
+        return "promise to Bob" if name == "a1" and saved and not saved.accepted[0] else super().disk(name, saved)
 
 
 class _AskingSeat(Seat):
@@ -152,7 +152,7 @@ class _AskingSeat(Seat):
         if isinstance(message, _Question):
             return Label("What did I tell you?")
         if isinstance(message, _Reminder):
-            return Label("You said it’s free" if message.ballot else "Nothing yet")
+            return Label(("Nothing yet", "You said it’s free", "I have a slip")[message.ballot])
         return super().message(message)
 
     def warning(self, world: World) -> str:
@@ -165,8 +165,10 @@ class _AskingSeat(Seat):
         office: Any = step.after.nodes["a1"]
         if isinstance(step.subject, _Question):
             app: Any = step.before.nodes[step.name]
+            if step.name == "p":
+                return "Ann has heard “Seat is free”, and says so."
             if app.promises:
-                return f"{_PEOPLE[step.name]} has heard “Seat is free”, and says so."
+                return "Bob has his hold slip, and says so."
             return "Bob hasn’t heard anything yet, and truthfully says so."
         if isinstance(step.subject, _Reminder):
             if step.is_ignored:
@@ -190,8 +192,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             is_hotfix=True,
             symbol="page",
             rule=(
-                "The box office saves the latest “Is the seat free?” on disk, even one that it ignores. After a crash, "
-                "it answers that question."
+                "The box office saves the latest question on disk, Ann’s or Bob’s, even one that it ignores. After a "
+                "crash, it answers that question."
             ),
             hint="Answering Bob again would renew the promise. But is his question always the last to arrive?",
             why=(
@@ -202,42 +204,42 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             arguments={"nodes": synod(acceptors=1, acceptor=_ResumingOffice)},
         ),
         Change(
-            title="Save one word",
-            boast="Three letters? No name, no date, no seat number? Well, it’s your patch.",
+            title="Save the promise",
+            boast="All right, I’ll wear out the disk. Every promise goes in writing first.",
             last_word="So a promise only counts if it’s in writing. My lawyer did mention that.",
             symbol="disk",
-            rule="Before answering Bob, the box office saves just the word “VIP”. With that on disk, it ignores Ann.",
+            rule="The box office saves its promise on disk before it sends Bob his hold slip.",
             why=(
-                "That one word is the promise, and it reaches the disk before Bob hears anything, so no crash can make "
-                "his answer false. Save, then send."
+                "The promise reaches the disk before the slip leaves, so no crash can let Ann book a seat that is on "
+                "hold for Bob. Save, then send."
             ),
             display=_NotingSeat(),
             arguments={"nodes": synod(acceptors=1, acceptor=_NotingOffice)},
-            so_far="Ann and Bob have both heard “Seat is free”, and both bookings are in flight.",
+            so_far="Ann has heard “Seat is free”, Bob has his hold slip, and both bookings are in flight.",
             rematch=(
                 Move("deliver p>a1 Prepare"),
                 Move("deliver a1>p Promise"),
                 Move("deliver q>a1 Prepare"),
                 Move("deliver a1>q Promise"),
                 Move("crash a1", "The crash wipes its memory, just as it did last time."),
-                Move("start a1", "It finds “VIP” on its disk, and knows what that means for Ann."),
-                Move("deliver p>a1 Accept", "Ann’s booking bounces off three letters."),
-                Move("deliver q>a1 Accept", "Bob was told that the seat is free, and it still is."),
+                Move("start a1", "It finds the promise to Bob on its disk."),
+                Move("deliver p>a1 Accept", "It keeps its word, and turns Ann’s booking away."),
+                Move("deliver q>a1 Accept", "Bob’s slip guarantees that the seat is free, and it really is."),
                 Move("deliver a1>q Accepted", "Bob gets the only ticket, and has the seat all to himself."),
             ),
         ),
         Change(
             title="Ask Ann and Bob",
-            boast="Why remember anything? The customers will tell us what we said.",
+            boast="Forget the disk, then. The customers will tell us what we said.",
             last_word="Everybody told the truth. My promise was just still in the post.",
             symbol="phone",
             rule="After a crash, the box office asks Ann and Bob what it told them, and stays closed until both reply.",
             hint="Bob always tells the truth. What does he know, and when does he learn it?",
             why=(
-                "Bob truthfully said “Nothing yet”, because the promise to him was still in flight. A message can "
+                "Bob truthfully said “Nothing yet”, because his hold slip was still in flight. A message can "
                 "arrive after its sender has crashed, and asking around won’t find it."
             ),
-            so_far="The box office sent “Seat is free” to Ann and Bob, and then crashed. Now it is asking them both.",
+            so_far="The box office told Ann “Seat is free”, sent Bob a hold slip and crashed. Now it is asking both.",
             display=_AskingSeat(),
             arguments=_just_restarted(),
         ),

@@ -13,68 +13,42 @@ from typing import Any
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.tickets import Tickets, office
-from distlib.node import CancelTimer, Message, Send, Step, World
+from distlib.node import CancelTimer, Save, Send, Step, World
 
 mistakes: Any = import_module("distlib.consistency.leader_election.mistakes")
 runs: Any = import_module("distlib.consistency.leader_election.runs")
 
 
 @dataclass(frozen=True)
-class _Check(Message):
-    """A worker's request to check that its lease is still valid."""
-
-    token: int
-
-
-@dataclass(frozen=True)
-class _Verdict(Message):
-    """The lock service's reply to `_Check`."""
-
-    token: int
-    is_valid: bool
-
-
 class _OneShotDesk(office.Worker):  # type: ignore[misc]
-    """A worker that writes as soon as it has read, and gives up if it is refused."""
+    """A worker that gives up if it is refused."""
+
+    seen: int | None = None  # the value that it has read, for the display
 
     def on_count(self, disk: str, token: int, count: int) -> Any:
-        return self.ask("disk", office.Write(token, count + 1)) if self.waits_for(office.Read, token) else (self, ())
+        node, effects = super().on_count(disk, token, count)
+        return replace(node, seen=count) if effects else node, effects
 
     def on_refused(self, disk: str, token: int) -> Step[Any]:
-        return self.give_up() if self.waits_for(office.Write, token) else (self, ())
-
-    def give_up(self) -> Step[Any]:
-        node: Any = self
-        return replace(node, jobs=0, asks=None), (CancelTimer("again"),)
-
-
-class _AnsweringLock(office.Lock):  # type: ignore[misc]
-    """A lock service that tells a worker whether its lease is still valid."""
-
-    def on_message(self, source: str, message: Message) -> Any:
-        if not isinstance(message, _Check):
-            return super().on_message(source, message)
-        is_valid = (source, message.token) == (self.holder, self.token)
-        return self, (Send(source, _Verdict(message.token, is_valid)),)
+        if not self.waits_for(office.Write, token):
+            return self, ()
+        desk: Any = self
+        return replace(desk, jobs=0, asks=None), (CancelTimer("again"),)
 
 
 @dataclass(frozen=True)
-class _CheckingDesk(_OneShotDesk):
-    """A worker that checks its lease between reading and writing, and gives up if the lease has expired."""
+class _NoRepeatsTally(mistakes.WriteDisk):  # type: ignore[misc]
+    """A disk that has no fence, and instead refuses a write that wouldn't change its count."""
 
-    seen: int = 0
+    sellers: frozenset[str] = frozenset()  # the workers whose sales it has accepted
 
-    def on_count(self, disk: str, token: int, count: int) -> Any:
-        if not self.waits_for(office.Read, token):
-            return self, ()
-        return replace(self, seen=count).ask("lock", _Check(token))
-
-    def on_message(self, source: str, message: Message) -> Any:
-        if not isinstance(message, _Verdict):
-            return super().on_message(source, message)
-        if not self.waits_for(_Check, message.token):
-            return self, ()
-        return self.ask("disk", office.Write(self.token, self.seen + 1)) if message.is_valid else self.give_up()
+    def on_write(self, worker: str, token: int, count: int) -> Step[Any]:
+        if count == self.count:
+            return self, (Send(worker, office.Written(token) if token == self.written else office.Refused(token)),)
+        tally: Any = self
+        sellers = self.sellers | {worker}
+        node = replace(tally, count=count, written=token, sellers=sellers, writes=len(sellers))
+        return node, (Save(node), Send(worker, office.Written(token)))
 
 
 @dataclass(frozen=True)
@@ -92,33 +66,12 @@ class _LastReaderTally(mistakes.WriteDisk):  # type: ignore[misc]
         return super().on_write(worker, token, count)
 
 
-def _holder_is_up_to_date(world: World) -> bool:
-    """The lease holder hasn't been sent a stale tally that it could still increment and write back."""
-    lock: Any = world.nodes["lock"]
-    tally: Any = world.nodes["disk"]
-    if not lock.holder or lock.token <= tally.written:
-        return True
-    desk: Any = world.nodes[lock.holder]
-    if desk.waits_for(office.Read, lock.token):
-        return all(message != office.Count(lock.token, tally.count - 1) for _, _, message in world.in_flight)
-    return not desk.waits_for(office.Write, lock.token) or bool(desk.asks[1].count > tally.count)
-
-
-def _ann_is_checking() -> dict[str, Any]:
-    """Return a game that starts when Ann has read the tally, and is won as soon as a lost update is within reach."""
-    nodes = runs.office(mistakes.WriteDisk, _AnsweringLock, _OneShotDesk)
-    nodes["ann"] = runs.office(worker=_CheckingDesk)["ann"]
-    lock, _ = nodes["lock"].on_acquire("ann", 0)
-    start = {"ann": replace(nodes["ann"], token=1).ask("lock", _Check(1)), "lock": (lock, (lock.expiry(),))}
-    claims = {"nothing lost": office.nothing_lost, "no stale read": _holder_is_up_to_date}
-    return {"nodes": nodes, "start": start, "always": claims}
-
-
-def _both_are_reading() -> dict[str, Any]:
-    """Return a game that starts when Ann's lease has expired, Bob has the next one, and both reads are in flight."""
-    nodes = runs.office(_LastReaderTally, worker=_OneShotDesk)
+def _bob_is_reading(tally: type, anns_request: Any) -> dict[str, Any]:
+    """Return a game that starts when Ann's lease has expired, and both her request and Bob's read are in flight."""
+    nodes = runs.office(tally, worker=_OneShotDesk)
+    seen = anns_request.count - 1 if isinstance(anns_request, office.Write) else None
     start = {
-        "ann": replace(nodes["ann"], token=1).ask("disk", office.Read(1)),
+        "ann": replace(nodes["ann"], token=1, seen=seen).ask("disk", anns_request),
         "bob": replace(nodes["bob"], token=2).ask("disk", office.Read(2)),
         "lock": (replace(nodes["lock"], token=2, holder="bob"), ()),
     }
@@ -126,59 +79,59 @@ def _both_are_reading() -> dict[str, Any]:
 
 
 class _OneShotTickets(Tickets):
-    """Shows desks that write as soon as they have read, and that may give up."""
+    """Shows desks that may give up."""
 
     def value_read(self, name: str, world: World) -> int | None:
         desk: Any = world.nodes[name]
-        return super().value_read(name, world) if desk.asks else None
+        return desk.seen if desk.done < desk.jobs else None
+
+    def figure(self, name: str, world: World) -> str:
+        return "Not added" if _has_given_up(name, world) else super().figure(name, world)
 
     def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
-        return Label("gave up") if isinstance(node, _OneShotDesk) and not node.jobs else super().status(name, world)
+        return Label("gave up") if _has_given_up(name, world) else super().status(name, world)
 
     def explain(self, step: Happening) -> str:
         if isinstance(step.subject, office.Refused) and not step.is_ignored:
             return f"{step.name.title()} hears that the write was refused, and gives up."
-        if isinstance(step.subject, office.Count) and not step.is_ignored:
-            value = step.subject.count
-            return f"{step.name.title()} works out that {value} + 1 = {value + 1}, and sends the write."
         return super().explain(step)
 
 
-class _CheckedTickets(_OneShotTickets):
-    """Shows Ann's question to the lock, and its answer."""
+def _has_given_up(name: str, world: World) -> bool:
+    node = world.nodes[name]
+    return isinstance(node, _OneShotDesk) and not node.jobs
 
-    def value_read(self, name: str, world: World) -> int | None:
-        desk: Any = world.nodes[name]
-        return int(desk.seen) if desk.waits_for(_Check, desk.token) else super().value_read(name, world)
+
+class _NoRepeatsTickets(_OneShotTickets):
+    """Shows the one number that the tally refuses."""
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        return Label(f"refuses “Set to {node.count}”") if name == "disk" else super().status(name, world)
 
     def stake(self, world: World) -> Stake:
+        tally: Any = world.nodes["disk"]
         stake = super().stake(world)
-        if stake.tone == "good" and not _holder_is_up_to_date(world):
-            return stake._replace(note="The answer in flight to Bob is now stale.", tone="wait")
+        if self.harm(world):
+            return stake._replace(note="Ann’s write arrived twice, and Bob’s sale vanished.")
+        if tally.count == 2:
+            return stake._replace(note="Both sales are on the tally. For good?", tone="wait")
+        if tally.count and all(desk.seen == 0 for desk in world.of(_OneShotDesk)):
+            return stake._replace(note="Both read 0, but only one 1 gets in. Try “Undo”.", tone="good")
         return stake
 
-    def message(self, message: Any) -> Label:
-        if isinstance(message, _Verdict):
-            return Label("Still yours", "good") if message.is_valid else Label("Expired", "bad")
-        return Label("Still mine?") if isinstance(message, _Check) else super().message(message)
-
     def explain(self, step: Happening) -> str:
-        lock: Any = step.before.nodes["lock"]
-        clerk = step.name.title()
+        tally: Any = step.before.nodes["disk"]
         match step.subject:
-            case _Check(token=token) if lock.holder and token == lock.token:
-                return f"At this moment, the lease is still {lock.holder.title()}’s, and the lock says so."
-            case _Check():
-                return "That lease has ended, and the lock says so."
-            case _ if step.is_ignored:
-                return super().explain(step)
-            case _Verdict(is_valid=False):
-                return f"The check pays off: {clerk} writes nothing, and gives up."
-            case _Verdict(token=token) if not lock.holder or token != lock.token:
-                return f"That was true when the lock said it. {clerk} believes it, and sends the write."
-            case _Verdict():
-                return f"Reassured, {clerk} sends the write."
+            case office.Read():
+                return f"It answers {tally.count}."
+            case office.Write(token=token, count=count) if count == tally.count:
+                outcome = "this duplicate changes nothing" if token == tally.written else "it refuses the write"
+                return f"It already shows {count}, so {outcome}."
+            case office.Write(count=count) if count < tally.count:
+                return f"{count} isn’t {tally.count}, so Ann’s old write gets in again, and erases Bob’s sale."
+            case office.Write(count=count):
+                return f"{count} isn’t {tally.count}, so {str(step.source).title()}’s sale is counted."
         return super().explain(step)
 
 
@@ -224,43 +177,43 @@ class _FencedTickets(Tickets):
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a lock with fencing tokens": (
         Change(
-            title="Check the lease first",
-            boast="Ann dawdled until her lease expired. Now she checks it first, so that’s that.",
-            last_word="The lease was valid when she checked. Perhaps if she checked twice?",
+            title="Refuse the same number",
+            boast="They both wrote 1? Then no number gets in twice in a row. Who needs tokens?",
+            last_word="I said that the number had to change. I never said in which direction.",
             is_hotfix=True,
             symbol="lock",
-            rule="Just before writing, Ann asks the lock whether her lease is still valid. If it isn’t, she gives up.",
-            so_far="Ann has the lease, has read 0 and is checking with the lock, while Bob is asking for his turn.",
-            hint="How long does “Still yours” stay true?",
+            rule="The tally no longer checks tokens. Instead, it refuses to be set to the number it already shows.",
+            so_far="Ann read 0 and sent her write, but her lease has expired. Bob has the next one, and is reading.",
+            hint="Let both sales in. Which write would the tally accept now? “Resend” delivers a message again.",
             why=(
-                "Ann’s lease expired after her check, so Bob read 0 before her write arrived, and then overwrote her "
-                "sale. However late you check, a gap remains, known as a time-of-check to time-of-use race."
+                "A duplicate of Ann’s old write arrived after Bob’s, and set the tally back to 1. Her token would "
+                "have shown that the write was stale, but the tally had stopped checking."
             ),
-            display=_CheckedTickets(),
-            arguments=_ann_is_checking(),
+            display=_NoRepeatsTickets(),
+            arguments=_bob_is_reading(_NoRepeatsTally, office.Write(1, 1)),
         ),
         Change(
             title="Trust the last reader",
-            boast="The last one to read has the latest number. What could be simpler?",
+            boast="Tokens are back. And the last to read has the latest number, so only they write.",
             last_word="He was the last to read. Nobody said he had to look at the answer.",
             symbol="person",
-            rule="Every time a “Read” arrives, the tally notes its sender. Only the latest reader may write.",
+            rule="The tally checks tokens on writes again, and only the sender of the latest “Read” may write.",
             so_far=(
                 "Ann doesn’t know that her lease has expired. Bob has the next one, and both have asked to read the "
                 "tally."
             ),
-            hint="“Resend” delivers a message twice. Can Bob become the last reader again after sending his write?",
+            hint="Both must read 0. Can Bob become the last reader again after Ann’s write has got in?",
             why=(
                 "A duplicate of Bob’s read made him the last reader again, so his stale write got in and erased Ann’s "
                 "sale. The tally knew who had asked last, but not what he had seen."
             ),
             display=_LastReaderTickets(),
-            arguments=_both_are_reading(),
+            arguments=_bob_is_reading(_LastReaderTally, office.Read(1)),
         ),
         Change(
             title="Note the reader’s token",
-            boast="Tokens on reads? Reading never hurt anyone, but it’s your patch.",
-            last_word="So the fence has to go all the way round. I’ll make a note.",
+            boast="All right: tokens on reads too. Now try slipping a write past Bob.",
+            last_word="A fence works much better when it goes all the way round.",
             symbol="shield",
             rule="The tally notes the token on each read, and refuses lower tokens from then on.",
             so_far="Ann read 0 and sent her write, but her lease has expired. Bob has the next one, with token 2.",
@@ -280,7 +233,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("deliver bob>lock Acquire"),
                 Move("deliver lock>bob Granted"),
                 Move("deliver bob>disk Read", "Bob reads 0, just as Ann did. This time, the tally notes his token 2."),
-                Move("deliver ann>disk Write", "Last time, this write slipped in. Now Bob’s read has shut it out."),
+                Move("deliver ann>disk Write", "In round 1, this write slipped in. Now Bob’s read has shut it out."),
                 Move("deliver disk>ann Refused", "Ann’s sale isn’t lost: she knows that she must try again."),
                 Move("deliver disk>bob Count", "Bob hears 0, and that’s still true."),
                 Move("timer bob 0", "He sends his write, with the newest token."),

@@ -44,8 +44,6 @@ class Audit(Story):
         "adds up their balances. A bank answers the auditor immediately, unless it is ready and waiting for “Commit”."
     )
     goal = "Make the auditor count a total that isn’t $200."
-    prelude = ("deliver reader>x", "deliver x>reader")
-    opening = "Alice’s bank has told the auditor $100. Neither bank has heard of the payment yet."
     normal = "When the payment reaches both banks first, the auditor waits for it, and counts $90 + $110."
     experiments = (
         Experiment(
@@ -67,7 +65,7 @@ class Audit(Story):
             lambda step: _is_right_but_stale(step.after) and not _is_right_but_stale(step.before),
         ),
     )
-    hint = "Alice’s $100 was counted before the payment. How long can you keep “Balance?” from Bob’s bank?"
+    hint = "A bank that hasn’t heard of the payment answers immediately. Must both banks be asked at the same time?"
     why = (
         "One bank answered before it heard of the payment, and the other after committing, so the auditor saw half a "
         "payment: an error called read skew. The banks end up with $200 between them, but the audit stays wrong."

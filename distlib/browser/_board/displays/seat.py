@@ -13,7 +13,7 @@ from distlib.runtimes.trace import Kind
 
 _OWNERS = {"x": "Ann", "y": "Bob"}
 ASKERS = {1: "Ann", 2: "Bob"}
-"""The person who uses each ballot number. The story has no numbers: the higher ballot makes Bob a VIP."""
+"""The person who uses each ballot number. The story has no numbers: the higher ballot is Bob's hold slip."""
 _VALUES = {1: "x", 2: "y"}
 
 
@@ -38,25 +38,25 @@ class Seat(Story):
 
     title = "A promise in memory"
     story = (
-        "Ann and Bob both want the last seat, and each asks before booking. Bob is a VIP, so his booking outranks "
-        "Ann’s. That’s safe, because he backs off if he hears that the seat is taken. To keep “Seat is free” true "
-        "until Bob books, the box office promises to ignore Ann, but stores that promise only in memory."
+        "Ann and Bob both want the last seat. If it’s still free, Bob can get a hold slip: a promise that Ann will be "
+        "turned away. A slip guarantees a free seat, so the box office honours it without checking, but it stores "
+        "the promise only in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
     prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")
-    opening = "Ann has heard “Seat is free”, and has sent her booking. Bob’s question is in flight."
+    opening = "Ann has heard “Seat is free”, and has sent her booking. Bob is asking for a hold slip."
     normal = "When nothing fails, the promise to Bob keeps Ann’s booking out, and Bob gets the seat."
     experiments = (
         Experiment(
             "Velvet rope",
             "Get Ann’s booking turned away.",
-            "Ann heard “Seat is free”, but that was before the VIP turned up.",
+            "Ann heard “Seat is free”, but that was before it was put on hold for Bob.",
             _keeps_ann_out,
         ),
         Experiment(
             "Sorry, sir",
             "Make Bob hear that the seat is taken.",
-            "A VIP can jump the queue, but he can’t take a seat that he knows is booked.",
+            "The box office checks before it hands out a slip, which is why it doesn’t check afterwards.",
             _backs_off,
         ),
         Experiment(
@@ -66,11 +66,11 @@ class Seat(Story):
             _books_unprotected,
         ),
     )
-    hint = "Suppose that Ann and Bob have both heard “Seat is free”. What keeps Ann’s booking out, and for how long?"
+    hint = "Suppose that Bob has his hold slip. What keeps Ann’s booking out, and for how long?"
     why = (
-        "The crash erased the promise, so Ann could book, and the “Seat is free” that Bob relied on was no longer "
-        "true. Paxos, the classic consensus protocol, ranks requests in the same way, and is safe only if its "
-        "promises survive a crash."
+        "The crash erased the promise, so Ann could book, but Bob still had a slip that guaranteed him the seat. "
+        "Paxos, the classic consensus protocol, relies on promises in the same way, and is safe only if they survive "
+        "a crash."
     )
     top = ("p", "q")
     boast = "Bookings go on disk. A promise lasts a second, so why wear out the disk?"
@@ -102,7 +102,7 @@ class Seat(Story):
             return f"{_OWNERS[node.accepted[1]]}’s seat" if node.accepted[0] else "Seat is free"
         if node.chosen:
             return "Ticket!" if node.chosen == _VALUES[node.ballot] else "No ticket"
-        return "Outranks Ann" if name == "q" else "Not a VIP"
+        return "Hold slip" if name == "q" and node.promises and node.value == "y" else "No slip"
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":
@@ -117,12 +117,16 @@ class Seat(Story):
 
     def message(self, message: Any) -> Label:
         match message:
+            case paxos.Prepare(ballot=2):
+                return Label("Hold it for me?")
+            case paxos.Promise(ballot=2, accepted=(0, _)):
+                return Label("Hold slip")
             case paxos.Promise(accepted=(_, owner)):
                 return Label("Seat is taken" if owner else "Seat is free")
             case paxos.Accept() if message.value != _VALUES[message.ballot]:
                 return Label("Let Ann keep it")
             case paxos.Accept():
-                return Label(f"Book for {_OWNERS[message.value]}", "wait")
+                return Label("Book for Ann" if message.value == "x" else "Book with slip", "wait")
             case paxos.Accepted():
                 return Label("Confirmed", "good")
         return Label("Is the seat free?")
@@ -137,13 +141,13 @@ class Seat(Story):
             return f"{self.name(step.name)} has already acted on an answer, and ignores this one."
         if app.value != _VALUES[app.ballot]:
             if app.chosen:
-                return "It’s official: the seat is Ann’s, and the VIP is staying at home."
+                return "It’s official: the seat is Ann’s, and Bob is staying at home."
             return "Ann got there first, so Bob backs off like a gentleman."
         if app.chosen:
             return f"{self.name(step.name)} prints the ticket, and there are no refunds."
         if step.name == "p":
             return "Ann can’t believe her luck, and sends her booking."
-        return "Bob sends his booking. He isn’t worried about Ann, because the box office gave him its word."
+        return "Bob sends his booking with the slip attached. He isn’t worried about Ann, because he has a guarantee."
 
     def stake(self, world: World) -> Stake:
         owners = _booked(world)
@@ -189,7 +193,7 @@ def _warning(world: World) -> str:
     if len(owners) > 1:
         return "The seat has been booked twice."
     if owners == {"x"} and 2 in told_free and paxos.Accept(2, "x") not in sent:
-        return "Ann has the seat, but Bob was told that it’s free."
+        return "Ann has the seat, but Bob’s slip is still valid."
     if _is_forgotten(world) and not owners:
         return "The box office has forgotten its promise to Bob."
     return "Only the promise to Bob keeps Ann out." if told_free == [1, 2] and not owners else ""
@@ -206,10 +210,10 @@ def _explain_office(step: Happening) -> str:
     if isinstance(step.subject, paxos.Accept):
         return _explain_booking(step)
     if office.accepted[0]:
-        return "Ann has already booked, so it tells Bob that the seat is taken."
+        return "Ann has already booked, so Bob gets no slip."
     if step.source == "p":
-        return "It tells Ann that the seat is free, but a VIP could still push in."
-    return "It tells Bob that the seat is free, and promises to ignore Ann. Nothing goes on disk."
+        return "It tells Ann that the seat is free, but promises her nothing."
+    return "The seat is free, so it sends Bob a slip and promises to ignore Ann. Nothing goes on disk."
 
 
 def _explain_booking(step: Happening) -> str:
@@ -223,10 +227,10 @@ def _explain_booking(step: Happening) -> str:
     if step.source == "p" and _is_forgotten(step.before):
         return "Promise? What promise? It cheerfully books the seat for Ann."
     if office.accepted[0]:
-        return "Bob outranks Ann, so his booking goes through. He would have backed off, had he known about hers."
+        return "Its own slip guarantees that the seat is free, so it books Bob without looking at the disk."
     if step.source == "p":
         return "It decides to save Ann’s booking, and then to confirm it."
-    return "It decides to save Bob’s booking, and then to confirm it."
+    return "Bob has a slip, so it doesn’t check the seat. It decides to save his booking, and then to confirm it."
 
 
 def _explain_crash(step: Happening) -> str:

@@ -61,8 +61,8 @@ class BikeShop(Story):
             lambda step: step.kind is Kind.START and step.name == "warehouse" and step.before.saved["warehouse"],
         ),
         Experiment(
-            "Rob Mia instead",
-            "Get “Confirmed” to Mia without the shop ever sending “Ship #1”.",
+            "Charged, then crashed",
+            "Crash the shop between charging Mia and sending “Ship #1”, and then get “Confirmed” to her.",
             "Mia has paid for a bike that will never come. Your heist has made the shop richer.",
             _confirms_in_vain,
         ),
@@ -195,7 +195,7 @@ class BikeShop(Story):
         if not _is_on_its_way(world):
             return "Mia’s order is lost. That’s bad, but it isn’t a free bike.", "wait"
         if not parcels:
-            return "“Ship #1” is worth a bike. Or two?", "wait"
+            return "Mia has paid, but no bike has left.", "wait"  # also true if “Ship #1” has been lost
         if world.nodes["warehouse"] is None:
             return "The warehouse is down. What survives?", "wait"
         if not _is_confirmed("customer", world):

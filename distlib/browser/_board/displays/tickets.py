@@ -203,6 +203,10 @@ def _warning(world: World, value_read: Callable[[str, World], int | None]) -> st
     for name, value in values.items():
         if value < tally.count:
             return f"{name.title()} still thinks that the tally is {value}."
+    for name in writing:
+        stale = office.Count(desks[name].token, tally.count - 1)
+        if name not in values and any(message == stale for _, _, message in world.in_flight):
+            return f"{name.title()} was sent “Tally is {stale.count}”, which is now stale."
     if len(values) == len(desks):
         return f"Both have read {tally.count}. Whose write goes first?"
     if len(writing) == len(desks):
