@@ -17,8 +17,18 @@ from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
 
 
+@dataclass(frozen=True)
+class _DuplicateVote(tpc.Vote):  # type: ignore[misc]
+    """A duplicate of a vote that has already been counted. Only the display can tell it from a new one."""
+
+
 class _StrikingCoordinator(RequestedCoordinator):
     """A coordinator that lets a bank withdraw a yes that has been counted."""
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if isinstance(message, _DuplicateVote):
+            return self.on_vote(source, message.transfer, message.answer)
+        return super().on_message(source, message)
 
     def on_request(self, bank: str, transfer: str) -> Any:
         if bank in self.missing[transfer]:
@@ -32,6 +42,14 @@ class _WithdrawingBank(PoliteBank):
 
     def on_timer(self, transfer: str) -> Any:
         return self, (Send("coordinator", MayICancel(transfer)), SetTimer(transfer, self.timeout))
+
+
+def _with_duplicate_yes() -> dict[str, Any]:
+    """Return a game in which Alice's yes has been counted, and both Bob's yes and a duplicate of hers are in flight."""
+    game = voting(_StrikingCoordinator, _WithdrawingBank, voted=["p2"], counted=["p1"])
+    bank, effects = game["start"]["p1"]
+    game["start"]["p1"] = bank, (*effects, Send("coordinator", _DuplicateVote(TRANSFER, "yes")))
+    return game
 
 
 @dataclass(frozen=True)
@@ -144,6 +162,12 @@ class _Withdrawal(Request):
     request, reply = Label("Withdraw my yes"), Label("You may cancel")
     bank_timer = "Withdraw yes"
     verdict = "{idle} withdrew its yes, but a duplicate was counted."
+    coordinator_timer = ""
+
+    def message(self, message: Any) -> Label:
+        return (
+            Label("Yes again", detail="duplicate") if isinstance(message, _DuplicateVote) else super().message(message)
+        )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name in OWNERS and step.kind is Kind.TIMER:
@@ -208,7 +232,7 @@ _A_BANK_TIMES_OUT = (
             "they wait for the decision. Simply waiting is safe too, but asking around (cooperative termination) can "
             "end the wait sooner."
         ),
-        boast="If they must wait, they can at least pester each other. Are we done?",
+        boast="Fine, they wait. I’ve let them pester each other meanwhile. Are we done?",
         last_word="Nobody guesses, and nothing breaks. Sometimes they just wait. How ghastly.",
         display=_AskAround(),
         arguments={"nodes": chapter.banks(2)},
@@ -229,17 +253,17 @@ _A_BANK_TIMES_OUT = (
             "A bank may cancel once the coordinator has crossed out its yes. The coordinator then keeps collecting "
             "votes."
         ),
-        so_far="Alice’s yes has been counted, but a duplicate of it is still in flight, and so is Bob’s yes.",
+        so_far="Alice’s yes has been counted, and the network has duplicated it. Bob’s yes hasn’t arrived yet.",
         why=(
             "The coordinator crossed out the yes but kept the vote open, so a duplicate of that yes counted again. "
             "It must abort the whole payment before releasing a bank."
         ),
         hint="Have Alice’s bank withdraw first. Can the coordinator tell a duplicate from a new yes?",
-        boast="The bank takes its yes back, I cross it out, and we all go to lunch. Next!",
+        boast="Take two: a bank takes its yes back, I cross it out, and we all go to lunch.",
         last_word="I crossed that yes out! Who has time to check whether it came back?",
         display=_Withdrawal(),
         arguments={
-            **voting(_StrikingCoordinator, _WithdrawingBank, voted=[*OWNERS], counted=["p1"]),
+            **_with_duplicate_yes(),
             "crashes": 0,
             "timers": {"p2": 0},
         },

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Self
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.changes.payments import LAST_VOTE_IN_FLIGHT, voting
+from distlib.browser._board.changes.payments import LAST_VOTE_IN_FLIGHT, before_voting, voting
 from distlib.browser._board.display import Happening, Stake
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, is_settled, state_of, tpc
 from distlib.browser._board.displays.payments import DeafPayment, Payment, contradiction
@@ -103,7 +103,8 @@ _DEAF_BANK = (
     Change(
         title="Stop asking for news",
         symbol="timer",
-        rule="After voting yes, a bank waits in silence. It never asks what was decided.",
+        rule="After voting yes, a bank never asks what was decided. Your new goal is to leave one waiting forever.",
+        so_far="The coordinator has sent “Prepare” to both banks, and neither has received it.",
         hint="These banks still ignore a decision that comes before “Prepare”. Who will tell them again?",
         why=(
             "The bank ignored an early “Abort”, then voted yes and waited for a decision that had already come and "
@@ -113,23 +114,23 @@ _DEAF_BANK = (
         last_word="It missed the notice and may not enquire. It’s a very orderly queue, at least.",
         display=_Patient(),
         arguments={
-            "nodes": chapter.banks(2, bank=_PatientBank),
+            **before_voting(_PatientBank),
             "messages": "multiset",
             "crashes": 0,
             "eventually_possible": {"nobody waits forever": tpc.nobody_in_doubt},
         },
     ),
     Change(
-        title="Say “Abort”, then forget",
+        title="Let the banks gossip",
         symbol="send",
-        rule="A bank that hasn’t voted answers the other bank’s “Any news?” with “Abort”, and keeps no record of it.",
+        rule="Banks can now ask each other for news. One that hasn’t voted answers “Abort”, but keeps no record of it.",
         so_far="The coordinator has a yes from Bob’s bank. The “Prepare” for Alice’s bank is still in flight.",
         hint="Suppose Alice’s bank tells Bob’s bank “Abort”. What stops it from voting yes afterwards?",
         why=(
             "Bob’s bank cancelled on the word of Alice’s bank, which kept no record and then voted yes. Before it "
             "votes, a bank may ignore an “Abort” that it receives, but it must stand by one that it sends."
         ),
-        boast="Skip the form, then. It’s only a chat between branches.",
+        boast="Let them talk. A chat between branches needs no form.",
         last_word="It said “Abort”, filed nothing and voted yes. This is why we have forms.",
         display=_Offhand(),
         arguments={**voting(tpc.Coordinator, _OffhandBank, counted=["p2"]), "crashes": 0, "timers": {"p1": 0}},

@@ -68,6 +68,7 @@ class _AbortRequest(_Doubting, Request):
 class _StatusCheck(_AbortRequest):
     request, reply = Label("Decided?"), Label("Not yet")
     verdict = "{idle} trusted a stale “Not yet”, but {moved} heard “Commit”."
+    coordinator_timer = ""
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.kind is Kind.DELIVER:
@@ -100,7 +101,7 @@ _EVERYBODY_IN_DOUBT = (
             "Only the coordinator decides, so a request to abort works only if it beats the last yes. Simply "
             "waiting is safe too. Either way, both banks are stuck while the coordinator is down."
         ),
-        boast="The banks raise their concerns, and the coordinator decides. Very inclusive.",
+        boast="Final reorganization: the banks raise concerns, and the coordinator decides.",
         last_word="Everybody gets a say, and only one of them gets to decide. I call it teamwork.",
         display=_AbortRequest(),
         arguments={"nodes": chapter.banks(2, coordinator=RequestedCoordinator, bank=_RequestingBank)},
@@ -144,7 +145,7 @@ _EVERYBODY_IN_DOUBT = (
             "so it is safe to act on only if it can’t change."
         ),
         hint="Suppose the coordinator says “Not yet”. How long does that stay true?",
-        boast="Now we loop in the coordinator before we cancel. It’s all about communication.",
+        boast="We’ve had a rethink. Now we loop in the coordinator before we cancel.",
         last_word="It said “Not yet”. As a team, we chose to hear “Never”.",
         display=_StatusCheck(),
         arguments={**voting(_ReportingCoordinator, _CheckingBank, voted=["p1"], counted=["p2"]), "crashes": 0},

@@ -49,14 +49,12 @@ class _CountingCoordinator(tpc.Coordinator):  # type: ignore[misc]
 class _Counting(Payment):
     verdict = "The yes from {moved} counted twice, and {idle} had promised nothing."
     commit_detail = NO_AMOUNT
+    coordinator_timer = ""
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name == "coordinator" and node.missing:
             return [("", f"yes votes: {node.count}")]
         return super().memory(name, node, changing)
-
-    def tally(self, coordinator: Any) -> int:
-        return int(coordinator.count)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if not is_yes(step) or step.is_ignored:
@@ -77,6 +75,7 @@ class _EagerAmountCoordinator(AmountCoordinator, mistakes.EagerCoordinator):  # 
 
 class _EagerWithAmount(WithAmount):
     asked = OWNERS
+    coordinator_timer = ""
     verdict = "{idle} promised nothing and cancelled, but one yes made {moved} commit."
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -101,7 +100,7 @@ _ONE_YES = (
             "One yes arrived twice and counted twice. Only “Prepare” carries the amount, and the other bank missed it, "
             "so it couldn’t do its half. Count voters, not votes."
         ),
-        boast="One yes, then another yes. Even I can count to two.",
+        boast="Fine, two yes votes it is. I have a good feeling about this: I can count to two.",
         last_word="Two yes votes! It seemed rude to ask who they were from.",
         display=_Counting(),
         arguments={
@@ -114,12 +113,12 @@ _ONE_YES = (
         title="Wait for the other bank",
         symbol="timer",
         rule="After one yes, the coordinator waits for the other bank’s vote. If that takes too long, it aborts.",
-        so_far="Alice has asked to pay Bob, and the coordinator has sent “Prepare” to both banks.",
+        so_far="The coordinator has sent “Prepare” to both banks.",
         why=(
             "A bank votes yes only after saving the amount, and then it can’t back out. With a yes from each bank, "
             "“Commit” can’t take either of them by surprise."
         ),
-        boast="Hear from both banks? How gloomy. I’m sure it’ll be lovely, though.",
+        boast="All right: one yes from each bank, by name. How gloomy of me.",
         last_word="It holds! I always said that things would turn out fine.",
         display=Payment(),
         arguments={"nodes": chapter.banks(2)},
@@ -138,7 +137,7 @@ _ONE_YES = (
         symbol="send",
         rule=(
             "“Commit” now carries the amount, and one yes is still enough. A bank that hasn’t voted cancels if "
-            "asked for news."
+            "the other asks it for news."
         ),
         so_far=ALICE_HAS_VOTED,
         hint="One bank can ask the other for news. What if the other has never heard of the payment?",
@@ -146,7 +145,7 @@ _ONE_YES = (
             "One bank hadn’t voted, so it was free to cancel, and did. “Prepare” does more than deliver the "
             "amount: it asks for a promise, and a commit needs one from every bank."
         ),
-        boast="Good news! “Commit” now names the amount, so no bank will move $0 again.",
+        boast="Warm-up over! “Commit” now names the amount, so no bank will move $0 again.",
         last_word="A bank that never said yes can back out? What a negative attitude.",
         is_hotfix=True,
         display=_EagerWithAmount(),

@@ -25,7 +25,7 @@ def voting(coordinator: Any, bank: Any, *, voted: Sequence[str] = (), counted: S
     """Return nodes of the given classes in the middle of the vote.
 
     By default, both yes votes are in flight. If only some banks have `voted`, or have had their votes `counted`, the
-    rest have yet to receive `Prepare`. A bank that is in both lists has a duplicate of its counted vote in flight.
+    rest have yet to receive `Prepare`.
     """
     nodes = chapter.banks(2, coordinator=coordinator, bank=bank)
     del nodes["customer"]
@@ -35,11 +35,18 @@ def voting(coordinator: Any, bank: Any, *, voted: Sequence[str] = (), counted: S
         start[name] = nodes[name].on_prepare("coordinator", TRANSFER, AMOUNTS[name])
     for name in counted:
         counting, _ = counting.on_vote(name, TRANSFER, "yes")
-        if name not in voted:
-            voter, effects = start[name]
-            start[name] = voter, tuple(effect for effect in effects if not isinstance(effect, Send))
+        voter, effects = start[name]
+        start[name] = voter, tuple(effect for effect in effects if not isinstance(effect, Send))
     unread = [request for request in requests if request.target not in start]
     return {"nodes": nodes, "start": {"coordinator": (counting, (Save(Map()), *unread, timer)), **start}}
+
+
+def before_voting(bank: Any) -> dict[str, Any]:
+    """Return banks of the given class, and a coordinator that has just sent `Prepare` to both of them."""
+    nodes = chapter.banks(2, bank=bank)
+    del nodes["customer"]
+    counting, effects = nodes["coordinator"].on_begin("customer", TRANSFER, AMOUNTS)
+    return {"nodes": nodes, "start": {"coordinator": (counting, (Save(Map()), *effects))}}
 
 
 def is_yes(step: Happening) -> bool:

@@ -13,7 +13,7 @@ from distlib.browser._board.changes.payments import (
 )
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, HastyBanks, state_of, tpc
-from distlib.browser._board.displays.payments import Payment, contradiction
+from distlib.browser._board.displays.payments import PaymentWithApp, contradiction
 from distlib.node import Map, Message, Save, Send, SetTimer, Step, World
 from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
@@ -105,7 +105,7 @@ def _after_abort(coordinator: Any, bank: Any, saved: Map, *, replies: Sequence[A
     return {"nodes": nodes, "start": start, "timers": 0}
 
 
-class _AfterAbort(Payment):
+class _AfterAbort(PaymentWithApp):
     """The display of a game that starts after an abort, in which the player can have Alice's app retry its request."""
 
     def offer(self, source: str, target: str, message: Any) -> str:
@@ -188,6 +188,9 @@ class _TidyCoordinator(tpc.Coordinator):  # type: ignore[misc]
 class _Tidy(_AfterAbort):
     goal = "Get the coordinator to commit the aborted payment."
 
+    def offer(self, source: str, target: str, message: Any) -> str:
+        return "Resend yes" if message == tpc.Vote(TRANSFER, "yes") else super().offer(source, target, message)
+
     def message(self, message: Any) -> Label:
         if isinstance(message, _Acknowledgement):
             return Label("Got it", detail="I’ve cancelled")
@@ -250,14 +253,14 @@ _SHORT_LOG = (
     Change(
         title="Count only fresh votes",
         symbol="ticket",
-        rule="“Prepare” and the votes now carry an attempt number, and a yes from an earlier attempt doesn’t count.",
+        rule="Aborts aren’t saved, but “Prepare” and the votes carry an attempt number, and an old yes doesn’t count.",
         so_far="In attempt 1, both banks voted yes, but the coordinator aborted, crashed and forgot.",
         hint="The old yes votes are harmless now. What else is left over from attempt 1?",
         why=(
             "The votes were fresh, but the old “Abort” was still in flight, and a bank obeyed it after voting yes "
             "again. The coordinator can’t take back a decision by forgetting it."
         ),
-        boast="Old yes votes are now worthless, and all it cost me was one small number.",
+        boast="Here’s a cheaper idea: one small number makes every old yes worthless.",
         last_word="I numbered the votes, but not the “Abort”. Numbers don’t grow on trees.",
         display=_Numbered(),
         arguments={
@@ -298,9 +301,9 @@ _SHORT_LOG = (
             "After a crash, “started” without “commit” can only mean abort, so the coordinator never calls a second "
             "vote. Saving every abort, and never erasing it, would work too."
         ),
-        boast="One word on disk, up front, and I still don’t pay for a single abort.",
+        boast="All right, I’ll pay for one word on disk, up front. But still not for aborts.",
         last_word="It holds. It also costs me a write for every payment. I need to sit down.",
-        display=Payment(),
+        display=PaymentWithApp(),
         arguments={"nodes": chapter.banks(2, coordinator=_JournalCoordinator)},
         rematch=(
             Move("deliver customer"),

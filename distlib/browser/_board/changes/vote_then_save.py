@@ -107,6 +107,8 @@ class _SaveFirst(_Promising):
 class _Forgetful(_Promising):
     """Shows banks that send their yes before saving it."""
 
+    coordinator_timer = ""
+
     def twist(self, step: Happening, before: str, after: str) -> str:
         is_blank = step.name in OWNERS and step.kind is Kind.START and not after
         return "Vote? What vote? Its disk is empty." if is_blank else ""
@@ -124,8 +126,9 @@ class _Forgetful(_Promising):
 class _HealthCheck(_Forgetful):
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name == "coordinator" and node.missing:
-            voted, healthy = ("✓" if "p1" in banks else "?" for banks in (node.voted, node.healthy))
-            return [("", f"Alice: yes {voted} fine {healthy}")]
+            if "p1" in node.voted:
+                return [("", "needs “All fine”")]
+            return [("", "needs a yes" if "p1" in node.healthy else "needs both answers")]
         return super().memory(name, node, changing)
 
     def message(self, message: Any) -> Label:
@@ -149,8 +152,6 @@ class _HealthCheck(_Forgetful):
                 return "Alice’s bank has passed the health check. Now the coordinator needs its yes."
             case tpc.Vote(answer="yes"):
                 return "A yes is no longer enough. It also needs an “All fine” from Alice’s bank."
-            case _ if step.name == "coordinator" and step.kind is Kind.TIMER:
-                return "An answer is overdue, so it decides to abort."
         return super().twist(step, before, after)
 
 
@@ -170,15 +171,15 @@ class _Reminder(_Forgetful, WithAmount):
 
 _VOTE_THEN_SAVE = (
     Change(
-        title="Answer more slowly",
+        title="Save, then vote",
         symbol="timer",
-        rule="A bank holds back its yes until its disk has caught up, even if that makes the coordinator time out.",
+        rule="A bank writes its promise and the amount to disk, and only then sends its yes.",
         so_far="The coordinator has a yes from Alice’s bank. The “Prepare” for Bob’s bank is still in flight.",
         why=(
             "A yes is now sent only after the promise and the amount are on disk. A crash can stop a bank from voting, "
             "but can’t make it forget a vote that it has sent."
         ),
-        boast="Wait for the disk? That’s five whole milliseconds. I can’t watch.",
+        boast="I give in: disk first. That’s five whole milliseconds, and I can’t watch.",
         last_word="It never forgets a yes. It’s slow, it’s right, and I hate it.",
         display=_SaveFirst(),
         arguments={"nodes": chapter.banks(2)},
@@ -189,7 +190,7 @@ _VOTE_THEN_SAVE = (
             Move("deliver coordinator>p2 Prepare", "The old trick! But this bank saved before it sent its yes.", 2),
             Move("deliver p2>coordinator Vote", "It commits, trusting a yes from a bank that is down."),
             Move("deliver coordinator>p1 Decision", "Alice pays $40. Will Bob’s bank remember what it promised?"),
-            Move("start p2", "Without the patch, its disk would be empty. Now the promise is there."),
+            Move("start p2", "Its disk used to be empty at this point. Now the promise is there."),
             Move("deliver coordinator>p2 Decision", "Bob’s bank saved before it voted, so Bob gets his full $40."),
         ),
     ),
@@ -222,7 +223,7 @@ _VOTE_THEN_SAVE = (
         symbol="page",
         rule=(
             "Banks still vote before saving, but “Commit” now repeats the amount. A bank with no record cancels if "
-            "asked for news."
+            "the other asks it for news."
         ),
         so_far=_BOB_HAS_VOTED,
         why=(
@@ -230,7 +231,7 @@ _VOTE_THEN_SAVE = (
             "cancel. It needed to remember its promise, not just the amount."
         ),
         hint="One bank can ask the other for news. What will a bank with an empty disk say?",
-        boast="Let them forget! “Commit” will remind them, and I keep my lap record.",
+        boast="New plan: let them forget! “Commit” will remind them, and I keep my lap record.",
         last_word="I reminded it of the amount. It was the promise that it had forgotten.",
         display=_Reminder(),
         arguments={

@@ -15,7 +15,7 @@ from distlib.runtimes.trace import Kind
 tpc: Any = import_module("distlib.transactions.two_phase_commit.protocol")
 
 OWNERS = {"p1": "Alice", "p2": "Bob"}
-OPENING, PAYMENT, COIN = 100, 40, 10
+OPENING, COIN = 100, 10
 TRANSFER = "t1"
 NO_AMOUNT = "no amount"
 
@@ -23,7 +23,7 @@ NO_AMOUNT = "no amount"
 class Banks(Display):
     """Shows one transfer between two banks. Each unit that the protocol moves is shown as `dollars_per_unit`."""
 
-    top = ("customer", "coordinator")
+    top: Sequence[str] = ("customer", "coordinator")
     verdict = ""
     """Why a run broke, in which `{moved}` is the bank that did its half of the payment and `{idle}` is the other."""
     commit_detail = "go ahead"
@@ -174,7 +174,7 @@ class Banks(Display):
         third = ("Total", f"${alice + bob}")
         if harm := self.harm(world):
             note, tone = self._verdict(world) or harm, "bad"
-            third = ("Bob is short by", f"${PAYMENT}") if alice == bob == OPENING else third
+            third = ("Coordinator says", "Paid") if alice == bob == OPENING else third
         else:
             warning = self.warning(world)
             note, tone = (warning, "wait") if warning else ("Every dollar is there.", "good")

@@ -89,6 +89,8 @@ def _is_frozen(world: World) -> bool:
 class Payment(Banks):
     """The display of a payment puzzle. A subclass tells the story of the rule that its puzzle changes."""
 
+    top: Sequence[str] = ("coordinator",)
+    offstage: Sequence[str] = ("customer",)
     key_sentence = -1
     goal = "Make money vanish, or appear out of thin air."
     normal = HastyBanks.normal
@@ -98,53 +100,29 @@ class Payment(Banks):
     question = Label("Any news?")
     bank_timer = ""
     """The label of a bank's timeout, if it does more than ask for the decision."""
+    coordinator_timer = "Time out: abort"
+    """The label of the coordinator's timeout. It is empty in games in which an abort can't help the player."""
     shows_bank_memory = False
     """Whether the puzzle turns on a difference between a bank's memory and its disk."""
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         return super().memory(name, node, changing) if self.shows_bank_memory or name not in OWNERS else None
 
-    def symbol(self, name: str, world: World) -> str:
-        return "person" if name == "customer" else super().symbol(name, world)
-
     def status(self, name: str, world: World) -> Label:
-        if name == "customer":
-            return Label("“Wait, what?”", "bad") if self.harm(world) else _ALICE_SAYS[state_of("p1", world)]
         is_counting = getattr(world.nodes[name], "missing", None)
         return Label("counting votes", "wait") if is_counting else super().status(name, world)
-
-    def figure(self, name: str, world: World) -> str:
-        if name in OWNERS:
-            return super().figure(name, world)
-        if name == "customer":
-            paid = f"Paid ${OPENING - self.balance('p1', world)}"
-            shown = {tpc.IN_DOUBT: "On hold", tpc.COMMITTED: paid, tpc.ABORTED: "Failed"}
-            return shown.get(state_of("p1", world), "Paying…")
-        node = world.nodes[name]
-        if getattr(node, "missing", None):
-            return f"{self.tally(node)}/{len(OWNERS)}"
-        undecided = "Off" if node is None else "Idle"
-        return {tpc.COMMITTED: "Commit", tpc.ABORTED: "Abort"}.get(state_of(name, world), undecided)
-
-    def tally(self, coordinator: Any) -> int:
-        """Return how many answers the coordinator has counted in the vote that is in progress."""
-        return len(OWNERS) - len(coordinator.missing[TRANSFER])
 
     def message(self, message: Any) -> Label:
         return self.question if isinstance(message, tpc.Ask) else super().message(message)
 
     def timer(self, name: str, timer: Hashable) -> str:
         if name not in OWNERS:
-            return "Time out: retry" if name == "customer" else "Time out: abort"
+            return "Time out: retry" if name == "customer" else self.coordinator_timer
         if self.bank_timer or not self.asked:
             return self.bank_timer
         return "Ask for news" if "coordinator" in self.asked else f"Ask {_other_owner(name)}’s bank"
 
     def explain(self, step: Happening) -> str:
-        if step.name == "customer" and step.kind is Kind.START:
-            return "It sends its request again."
-        if step.name == "customer":
-            return "Its request has already left, so a crash won’t stop it." if step.kind is Kind.CRASH else ""
         if twist := self.twist(step, *_change(step)):
             return twist
         if isinstance(step.subject, tpc.Begin) and not step.is_ignored and step.kind is Kind.DELIVER:
@@ -155,6 +133,8 @@ class Payment(Banks):
         """Explain a timeout or a restart without mentioning the questions that are hidden."""
         state, asks_coordinator = state_of(step.name, step.after), "coordinator" in self.asked
         if step.name == "coordinator" and step.kind is Kind.START and not state and not asks_coordinator:
+            if "customer" in self.offstage:
+                return "It finds no decision, and it has forgotten that it was counting votes."
             return "It finds no decision, so it would treat a resent “Pay Bob” as a new payment."
         if state != tpc.IN_DOUBT or step.kind not in (Kind.START, Kind.TIMER):
             return ""
@@ -172,6 +152,8 @@ class Payment(Banks):
     def is_redundant(self, target: str, message: Any) -> bool:
         if isinstance(message, tpc.Ask):
             return target not in self.asked
+        if isinstance(message, tpc.Begin):
+            return "customer" in self.offstage
         return isinstance(message, tpc.Recover)  # it only makes a bank ask, as the bank's timeout does
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -194,7 +176,38 @@ class Payment(Banks):
         return ""
 
 
-class _TellThenWrite(Payment):
+class PaymentWithApp(Payment):
+    """A payment in which Alice's app has a card, because the player can resend its request."""
+
+    top = Banks.top
+    offstage = ()
+
+    def symbol(self, name: str, world: World) -> str:
+        return "person" if name == "customer" else super().symbol(name, world)
+
+    def status(self, name: str, world: World) -> Label:
+        if name != "customer":
+            return super().status(name, world)
+        return Label("“Wait, what?”", "bad") if self.harm(world) else _ALICE_SAYS[state_of("p1", world)]
+
+    def figure(self, name: str, world: World) -> str:
+        if name != "customer":
+            return super().figure(name, world)
+        state = state_of("p1", world)
+        if state == tpc.ABORTED:
+            return "Paid?" if state_of("coordinator", world) == tpc.COMMITTED else "Failed"
+        paid = f"Paid ${OPENING - self.balance('p1', world)}"
+        return {tpc.IN_DOUBT: "On hold", tpc.COMMITTED: paid}.get(state, "Paying…")
+
+    def explain(self, step: Happening) -> str:
+        if step.name != "customer":
+            return super().explain(step)
+        if step.kind is Kind.START:
+            return "It sends its request again."
+        return "Its request has already left, so a crash won’t stop it." if step.kind is Kind.CRASH else ""
+
+
+class _TellThenWrite(PaymentWithApp):
     title, story, hint, why = HastyBanks.title, HastyBanks.story, HastyBanks.hint, HastyBanks.why
     boast, last_word, scenery = HastyBanks.boast, HastyBanks.last_word, HastyBanks.scenery
     verdict = HastyBanks.verdict
@@ -210,8 +223,11 @@ class _OneYes(Payment):
     plays_on = True
     story = _SETTING_WITH_AMOUNT + "This coordinator is an optimist: it commits after a single yes."
     commit_detail = NO_AMOUNT
-    boast = "Why wait for two votes? In my experience, nobody ever says no."
-    last_word = "I took the other bank’s silence for enthusiasm."
+    boast = "Let’s warm up with a simple one. Why wait for two votes? Nobody ever says no."
+    last_word = "I took silence for enthusiasm. Never mind, that was only the warm-up!"
+    prelude = (_REQUEST,)
+    opening = "The coordinator has sent each bank a “Prepare”, which names the amount and asks for a vote."
+    coordinator_timer = ""
     scenery = "town"
     verdict = "{moved} said yes, but {idle} had promised nothing."
     experiments = (
@@ -259,7 +275,7 @@ class _OneYes(Payment):
 
 class _VoteThenSave(Payment):
     title = "Vote, then save"
-    asked = OWNERS
+    coordinator_timer = ""
     plays_on = True
     story = _SETTING_WITH_AMOUNT + "These banks send their yes first, and write to disk afterwards."
     commit_detail = NO_AMOUNT
@@ -354,7 +370,7 @@ class DeafPayment(Payment):
     )
     hint = "Two yes votes normally mean “Commit”. Can you collect both, or make the coordinator forget its abort?"
     why = (
-        "A yes moves no money: only the coordinator’s “Commit” does. Its abort is on disk, where no late vote, retry "
+        "A yes moves no money: only the coordinator’s “Commit” does. Its abort is on disk, where no late vote "
         "or crash can change it, so a deaf bank just hears “Abort” again when it asks."
     )
 
@@ -384,12 +400,8 @@ class DeafPayment(Payment):
                 return "It stopped counting votes when it aborted. Would a crash give it a fresh start?"
             case Kind.DELIVER, tpc.Ask():
                 return "It answers “Abort”. Whether that arrives is up to you."
-            case Kind.DELIVER, tpc.Begin():
-                return "It recognizes this payment, and calls no new vote."
-            case Kind.CRASH, _:
-                return "Everything in its memory is gone."
             case Kind.START, _:
-                return "It reads “abort” from its disk. What if Alice’s request arrived again?"
+                return "It reads “abort” from its disk."
         return ""
 
     def warning(self, world: World) -> str:
@@ -535,7 +547,7 @@ class _AgreeingBanks(Payment):
         return _broken_promise(world) or super().warning(world)
 
 
-class _ShortLog(Payment):
+class _ShortLog(PaymentWithApp):
     title = "A short log"
     story = _SETTING + (
         "This coordinator saves commits to disk but keeps aborts only in memory, and you can resend any old message."
