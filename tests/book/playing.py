@@ -58,6 +58,15 @@ def make_an_attempt(board: Locator) -> None:
         board.locator("[aria-busy=false] [data-do=undo][aria-disabled]").wait_for()
 
 
+def skip_the_hotfixes(board: Locator) -> None:
+    """Go from a puzzle's first win to its real fix."""
+    press(board, "round 2")
+    for title in ("Hotfix", "Second try"):
+        expect(board.locator(".db-title:visible")).to_contain_text(title)
+        board.get_by_role("button", name="Skip round").click()
+    board.locator(".db-workshop").wait_for()
+
+
 def copied_link(board: Locator) -> str:
     """Press "Copy link" after a win, and return the link."""
     board.page.evaluate("navigator.clipboard.writeText = async (text) => { window.copied = text; }")

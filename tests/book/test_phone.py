@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from distlib.browser._board.displays.puzzles import DISPLAYS
-from tests.book.playing import copied_link, press, replay_to_the_end, win_by_keyboard
+from tests.book.playing import copied_link, press, replay_to_the_end, skip_the_hotfixes, win_by_keyboard
 from tests.book.reader import barriers
 
 pytestmark = pytest.mark.browser
@@ -118,22 +118,23 @@ def test_closing_a_puzzle_shows_its_whole_story_and_keeps_the_moves(phone, theme
     phone.emulate_media(color_scheme=theme)
     phone.goto("/book/puzzles.html")
     board = enter(phone, "one-yes")
-    press(board, "deliver customer")
-    expect(board.locator(".db-envelope")).to_have_count(2)
+    press(board, "lose coordinator>p1")
+    expect(board.locator(".db-envelope")).to_have_count(1)
     assert not barriers(phone)
     board.get_by_role("button", name="Close the game").click()
     expect(board.locator(".db-story:visible")).to_have_text(DISPLAYS["one yes"].story, use_inner_text=True)
     expect(board.get_by_role("button", name="Play")).to_be_focused()
     assert not barriers(phone)
     phone.keyboard.press("Enter")
-    expect(board.locator(".db-envelope:visible")).to_have_count(2)
+    expect(board.locator(".db-envelope:visible")).to_have_count(1)
 
 
 def test_a_puzzle_that_is_won_on_a_phone_is_remembered_and_leads_to_the_next(phone):
     phone.goto("/book/puzzles.html")
     board = enter(phone, "one-yes")
-    press(board, "deliver customer", "deliver coordinator>p1", "deliver p1")
-    press(board, "deliver coordinator>p1", "deliver coordinator>p2 Decision", "round 2")
+    press(board, "deliver coordinator>p1", "deliver p1")
+    press(board, "deliver coordinator>p1", "deliver coordinator>p2 Decision")
+    skip_the_hotfixes(board)
     board.get_by_role("button", name="Next puzzle").click()
     expect(phone.locator("[data-boards=a-shop-and-its-warehouse] [data-do=enter]")).to_be_in_viewport()
     expect(phone.locator("dialog:modal")).to_have_count(0)

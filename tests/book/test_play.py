@@ -165,7 +165,7 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=one-yes]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver customer", "deliver coordinator>p1", "deliver p1")  # no to-do list gets in the way
+    press(board, "deliver coordinator>p1", "deliver p1")  # no to-do list gets in the way
     press(board, "deliver coordinator>p2 Prepare", "deliver coordinator>p2 Decision", "deliver coordinator>p1")
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # the flaw did no harm, so the game isn't won
     expect(board.locator(".db-verdict")).to_have_count(0)
@@ -196,7 +196,7 @@ def test_the_board_announces_the_flaw_and_the_diagram_marks_it(page):
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=one-yes]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver customer", "deliver coordinator>p1", "deliver p1")
+    press(board, "deliver coordinator>p1", "deliver p1")
     expect(board.locator(".db-remark")).to_contain_text("You’ve found a crack")
     expect(board.locator("[data-do=declare]")).to_have_attribute("aria-disabled", "true")
     press(board, "deliver coordinator>p2 Decision")
@@ -204,7 +204,7 @@ def test_the_board_announces_the_flaw_and_the_diagram_marks_it(page):
     expect(board.locator(".db-bubble")).to_be_visible()
     press(board, "replay")
     board.get_by_role("slider").fill("2")
-    expect(board.locator(".db-position")).to_have_text("Step 2 of 3")
+    expect(board.locator(".db-position")).to_have_text("Step 1 of 2")
     expect(board.locator(".db-diagram")).not_to_contain_text("Broken here")
     board.get_by_role("slider").fill("3")
     expect(board.locator(".db-diagram")).to_contain_text("Broken here")
@@ -244,7 +244,7 @@ def test_the_liars_vote_goes_to_both_servers_and_one_undo_takes_it_back(page: Pa
     board = page.locator("[data-boards=a-majority-with-a-liar]")
     board.scroll_into_view_if_needed()
     board.get_by_role("button", name="Announce “Ann”", exact=True).click()
-    expect(board.locator("[data-do^='deliver liar'] b")).to_have_text(["Vote for Ann", "Vote for Ann"])
+    expect(board.locator("[data-do^='deliver liar'] b")).to_have_text(["Ann!", "Ann!"])
     press(board, "undo")
     expect(board.locator("[data-do^='deliver liar']")).to_have_count(0)
 
@@ -287,7 +287,8 @@ def test_a_prelude_cannot_be_undone_but_is_part_of_a_shared_run(page):
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-bank-times-out]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver coordinator>p1", "undo", "undo")
+    press(board, "deliver coordinator>p1", "undo")
+    expect(board.locator("[data-do=undo]")).to_be_disabled()
     expect(board.locator(".db-said")).to_have_text(f"So far: {DISPLAYS['a bank times out'].opening}")
     expect(board.get_by_role("group", name="Bob’s bank", exact=True)).to_contain_text("in doubt")
     win_by_keyboard(board)
@@ -302,7 +303,7 @@ def test_a_restart_notice_does_not_crowd_the_payment_puzzles(page: Page) -> None
     board.scroll_into_view_if_needed()
     press(board, "crash coordinator", "start coordinator", "resend")
     expect(board.locator(".db-letter b")).to_have_text(["Yes", "Yes"])
-    expect(board.locator(".db-options b")).to_have_text(["Prepare", "Prepare", "Pay Bob"])
+    expect(board.locator(".db-options b")).to_have_text(["Prepare (receive $40?)", "Prepare (pay $40?)", "Pay Bob"])
 
 
 def test_the_essay_is_gone_only_once_the_player_has_lost_its_envelope(page: Page) -> None:
@@ -353,9 +354,9 @@ def test_the_only_copy_of_the_essay_cannot_be_resent_once_it_is_lost(page):
 
 def test_a_retry_runs_without_a_to_do_list(page: Page) -> None:
     page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=vote-then-save]")
+    board = page.locator("[data-boards=one-yes]")
     board.scroll_into_view_if_needed()
-    press(board, "timer p1")
+    press(board, "deliver coordinator>p1", "timer p1")
     board.locator(".db-said", has_text="Ask Bob’s bank").wait_for()
     assert not board.locator(".db-todo").is_visible()
 

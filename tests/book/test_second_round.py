@@ -11,7 +11,7 @@ from distlib import explore
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.puzzles import PUZZLES
-from tests.book.playing import make_an_attempt, press, win_by_keyboard, win_in
+from tests.book.playing import make_an_attempt, press, skip_the_hotfixes, win_by_keyboard, win_in
 from tests.book.reader import barriers
 
 pytestmark = pytest.mark.browser
@@ -74,14 +74,6 @@ def play_every_change_by_keyboard(board, name):
     board.locator("[data-do=begin]").press("Enter")
     play_by_keyboard(board, name, fix)
     expect(board.locator(".db-verdict")).to_have_text("Puzzle complete")
-
-
-def skip_the_hotfixes(board):
-    press(board, "round 2")
-    for title in ("Hotfix", "Second try"):
-        expect(board.locator(".db-title:visible")).to_contain_text(title)
-        board.get_by_role("button", name="Skip round").click()
-    board.locator(".db-workshop").wait_for()
 
 
 def test_every_change_can_be_played_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page):

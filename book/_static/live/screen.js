@@ -54,7 +54,7 @@
         if (game.view.root.isConnected) game.showNormalRun().play();
       };
       const actions = [button("enter", play, { look: "primary", symbol: "play" }, text("enter")), level.normalRun.length > 0 && button("preview", watch, {}, text("normalRun"))];
-      const actors = el(".actors", {}, dsBoard.scenery(level.scenery), nodes.map(actor));
+      const actors = el(".actors", {}, dsBoard.scenery(level.scenery), nodes.filter(({ id }) => !level.offstage.includes(id)).map(actor));
       const engineer = level.boast && el(".opponent", {}, dsBoard.drawEngineer({ mood: "smug", words: level.boast }));
       const poster = el(".poster", {}, actors, dsBoard.storyOf(level), engineer, el(".goal", {}, dsBoard.goalOf(level)), el(".actions", {}, actions));
       this.place.prepend(el(".board", {}, poster));

@@ -64,7 +64,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "No coin is spent twice": [("Mal", "I preferred the old rules.")],
     "One seat, sold twice": [
         ("Ann", "Excuse me, I think you’re sitting on me."),
-        ("Bob", "I paid for a VIP seat, not half of one."),
+        ("Bob", "My slip says one seat, not half of one."),
         ("Usher", "Could one of you take the first act, and one the second?"),
     ],
     "One seat, one ticket": [("Usher", "One seat with one person in it. I could get used to this.")],
