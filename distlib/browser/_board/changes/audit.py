@@ -231,7 +231,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Postdate the payment",
-            boast="This time I stop nothing, and just change the date. Accountants will love it.",
+            boast="This time I freeze nothing. I just change the date. Accountants will love it.",
             last_word="Two banks, one timestamp. I was saving that idea for last.",
             symbol="timer",
             rule=(

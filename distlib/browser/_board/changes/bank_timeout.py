@@ -232,7 +232,7 @@ _A_BANK_TIMES_OUT = (
             "they wait for the decision. Simply waiting is safe too, but asking around (cooperative termination) can "
             "end the wait sooner."
         ),
-        boast="Fine, they wait. I’ve let them pester each other meanwhile. Are we done?",
+        boast="Fine, they wait. They can pester each other while they do. Are we done?",
         last_word="Nobody guesses, and nothing breaks. Sometimes they just wait. How ghastly.",
         display=_AskAround(),
         arguments={"nodes": chapter.banks(2)},

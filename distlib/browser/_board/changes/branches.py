@@ -30,7 +30,7 @@ def _is_within_total(world: World) -> bool:
 
 
 def _excess(world: World) -> int:
-    """Return how far Leeds and York are above their true total, using the till of a branch that hasn't counted."""
+    """Return Leeds's and York's combined count minus their true total. An uncounted branch contributes its till."""
     leeds, york, _ = world.of(snapshot.Branch)
     shares = (each.balance if each.recorded is None else each.recorded + each.in_flight for each in (leeds, york))
     return int(sum(shares) - 2 * OPENING)

@@ -211,8 +211,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Wait for a receipt",
             symbol="ticket",
             rule=(
-                "Friends again leave after one text from each of the others. But Bob can’t send “Got it” until a "
-                "friend has acknowledged “Pizza”, nor Cat until one has acknowledged “Sushi”."
+                "Friends leave once they’ve heard from both others. But Bob can’t send “Got it” until a "
+                "friend has acknowledged “Pizza”, and Cat does the same for “Sushi”."
             ),
             hint="One friend has acknowledged “Pizza”. What does that tell Bob about the other friend?",
             why=(
@@ -233,7 +233,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "can’t count before his “Pizza”. A lost text keeps a friend waiting, but never misleads anyone."
             ),
             boast="Every text gets a number. These people can count, at least as far as two.",
-            last_word="Counting to two. And it took me only four designs.",
+            last_word="Counting to two. And it took me only three tries.",
             display=_Numbers(),
             arguments={"nodes": group(_NumberingMember, RACE)},
             so_far="Ann has “Sushi”, so she only needs to hear from Bob.",
@@ -257,8 +257,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Let the majority decide",
             symbol="person",
             rule=(
-                "Friends now answer the best idea so far with “I’m in” (pizza beats sushi). An idea plus an “I’m in” "
-                "is two friends out of three, so anyone who gets an “I’m in” leaves for that restaurant."
+                "Friends now answer the best idea so far with “I’m in” (pizza beats sushi). Its author plus one voter "
+                "make a majority, so anyone who gets an “I’m in” leaves for that restaurant."
             ),
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(

@@ -282,7 +282,7 @@ _PATCHES = (
         symbol="server",
         rule=(
             "Ann saves to both servers, and sees “Saved” once the new one has her essay. "
-            "The old server’s file still replaces that copy, even if the file is blank."
+            "When the old server’s file arrives, it overwrites that copy, even if blank."
         ),
         so_far="Ann has sent her essay to both servers. Her file is on the old server, and is still blank.",
         why=(

@@ -260,7 +260,7 @@ class _FiveVoters(_Crowd):
         return f"Tell {VOTERS[target]} “{OWNERS[message.value]}”" if source == "liar" else ""
 
     def figure(self, name: str, world: World) -> str:
-        """Omit a server's figure, for which five cards leave no room. Its status names the payee."""
+        """Omit a server's figure, because five cards leave no room for it. The status names the payee."""
         return "" if isinstance(world.nodes[name], Voter) else super().figure(name, world)
 
     def status(self, name: str, world: World) -> Label:
@@ -307,7 +307,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Grow to four voters",
             symbol="person",
             rule=(
-                "Dan leaves, but winning still takes three votes, now out of four. Cat, who is honest, backs whoever "
+                "Dan leaves, so winning now takes three votes out of four. Cat, who is honest, backs whoever "
                 "asks first."
             ),
             why=(

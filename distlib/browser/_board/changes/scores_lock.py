@@ -213,7 +213,7 @@ _PATCHES = (
         last_word="I did wake him. It’s hardly my fault that he wasn’t asleep yet.",
         symbol="timer",
         rule="Bob naps when he hears “Wait”, and the cache sends him one wake-up call when it unlocks.",
-        so_far="Both fans have asked the empty cache for the score. Ann still sends “Unlock” if she gives up.",
+        so_far="Both fans have asked for the score. If Ann gives up, her “Unlock” counts even if it comes early.",
         hint="Bob gets exactly one wake-up call. When would it be of no use to him?",
         why=(
             "“Wake up” overtook “Wait”, so Bob got his call first and fell asleep afterwards. This is called a lost "

@@ -192,7 +192,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             is_hotfix=True,
             symbol="page",
             rule=(
-                "The box office saves the latest question on disk, Ann’s or Bob’s, even one that it ignores. After a "
+                "The box office saves the latest question (Ann’s or Bob’s) on disk, even one that it ignores. After a "
                 "crash, it answers that question."
             ),
             hint="Answering Bob again would renew the promise. But is his question always the last to arrive?",

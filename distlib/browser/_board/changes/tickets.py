@@ -117,7 +117,7 @@ class _NoRepeatsTickets(_OneShotTickets):
         if tally.count == 2:
             return stake._replace(note="Both sales are on the tally. For good?", tone="wait")
         if tally.count and all(desk.seen == 0 for desk in world.of(_OneShotDesk)):
-            return stake._replace(note="Both read 0, but only one 1 gets in. Try “Undo”.", tone="good")
+            return stake._replace(note="Both read 0, so only one write gets in. Try “Undo”.", tone="good")
         return stake
 
     def explain(self, step: Happening) -> str:
@@ -183,8 +183,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             is_hotfix=True,
             symbol="lock",
             rule="The tally no longer checks tokens. Instead, it refuses to be set to the number it already shows.",
-            so_far="Ann read 0 and sent her write, but her lease has expired. Bob has the next one, and is reading.",
-            hint="Let both sales in. Which write would the tally accept now? “Resend” delivers a message again.",
+            so_far="Ann read 0 and sent her write, but her lease has expired. Bob, the new holder, has sent “Read”.",
+            hint="Get both sales counted. Which old write would the tally then accept? “Resend” delivers a duplicate.",
             why=(
                 "A duplicate of Ann’s old write arrived after Bob’s, and set the tally back to 1. Her token would "
                 "have shown that the write was stale, but the tally had stopped checking."
@@ -194,7 +194,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Trust the last reader",
-            boast="Tokens are back. And the last to read has the latest number, so only they write.",
+            boast="Tokens are back, and only the last reader may write. What could be fresher?",
             last_word="He was the last to read. Nobody said he had to look at the answer.",
             symbol="person",
             rule="The tally checks tokens on writes again, and only the sender of the latest “Read” may write.",

@@ -92,7 +92,7 @@ class Chat(Story):
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "cat": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "person")
     lonely_dish = ""
-    """The dish whose diner the headline names if each restaurant has one friend. By default, it names neither."""
+    """If the friends split 1–1, the headline says that whoever chose this dish eats alone. Empty by default."""
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]

@@ -443,7 +443,7 @@ class Leased(Scores):
     )
     hint = "Stalling Bob isn’t a win. If you walked away now, and every timer ran out, would he still be stuck?"
     why = (
-        "Every lease expires, so you can only delay Bob. Stalling him forever, called starvation, "
+        "Every lease expires, so one mishap only delays Bob. Stalling him forever (starvation) "
         "takes fresh sabotage every time. A lock that never expires needs only one mishap."
     )
     boast = "One fan fetches while the rest wait, and I’ve put that fan on the clock."

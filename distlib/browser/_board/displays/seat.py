@@ -39,7 +39,7 @@ class Seat(Story):
     title = "A promise in memory"
     story = (
         "Ann and Bob both want the last seat. If it’s still free, Bob can get a hold slip: a promise that Ann will be "
-        "turned away. A slip guarantees a free seat, so the box office honours it without checking, but it stores "
+        "turned away. The box office honours a slip without checking the seat again, but it stores "
         "the promise only in memory."
     )
     goal = "Sell the seat to both Ann and Bob."
@@ -56,7 +56,7 @@ class Seat(Story):
         Experiment(
             "Sorry, sir",
             "Make Bob hear that the seat is taken.",
-            "The box office checks before it hands out a slip, which is why it doesn’t check afterwards.",
+            "The box office checks the seat before issuing a slip, so it needn’t check when Bob books.",
             _backs_off,
         ),
         Experiment(
@@ -227,7 +227,7 @@ def _explain_booking(step: Happening) -> str:
     if step.source == "p" and _is_forgotten(step.before):
         return "Promise? What promise? It cheerfully books the seat for Ann."
     if office.accepted[0]:
-        return "Its own slip guarantees that the seat is free, so it books Bob without looking at the disk."
+        return "The slip says that the seat is free, so the box office books it for Bob without checking."
     if step.source == "p":
         return "It decides to save Ann’s booking, and then to confirm it."
     return "Bob has a slip, so it doesn’t check the seat. It decides to save his booking, and then to confirm it."

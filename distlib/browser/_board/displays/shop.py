@@ -195,7 +195,7 @@ class BikeShop(Story):
         if not _is_on_its_way(world):
             return "Mia’s order is lost. That’s bad, but it isn’t a free bike.", "wait"
         if not parcels:
-            return "Mia has paid, but no bike has left.", "wait"  # also true if “Ship #1” has been lost
+            return "Mia has paid, but no bike has shipped.", "wait"  # also true if “Ship #1” has been lost
         if world.nodes["warehouse"] is None:
             return "The warehouse is down. What survives?", "wait"
         if not _is_confirmed("customer", world):
