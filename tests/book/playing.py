@@ -7,7 +7,7 @@ from playwright.sync_api import Locator, expect
 
 MOST_PRESSES = 150  # A step takes several presses if it has a to-do list or a choice of outcomes.
 MOVES_BEFORE_VERDICT = 4
-SHORTEST = "No attack reaches the flaw any sooner."
+SHORTEST = "No attack exposes the flaw sooner."
 
 
 def press(board: Locator, *actions: str) -> None:

@@ -372,7 +372,7 @@ IN_SCRIPT = re.compile(
     r"//[^\n]*|/\*.*?\*/|(?<=[(,=:\[!&|?{};+]) *(/(?:[^/\\\n\[]|\\.|\[(?:[^\]\\]|\\.)*\])+/)|[\"'`]", re.DOTALL
 )
 KEYS = re.compile(
-    r"/.*|M[\d,].*|Python|English|Enter|Tab|Escape|Control|Event|GET|Traceback|Content-Type|DOMContentLoaded"
+    r"/.*|M[\d, ].*|Python|English|Enter|Tab|Escape|Control|Event|GET|Traceback|Content-Type|DOMContentLoaded"
 )
 SPOKEN = re.compile(r"(?<![\w#.<-])[A-Z][a-z’]*(?: [^\s=]|[.:,…?!]|$|[a-z]*$)|[a-z]{2} [a-z]+ [a-z]+ [a-z]+.* ")
 

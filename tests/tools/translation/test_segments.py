@@ -94,3 +94,8 @@ def test_translators_get_whole_phrases_whichever_patterns_match_part_of_a_text(p
 
 def test_a_short_sentence_in_a_script_may_start_with_a_contraction():
     assert in_script('shown: "That’s it.",', {"That’s it.": "就是这样。"}.get) == 'shown: "就是这样。",'
+
+
+def test_a_drawing_whose_path_starts_with_a_placeholder_is_not_offered_for_translation():
+    script = "path(`M${x + 3} ${y}l10 25L${x + 23} ${y}z`)"
+    assert in_script(script, lambda text: "译文") == script

@@ -13,7 +13,7 @@
   const store = (kind, ...content) => [el("span.caption", {}, icon(kind), text(kind)), el("span.content", {}, content)];
   const blank = (key) => el("span.blank", {}, text(key));
   const field = ({ caption, value }) => el("span.field", {}, caption && el("span.blank", {}, caption, " "), value);
-  const picture = (symbol, isFirm) => (symbol === "photo" && isFirm ? dsBoard.snapshot("Ann") : isIcon(symbol) && icon(symbol));
+  const picture = (symbol, isFirm) => (symbol === "photo" && isFirm ? dsBoard.snapshot("ann") : isIcon(symbol) && icon(symbol));
   const entry = ({ text: words, tag, shade, is_firm: isFirm, symbol }) =>
     shade < 0
       ? el("span.blank", {}, words)

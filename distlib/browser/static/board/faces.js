@@ -57,23 +57,24 @@
   const quiff = (hair) => [shape("M19 21c-3-8 3-14 11-15 5-.5 8-1 10-3q2 3 0 5 4 0 7-2c2 9-6 14-16 13q-7-1-12 2z", hair), line("M24 14q4-4 12-3.5", "#8c5a3a", 1.3)];
   const headset = () => [line("M14 32C10 2 54 2 50 32M14 38q1 8 7 8", INK, 2), line("M14 32v5", INK, 6), dot(21, 46, 2.2, INK)];
 
-  /* Each character has a backdrop, skin, cut, hair colour, top, something on the body and things on the head. */
+  /* Each character has a backdrop, skin, cut, hair colour, top, something on the body and things on the head.
+   * The names are in lower case, so that a translated edition doesn't take them for text. */
   const CHARACTERS = new Map(
     Object.entries({
-      Engineer: [TEAL, FAIR, "swept", BROWN, "#c9552a", hoodie, headphones, quiff, glasses(INK)],
-      Alice: [SUN, TAN, "long", BLACK, "#7a45c2", null, earrings],
-      Bob: [SKY, PALE, "parted", BLOND, "#25855a", collar],
-      Ann: [MINT, PALE, "long", GINGER, "#2f5fd0", collar, freckles],
-      Cat: [ROSE, FAIR, "bob", BLACK, "#14808a", scarf(GOLD)],
-      Dan: [SUN, DARK, "crop", BLACK, "#2f5fd0", collar],
-      Mia: [LILAC, DARK, "bunches", BLACK, "#f2a929", null, earrings],
-      Mal: ["#f58f7c", FAIR, "crop", BLACK, "#3d3553", stripes, beanie, mask],
-      Auditor: [LILAC, PALE, "bun", "#8b8a9c", "#4b5068", collar, visor, glasses("#8a3050")],
-      "Bank manager": [MINT, TAN, "bald", GREY, NAVY, tie, moustache],
-      "Stage manager": [ROSE, OLIVE, "curls", BROWN, BLACK, null, headset],
-      Usher: [SKY, OLIVE, "crop", BROWN, RED, bowTie, pillbox],
-      "Head office": ["#8fb0e8", DARK, "curls", GREY, NAVY, pearls, earrings],
-      Director: [SUN, FAIR, "crop", "#8a5a3c", BLACK, scarf(RED), beard, beret],
+      engineer: [TEAL, FAIR, "swept", BROWN, "#c9552a", hoodie, headphones, quiff, glasses(INK)],
+      alice: [SUN, TAN, "long", BLACK, "#7a45c2", null, earrings],
+      bob: [SKY, PALE, "parted", BLOND, "#25855a", collar],
+      ann: [MINT, PALE, "long", GINGER, "#2f5fd0", collar, freckles],
+      cat: [ROSE, FAIR, "bob", BLACK, "#14808a", scarf(GOLD)],
+      dan: [SUN, DARK, "crop", BLACK, "#2f5fd0", collar],
+      mia: [LILAC, DARK, "bunches", BLACK, "#f2a929", null, earrings],
+      mal: ["#f58f7c", FAIR, "crop", BLACK, "#3d3553", stripes, beanie, mask],
+      auditor: [LILAC, PALE, "bun", "#8b8a9c", "#4b5068", collar, visor, glasses("#8a3050")],
+      "bank manager": [MINT, TAN, "bald", GREY, NAVY, tie, moustache],
+      "stage manager": [ROSE, OLIVE, "curls", BROWN, BLACK, null, headset],
+      usher: [SKY, OLIVE, "crop", BROWN, RED, bowTie, pillbox],
+      "head office": ["#8fb0e8", DARK, "curls", GREY, NAVY, pearls, earrings],
+      director: [SUN, FAIR, "crop", "#8a5a3c", BLACK, scarf(RED), beard, beret],
     }),
   );
 
@@ -124,14 +125,14 @@
 
   /* Return the portrait of `who`, an untranslated name, in one of the MOODS. “Ann’s laptop” gets Ann’s face. */
   dsBoard.face = (who, wanted) => {
-    const [owner] = String(who).split("’s ");
+    const [owner] = String(who).toLowerCase().split("’s ");
     const [backdrop, [skin, shadow], cut, hair, top, garment, ...accessories] = CHARACTERS.get(owner) ?? stranger(owner);
     const mood = Object.hasOwn(MOODS, wanted) ? wanted : "calm";
     const { eyes, brows, mouth, extra, look = 0, tilt = 0 } = MOODS[mood];
     const [fringe, mane] = CUTS[cut];
     const tilted = (...parts) => moved(`rotate(${tilt} 32 42)`, parts);
     const lashes = accessories.includes(mask) ? WHITE : INK;
-    const brow = (name) => line(BROWS[name], INK, owner === "Engineer" ? 2.6 : 1.9);
+    const brow = (name) => line(BROWS[name], INK, owner === "engineer" ? 2.6 : 1.9);
     const bust = svg(
       "g.bust",
       { "stroke-linecap": "round", "stroke-linejoin": "round" },

@@ -55,7 +55,7 @@
 
   /* Return the engineer's face and speech bubble. */
   dsBoard.drawEngineer = ({ mood, words }) => [
-    el("span.avatar", {}, dsBoard.face("Engineer", mood)),
+    el("span.avatar", {}, dsBoard.face("engineer", mood)),
     el("span.speech", {}, el("span.job-title", {}, text("opponent")), " ", el("span", {}, words)),
   ];
 })();
