@@ -14,6 +14,10 @@ from tests.book.reader import barriers
 pytestmark = pytest.mark.browser
 
 MOVES = 6
+COVERED_BUTTONS = """(stage) => [...stage.querySelectorAll(".db-card button")].flatMap((button) => {
+  const { x, y, width, height } = button.getBoundingClientRect();
+  return button.contains(document.elementFromPoint(x + width / 2, y + height / 2)) ? [] : button.dataset.do;
+})"""
 MISPLACED_ENVELOPES = """(stage) => {
   const isInside = (inner, outer) =>
     inner.left >= outer.left && inner.right <= outer.right && inner.top >= outer.top && inner.bottom <= outer.bottom;
@@ -52,7 +56,7 @@ def enter(page, name):
     return board
 
 
-def test_every_puzzle_fits_the_screen_with_each_envelope_in_its_receivers_tray(phone):
+def test_every_puzzle_fits_the_screen_with_no_button_covered_and_each_envelope_in_its_receivers_tray(phone):
     phone.goto("/book/puzzles.html")
     names = phone.locator(".board-place").evaluate_all("places => places.map((place) => place.dataset.boards)")
     assert len(names) > 10
@@ -65,6 +69,7 @@ def test_every_puzzle_fits_the_screen_with_each_envelope_in_its_receivers_tray(p
             choose(moves).press("Enter")
             board.locator("[aria-busy=false]").wait_for()
             assert not board.locator(".db-stage").evaluate(MISPLACED_ENVELOPES), name
+            assert not board.locator(".db-stage").evaluate(COVERED_BUTTONS), name
             assert board.locator("dialog").evaluate("screen => screen.scrollHeight <= screen.clientHeight"), name
         phone.keyboard.press("Escape")
 

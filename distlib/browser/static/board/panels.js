@@ -122,7 +122,7 @@
     const price = level.hint && !game.wasNudged ? "freeHint" : "costlyHint";
     const hintWord = game.stars !== undefined && !game.wasGuided ? price : "hint";
     const isSettled = isOver || Boolean(run.flawedFrame);
-    const question = el("span.question", { "aria-hidden": true }, text("thinkItsSafe"));
+    const question = el("span.question", { "aria-hidden": true }, icon("shield"), text("thinkItsSafe"));
     const declare = offer(game, "declare", () => isSettled || game.declare(), { isOff: isSettled }, question, " ", text("nobodyCan"));
     const mayResend = run.resendable(game.advice?.resent).length > 0;
     return [

@@ -107,7 +107,7 @@ dsBoard.WORDS = {
   freeHint: "Free hint",
   costlyHint: "Show me",
   nobodyCan: "Nobody can break it",
-  thinkItsSafe: "Think it’s safe? Say:",
+  thinkItsSafe: "Think it’s safe?",
   cancel: "Cancel",
   whichDuplicate: "A network can duplicate a message. Which one will you resend?",
   duplicate: "*{message}* from {from} to {to}",

@@ -247,7 +247,7 @@
       const { words, stars, open } = this;
       const hasStarted = open.length < this.changes.length;
       const [mood, key] = !open.length ? ["sheepish", words.after] : hasStarted ? ["suspicious", words.during] : ["smug", words.before];
-      const engineer = el(".opponent", {}, dsBoard.drawEngineer({ mood, words: text(key) }));
+      const engineer = el(".opponent", {}, dsBoard.drawEngineer({ mood, words: this.chosen?.level.boast ?? text(key) }));
       const verdict = !open.length && [el(".verdict.held", {}, text(words.complete, this)), stars !== undefined && dsBoard.drawStars(stars)];
       this.benchPart.replaceChildren(el(".interval", {}, dsBoard.scenery(this.game.level.scenery), verdict, engineer));
       if (verdict) dsBoard.confetti(this.benchPart.firstChild);
