@@ -165,12 +165,14 @@ def test_the_cover_takes_over_the_screen_only_when_the_player_takes_a_turn(phone
     expect(board.locator(".db-layout")).to_be_in_viewport(ratio=0.99)
 
 
-def test_a_to_do_list_that_covers_the_commentary_can_be_tapped(phone):
+def test_a_to_do_list_that_covers_the_commentary_can_be_tapped_and_does_not_hide_a_hint(phone):
     phone.set_viewport_size({"width": 390, "height": 740})
     phone.goto("/book/index.html")
     board = phone.locator(".board-place")
     board.get_by_role("button", name="Your turn").click()
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     expect(board.locator(".db-todo")).to_have_attribute("data-place", "note")
+    press(board, "hint")
+    expect(board.locator(".db-note")).to_have_css("opacity", "1")
     press(board, "next", "plug")
     expect(board.get_by_role("group", name="Coordinator", exact=True)).to_contain_text("Crashed")

@@ -201,7 +201,7 @@ class Banks(Display):
             if state == tpc.COMMITTED and not is_settled(other, world):
                 return f"Only {name} has committed."
             if state == tpc.IN_DOUBT and decision == tpc.ABORTED:
-                return f"{name} hasn’t cancelled yet."
+                return "Neither bank has cancelled yet." if other_state == state else f"{name} hasn’t cancelled yet."
             if state == other_state == tpc.IN_DOUBT:
                 return "Both banks are in doubt."
             if state == tpc.IN_DOUBT and not other_state:

@@ -301,10 +301,9 @@ class _EagerMove(TrustedSave):
 class _SlowMove(Essay):
     title = "A file moves slowly"
     story = _SETTING + (
-        "The old server refuses all saves, sends its frozen copy, and wipes it once the directory says the file "
-        "has arrived. The new server installs the file only once."
+        "Once told to move, the old server refuses saves and keeps its copy until the new one, which ignores "
+        "duplicates, has installed the file."
     )
-    key_sentence = -2
     experiments = (
         Experiment(
             "Cold shoulder",

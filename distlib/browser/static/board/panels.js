@@ -212,7 +212,7 @@
     const { run, level, view } = game;
     const { now, job } = run;
     const copy = (part) => part?.cloneNode?.(true) ?? part; // a redraw would take the original out of the page
-    if (game.message) return [el(".said", {}, [game.message].flat(Infinity).map(copy)), guidance(game)];
+    if (game.message) return [el(".said.message", {}, [game.message].flat(Infinity).map(copy)), guidance(game)];
     if (job) {
       const isLesson = !run.isMidway && run.frames.filter((frame) => frame.job).length < LESSONS;
       const said = el(".said", {}, view.cast.narrate({ event: job.event, scene: now.scene }, true));
@@ -252,7 +252,7 @@
     view.draw({
       mode: "play",
       mood: hasEnded ? (won ? "won" : "held") : isFresh ? "fresh" : "",
-      scene: { ...scene, nodes: scene.nodes.map(reacting), ...(isDareOver && { stake: { ...scene.stake, note: text("noDanger") } }) },
+      scene: { ...scene, nodes: scene.nodes.map(reacting), ...(isDareOver && { stake: { ...scene.stake, note: proof ? "" : text("noDanger") } }) },
       flying: hasEnded ? [] : flying,
       working: hasEnded || isFresh ? undefined : (run.job ?? run.now).event?.node,
       isLively,

@@ -184,7 +184,7 @@ dsBoard.WORDS = {
   opponent: "The engineer",
   onMedal: "A medal? For that?",
   onAnotherMedal: "Yes, very clever. I don’t see any damage, though.",
-  onAllMedals: "All three medals! Weren’t you going to break something?",
+  onAllMedals: "All three medals! I hope you’re proud of yourself.",
   onLoss: "Hey! That was a perfectly good message.",
   onAnotherLoss: "Another one? Do you work for the post office?",
   onYetAnotherLoss: "I’m starting to think you’re dropping those on purpose.",
