@@ -294,7 +294,7 @@ class Board(Game):
                 done = sum(place < move.reaction.applied for place in _listed(_script(move)))
                 disk = self.display.disk(step.name, move.reaction.local.saved)
                 cut = {"done": done, "step": step.letters, "disk": disk, "isBorrowed": own is None}
-                cut["experiments"] = self._completed(self._happening(state, move, step.state))
+                cut |= self._achievements(self._happening(state, move, step.state))
                 found[self._key(move), _script(move)].append(cut)
         return found
 
@@ -339,11 +339,14 @@ class Board(Game):
         return Happening(move.event, space.names[move.node], subject, source, *worlds, is_ignored)
 
     def _explained(self, happening: Happening) -> Json:
-        return {"note": self.display.explain(happening), "experiments": self._completed(happening)}
+        return {"note": self.display.explain(happening), **self._achievements(happening)}
 
-    def _completed(self, happening: Happening) -> list[int]:
-        """Return the numbers of the experiments that a step completes."""
-        return [number for number, each in enumerate(self.display.experiments) if each.is_done_by(happening)]
+    def _achievements(self, happening: Happening) -> Json:
+        """Return the numbers of the experiments that a step completes, and of any guarantees that it breaks."""
+        done = [number for number, each in enumerate(self.display.experiments) if each.is_done_by(happening)]
+        tests = [guarantee.is_broken_by for guarantee in self.display.guarantees]
+        broken = [number for number, is_broken_by in enumerate(tests) if is_broken_by and is_broken_by(happening)]
+        return {"experiments": done, "breaks": broken} if broken else {"experiments": done}
 
     def _ignored(self, state: int) -> Iterator[Json]:
         """Yield the deliveries that change nothing. A search omits them if messages may arrive any number of times."""

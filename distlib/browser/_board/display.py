@@ -19,7 +19,7 @@ from distlib.figures.wording import words
 from distlib.node import World, spaced
 from distlib.runtimes.trace import Kind
 
-__all__ = ["Display", "Entry", "Experiment", "Happening", "Label", "Stake", "Token", "plain"]
+__all__ = ["Display", "Entry", "Experiment", "Guarantee", "Happening", "Label", "Stake", "Token", "plain"]
 
 _SYMBOLS = {
     **dict.fromkeys(("client", "customer", "reader", "writer", "producer", "ann", "bob", "cat"), "person"),
@@ -103,6 +103,22 @@ class Experiment(NamedTuple):
     is_done_by: Callable[[Happening], object]
 
 
+class Guarantee(NamedTuple):
+    """Something that the engineer says about a correct protocol, and which may be an exaggeration.
+
+    Without `is_broken_by`, it is the puzzle's own claim in the words of the story, and needs no other texts.
+    Otherwise the `hint` is a nudge towards breaking it. Once that has been done, the board stamps the `headline` on the
+    stage, explains `why` it broke, and gives the engineer the `last_word`.
+    """
+
+    text: str
+    is_broken_by: Callable[[Happening], object] | None = None
+    hint: str = ""
+    headline: str = ""
+    why: str = ""
+    last_word: str = ""
+
+
 def plain(value: object) -> str:
     """Format a value for a card, using its own `__str__` if that is free of Python's punctuation."""
     has_own_text = type(value).__str__ is not object.__str__ and not isinstance(value, bool | float)
@@ -138,6 +154,8 @@ class Display:
     """
     experiments: Sequence[Experiment] = ()
     """Three things to try, each of which earns a medal, from the easiest to the hardest."""
+    guarantees: Sequence[Guarantee] = ()
+    """Three guarantees, exactly one of which holds. In the book, they replace a `goal` that nobody can reach."""
     hint: str = ""
     """A nudge that is shown before the board gives away any moves."""
     why: str = ""

@@ -9,9 +9,10 @@ from distlib.browser._board import cover
 from distlib.browser._board.board import Board
 from distlib.browser._board.changes.change import Change, search
 from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.browser._board.display import Display
 from distlib.browser._board.displays.puzzles import for_puzzle
 from distlib.browser._board.displays.reactions import with_reactions
-from distlib.browser._board.precomputed import required_scenes
+from distlib.browser._board.precomputed import events_in, required_scenes
 from distlib.browser._board.scene import Json
 from distlib.puzzles import puzzle
 
@@ -33,6 +34,7 @@ def levels(name: str) -> Iterator[Json]:
     """
     first, changes = board(name), CHANGES.get(name, ())
     level = {**first.level(), "scenes": required_scenes(first), "search": search(first)}
+    level["guarantees"] = _guarantees(first.display, level["scenes"])
     later = [{**change.level(arguments(name)), "scenery": level["scenery"]} for change in changes]
     level |= {"changes": [change.card() for change in changes], "hotfixes": _hotfixes(changes, later)}
     # A game has three challenges, and each takes the next turn, so that a player doesn't hear the same remark twice.
@@ -41,6 +43,18 @@ def levels(name: str) -> Iterator[Json]:
     for changed in later:
         turn += "scenes" in changed
         yield with_reactions(changed, turn)
+
+
+def _guarantees(display: Display, scenes: Sequence[Json]) -> list[Json]:
+    """Return the texts of the display's guarantees. A guarantee `holds` if nothing in any scene breaks it."""
+    broken = {number for scene in scenes for event in events_in(scene) for number in event.get("breaks", ())}
+    if any(scene["won"] for scene in scenes):
+        broken |= {number for number, guarantee in enumerate(display.guarantees) if not guarantee.is_broken_by}
+    return [
+        {key: getattr(guarantee, key) for key in ("text", "hint", "why")}
+        | {"harm": guarantee.headline, "lastWord": guarantee.last_word, "holds": number not in broken}
+        for number, guarantee in enumerate(display.guarantees)
+    ]
 
 
 def _hotfixes(changes: Sequence[Change], later: Sequence[Json]) -> list[int]:

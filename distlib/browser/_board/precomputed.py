@@ -112,12 +112,17 @@ def _lost_goals(board: Board, states: Sequence[int]) -> dict[int, tuple[str, ...
     return lost
 
 
+def events_in(scene: Json) -> Iterator[Json]:
+    """Yield what can happen in a scene: each outcome and its cuts, and each delivery that would be ignored."""
+    for move in scene["moves"]:
+        for outcome in move["outcomes"] or [move]:
+            yield outcome
+            yield from outcome.get("cuts", ())
+
+
 def steps_in(scene: Json) -> Iterator[str]:
     """Yield the steps of a scene in the order in which its moves mention them."""
-    for move in scene["moves"]:
-        for outcome in move["outcomes"]:
-            yield outcome["step"]
-            yield from (cut["step"] for cut in outcome["cuts"])
+    return (event["step"] for event in events_in(scene) if "step" in event)
 
 
 def _add_distances(scenes: Sequence[Json]) -> None:

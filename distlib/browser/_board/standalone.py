@@ -17,11 +17,11 @@ from distlib.browser._board.scene import Json, pack
 SCRIPTS = (
     *("words", "dom", "faces", "scenery", "cast", "cards", "trays", "mail", "diagram"),
     *("steady", "todo", "view", "watch"),
-    *("run", "adviser", "experiments", "opponent", "panels", "play"),
+    *("run", "adviser", "experiments", "guarantees", "opponent", "panels", "play"),
     *("search", "rematch", "workshop"),
 )
 """The scripts in `static/board`, in the order in which they must run."""
-STYLES = ("board", "faces", "scenery", "opponent", "workshop")
+STYLES = ("board", "faces", "scenery", "opponent", "guarantees", "workshop")
 
 PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>The board</title>
 <meta name="viewport" content="width=device-width, initial-scale=1"><link rel="icon" href="data:,">

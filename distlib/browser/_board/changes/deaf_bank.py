@@ -9,7 +9,8 @@ from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.changes.payments import LAST_VOTE_IN_FLIGHT, before_voting, voting
 from distlib.browser._board.display import Happening, Stake
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, is_settled, state_of, tpc
-from distlib.browser._board.displays.payments import DeafPayment, Payment, contradiction
+from distlib.browser._board.displays.deaf_bank import DeafPayment
+from distlib.browser._board.displays.payments import Payment, contradiction
 from distlib.node import Save, SetTimer, Step, World
 from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
@@ -103,7 +104,7 @@ _DEAF_BANK = (
     Change(
         title="Stop asking for news",
         symbol="timer",
-        rule="After voting yes, a bank never asks what was decided. Your new goal is to leave one waiting forever.",
+        rule="After voting yes, a bank waits quietly for the decision, and never asks for news.",
         so_far="The coordinator has sent “Prepare” to both banks, and neither has received it.",
         hint="These banks still ignore a decision that comes before “Prepare”. Who will tell them again?",
         why=(

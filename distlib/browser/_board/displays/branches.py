@@ -5,7 +5,7 @@ from __future__ import annotations
 from importlib import import_module
 from typing import Any, ClassVar, NamedTuple
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Experiment, Guarantee, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -77,6 +77,12 @@ def _are_both_payments_hidden(world: World) -> bool:
     return not uncounted(world) and snapshot.adds_up(world) == TOTAL - _BOTH_PAYMENTS
 
 
+def _hides_payment_from(payer: str, step: Happening) -> bool:
+    """Return whether a step is the count that leaves a branch's payment out of both tills' counts."""
+    before, after = ({each.payer for each in _hidden(world)} for world in (step.before, step.after))
+    return payer in after - before
+
+
 class Branches(Story):
     """The audit ends once no branch can add a payment, so the player needn't deliver the remaining markers."""
 
@@ -107,6 +113,31 @@ class Branches(Story):
             "Hull’s letter reached York before the $10 did, so all three tills missed the money.",
             lambda step: _are_both_payments_hidden(step.after) and not _are_both_payments_hidden(step.before),
         ),
+    )
+    guarantees = (
+        Guarantee(
+            "Either York or Hull finds the $20 in its till.",
+            lambda step: _hides_payment_from("b", step),
+            hint="Get York to pay before it counts. Can Hull count before that money arrives?",
+            headline="$20 in nobody’s till",
+            why=(
+                "York counted after the $20 had left, and Hull counted before it arrived. Adding up the tills isn’t "
+                "enough, which is why Hull keeps its count open for late payments until it hears from York."
+            ),
+            last_word="It isn’t missing. It’s merely between counts.",
+        ),
+        Guarantee(
+            "News of the count can’t overtake the $10.",
+            lambda step: _hides_payment_from("a", step),
+            hint="Leeds’s letter to York must queue behind its $10. Who else could tell York about the count?",
+            headline="The news took a detour",
+            why=(
+                "Mail stays in order only between one pair of branches, so the news reached York sooner by way of "
+                "Hull. York has counted without the $10, and must keep its count open until Leeds’s own letter arrives."
+            ),
+            last_word="Via Hull? Nothing has ever been quicker via Hull.",
+        ),
+        Guarantee("The final count is always exactly $300."),
     )
     hint = "News that travels through Hull can beat the $10 to York. But which letter makes York’s count final?"
     why = (
@@ -214,7 +245,7 @@ class Branches(Story):
     def figures(self, world: World) -> list[tuple[str, str]]:
         """Return the count so far, and the money that the player is keeping out of it."""
         missed = sum(each.amount for each in _hidden(world))
-        return [("Counted", f"${snapshot.adds_up(world)} of ${TOTAL}"), ("Missed", f"${missed}")]
+        return [("Counted", f"${snapshot.adds_up(world)} of ${TOTAL}"), ("In no till", f"${missed}")]
 
     def stake(self, world: World) -> Stake:
         """Return how the heist is going."""
@@ -276,4 +307,18 @@ class Branches(Story):
         return f"${gap} vanished" if gap > 0 else f"${-gap} out of thin air"
 
 
-DISPLAYS: dict[str, Display] = {"money in flight": Branches()}
+class _SoundAudit(Branches):
+    """The first round, whose stake doesn't dare the player to fool the audit."""
+
+    def tempting_double(self, world: World) -> str:
+        return ""
+
+    def tempting_theft(self, world: World) -> str:
+        amounts = [each.amount for each in _hidden(world)]
+        if amounts:
+            return f"${sum(amounts)} is in the mail, and no count includes it yet."
+        amounts = [each.amount for each in _payments(world)]
+        return f"${sum(amounts)} is in the mail." if amounts else ""
+
+
+DISPLAYS: dict[str, Display] = {"money in flight": _SoundAudit()}

@@ -6,7 +6,7 @@ from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -301,8 +301,7 @@ class _EagerMove(TrustedSave):
 class _SlowMove(Essay):
     title = "A file moves slowly"
     story = _SETTING + (
-        "Once told to move, the old server refuses saves and keeps its copy until the new one, which ignores "
-        "duplicates, has installed the file."
+        "The old server freezes its copy when it sends the file, and deletes it only once the new server has it."
     )
     experiments = (
         Experiment(
@@ -322,6 +321,31 @@ class _SlowMove(Essay):
             "Make Ann switch to the new server, then back to the old one.",
             "One stale address, and Ann is knocking at the wrong door. You can do this all day.",
             _is_misdirected,
+        ),
+    )
+    guarantees = (
+        Guarantee("Once Ann sees “Saved”, her essay is safe."),
+        Guarantee(
+            "Ann can save at any time during the move.",
+            lambda step: isinstance(step.subject, sharding.Write) and step.is_ignored,
+            hint="Hold on to “Save essay” for a while. What happens to the old server once it has sent the file?",
+            headline="Nobody will take it",
+            why=(
+                "The old server freezes its copy as it sends the file, because a later save would be left behind. "
+                "Until Ann finds the new server, she can’t save at all. The move gives up availability for safety."
+            ),
+            last_word="It isn’t an outage. It’s a brief, unscheduled period of reflection.",
+        ),
+        Guarantee(
+            "Ann never switches back to the old server.",
+            _is_misdirected,
+            hint="Ask the directory once before the move and once after it. Must the answers arrive in that order?",
+            headline="Sent to the wrong door",
+            why=(
+                "“Use old server” was true when the directory sent it, but stale by the time it arrived. Ann can’t "
+                "tell which answer is newer, so the old server must refuse her, and she has to ask again."
+            ),
+            last_word="The address was perfectly correct when I posted it.",
         ),
     )
     hint = "The essay could be left behind, overwritten or deleted too early. Can you make any of those happen?"
@@ -361,7 +385,7 @@ class _SlowMove(Essay):
         if was_blank and not holders:
             return "The file has left without Ann’s essay.", "wait"
         if was_blank and client.found is None:
-            return "The essay is saved, but “Blank file” can be resent.", "wait"
+            return "The essay is saved on the new disk.", "good"
         return super().outlook(world)
 
 

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Hashable, Sequence
-from itertools import permutations
 from typing import Any
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake
+from distlib.browser._board.display import Display, Experiment, Happening, Label
 from distlib.browser._board.displays.banks import (
     NO_AMOUNT,
     OPENING,
@@ -22,12 +21,12 @@ from distlib.browser._board.displays.banks import (
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
-_SETTING = "Alice is paying Bob $40. Both banks vote, and a coordinator tells them to commit (pay) or abort (cancel). "
+SETTING = "Alice is paying Bob $40. Both banks vote, and a coordinator tells them to commit (pay) or abort (cancel). "
 _SETTING_WITH_AMOUNT = (
     "Alice is paying Bob $40. A coordinator sends each bank the amount, collects votes, and then sends a one-word "
     "decision: commit (pay) or abort (cancel). "
 )
-_REQUEST = "deliver customer"
+REQUEST = "deliver customer"
 _ALICE_VOTES, _BOB_VOTES = (f"deliver coordinator>{bank} Prepare" for bank in OWNERS)
 _ALICE_SAYS = {
     "": Label("“For you, Bob”"),
@@ -53,12 +52,12 @@ def _is_unanimous(world: World) -> bool:
     return all(has_sent_yes(bank, world) for bank in OWNERS)
 
 
-def _change(step: Happening) -> tuple[str, str]:
+def change_in(step: Happening) -> tuple[str, str]:
     """Return the state of the transfer at a step's node, before and after the step."""
     return state_of(step.name, step.before), state_of(step.name, step.after)
 
 
-def _bank_states(world: World) -> set[str]:
+def bank_states(world: World) -> set[str]:
     return {state_of(bank, world) for bank in OWNERS}
 
 
@@ -78,12 +77,6 @@ def _forgotten_vote(world: World) -> str:
         if has_sent_yes(bank, world) and not state_of(bank, world):
             return f"{owner}’s bank said yes, and has forgotten it!"
     return ""
-
-
-def _is_frozen(world: World) -> bool:
-    """Return whether both banks are in doubt about an abort that only a crashed coordinator has on record."""
-    is_silent = world.nodes["coordinator"] is None and state_of("coordinator", world) == tpc.ABORTED
-    return is_silent and _bank_states(world) == {tpc.IN_DOUBT}
 
 
 class Payment(Banks):
@@ -123,7 +116,7 @@ class Payment(Banks):
         return "Ask for news" if "coordinator" in self.asked else f"Ask {_other_owner(name)}’s bank"
 
     def explain(self, step: Happening) -> str:
-        if twist := self.twist(step, *_change(step)):
+        if twist := self.twist(step, *change_in(step)):
             return twist
         if isinstance(step.subject, tpc.Begin) and not step.is_ignored and step.kind is Kind.DELIVER:
             return "It sends each bank the amount, and asks for its vote."
@@ -161,7 +154,7 @@ class Payment(Banks):
         return ""
 
     def _verdict(self, world: World) -> str:
-        if _bank_states(world) == {tpc.COMMITTED} and state_of("coordinator", world) == tpc.ABORTED:
+        if bank_states(world) == {tpc.COMMITTED} and state_of("coordinator", world) == tpc.ABORTED:
             return "Both banks committed, but the coordinator has recorded an abort."
         return super()._verdict(world)
 
@@ -225,7 +218,7 @@ class _OneYes(Payment):
     commit_detail = NO_AMOUNT
     boast = "Let’s warm up with a simple one. Why wait for two votes? Nobody ever says no."
     last_word = "I took silence for enthusiasm. Never mind, that was only the warm-up!"
-    prelude = (_REQUEST,)
+    prelude = (REQUEST,)
     opening = "The coordinator has sent each bank a “Prepare”, which names the amount and asks for a vote."
     coordinator_timer = ""
     scenery = "town"
@@ -249,7 +242,7 @@ class _OneYes(Payment):
             "Killjoy",
             "Get a “No” to the coordinator while it is still waiting for votes.",
             "Even an optimist takes no for an answer, provided that the no arrives first.",
-            lambda step: step.subject == tpc.Vote(TRANSFER, "no") and _change(step) == ("", tpc.ABORTED),
+            lambda step: step.subject == tpc.Vote(TRANSFER, "no") and change_in(step) == ("", tpc.ABORTED),
         ),
     )
     hint = "What if one bank is told to commit without ever getting “Prepare”?"
@@ -282,7 +275,7 @@ class _VoteThenSave(Payment):
     boast = "Disks are slow, so my banks vote first and save later. Seen my benchmarks?"
     last_word = "The yes was so fast that it never reached the disk. Lovely benchmarks, though."
     scenery = "harbour"
-    prelude = (_REQUEST, _ALICE_VOTES)
+    prelude = (REQUEST, _ALICE_VOTES)
     opening = "Alice’s bank has sent its yes and saved it. Bob’s bank is next."
     verdict = "{idle} forgot its yes and cancelled, but {moved} committed."
     shows_bank_memory = True
@@ -307,7 +300,7 @@ class _VoteThenSave(Payment):
             "Jog its memory",
             "Make a bank forget its promise, and then get it to promise again.",
             "A duplicate “Prepare” restored the promise. That’s luck, not a recovery plan.",
-            lambda step: _change(step) == ("", tpc.IN_DOUBT) and has_sent_yes(step.name, step.before),
+            lambda step: change_in(step) == ("", tpc.IN_DOUBT) and has_sent_yes(step.name, step.before),
         ),
     )
     hint = "A crash erases memory, but not the disk. Is there a moment when a yes is sent but not yet saved?"
@@ -328,117 +321,15 @@ class _VoteThenSave(Payment):
         return _forgotten_vote(world) or super().warning(world)
 
 
-class DeafPayment(Payment):
-    """The story of the banks that ignore a decision that arrives before `Prepare`."""
-
-    title = "A deaf bank"
-    story = _SETTING + (
-        "The coordinator saves its decision first, but the banks are deaf until “Prepare” arrives: they ignore an "
-        "early “Abort”, and vote yes anyway."
-    )
-    goal = "Get a bank to ignore “Abort”, and then to move the money."
-    boast = "No “Prepare”, no file. No file, nothing to abort. We have procedures here."
-    last_word = "Vote all you like. No money moves without a “Commit”, properly stamped."
-    scenery = "village"
-    prelude = (_REQUEST, "timer coordinator")
-    opening = "The coordinator sent “Prepare”, timed out and sent “Abort”. The banks have heard neither."
-    asked = ("coordinator",)
-    experiments = (
-        Experiment(
-            "La la la",
-            "Get a bank to ignore an “Abort”.",
-            "The payment is off, but this bank would still happily vote for it.",
-            lambda step: (
-                step.kind is Kind.DELIVER
-                and isinstance(step.subject, tpc.Decision)
-                and step.is_ignored
-                and not state_of(step.name, step.after)
-            ),
-        ),
-        Experiment(
-            "Zombie payment",
-            "Get a bank to vote yes after the other bank has cancelled.",
-            "One bank has buried the payment, and the other has just promised to go ahead.",
-            lambda step: _change(step) == ("", tpc.IN_DOUBT) and tpc.ABORTED in _bank_states(step.after),
-        ),
-        Experiment(
-            "Frozen assets",
-            "Leave both banks in doubt about an aborted payment, with nobody to ask.",
-            "One crash froze Alice’s $40, because only the coordinator knew the outcome.",
-            lambda step: _is_frozen(step.after),
-        ),
-    )
-    hint = "Two yes votes normally mean “Commit”. Can you collect both, or make the coordinator forget its abort?"
-    why = (
-        "A yes moves no money: only the coordinator’s “Commit” does. Its abort is on disk, where no late vote "
-        "or crash can change it, so a deaf bank just hears “Abort” again when it asks."
-    )
-
-    def status(self, name: str, world: World) -> Label:
-        is_deaf = name in OWNERS and not state_of(name, world)
-        return Label("not asked yet") if is_deaf else super().status(name, world)
-
-    def twist(self, step: Happening, before: str, after: str) -> str:
-        if isinstance(step.subject, tpc.Decision) and step.is_ignored and not before:
-            return "It hasn’t been asked to vote yet, so the decision goes straight in the bin."
-        if state_of("coordinator", step.before) != tpc.ABORTED:
-            return ""
-        if step.name not in OWNERS:
-            return self._coordinator_twist(step)
-        if (before, after) == ("", tpc.IN_DOUBT):
-            if _bank_states(step.after) == {tpc.IN_DOUBT}:
-                return "It votes yes too. Two yes votes normally mean “Commit”…"
-            return "It solemnly votes yes to an aborted payment."
-        return "Now that it has voted, it listens, and cancels its half." if before != after == tpc.ABORTED else ""
-
-    def _coordinator_twist(self, step: Happening) -> str:
-        has_restarted = any(isinstance(message, tpc.Recover) for *_, message in step.before.in_flight)
-        match step.kind, step.subject:
-            case Kind.DELIVER, tpc.Vote(answer="yes") if has_restarted:
-                return "It isn’t counting votes, so it ignores this one."
-            case Kind.DELIVER, tpc.Vote(answer="yes"):
-                return "It stopped counting votes when it aborted. Would a crash give it a fresh start?"
-            case Kind.DELIVER, tpc.Ask():
-                return "It answers “Abort”. Whether that arrives is up to you."
-            case Kind.START, _:
-                return "It reads “abort” from its disk."
-        return ""
-
-    def warning(self, world: World) -> str:
-        if state_of("coordinator", world) != tpc.ABORTED:
-            return super().warning(world)
-        if _is_frozen(world):
-            return "Alice’s $40 is on hold, and neither bank knows that the payment is off."
-        for bank, other in permutations(OWNERS):
-            match state_of(bank, world), state_of(other, world):
-                case "", "":
-                    return "The payment is off, but neither bank knows."
-                case tpc.IN_DOUBT, "":
-                    return "That’s one yes for an aborted payment. Can you get two?"
-                case tpc.IN_DOUBT, tpc.IN_DOUBT:
-                    return "Both banks have promised to go ahead with an aborted payment!"
-                case tpc.ABORTED, "":
-                    return f"One bank has cancelled, but {OWNERS[other]}’s bank could still vote yes."
-                case tpc.ABORTED, tpc.IN_DOUBT:
-                    return f"One bank has cancelled, but {OWNERS[other]}’s bank is ready to go ahead!"
-        return ""
-
-    def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        if _bank_states(world) == {tpc.ABORTED} and state_of("coordinator", world) == tpc.ABORTED:
-            return stake._replace(note="Both banks have cancelled, and no money has moved.")
-        return stake
-
-
 class _ImpatientBank(Payment):
     title = "A bank times out"
     plays_on = True
-    story = _SETTING + "A bank that hears no decision times out, and assumes that the payment is off."
+    story = SETTING + "A bank that hears no decision times out, and assumes that the payment is off."
     verdict = "{idle} cancelled, but its yes made {moved} commit."
     boast = "My banks don’t hang about. No news means no payment, and off they go to lunch."
     last_word = "So a yes is still a promise, even at lunchtime. Can we wrap this up?"
     scenery = "desert"
-    prelude = (_REQUEST, _BOB_VOTES)
+    prelude = (REQUEST, _BOB_VOTES)
     opening = "Bob’s bank has voted yes, and is already looking at its watch. Alice’s bank has yet to vote."
     bank_timer = "Time out: abort"
     experiments = (
@@ -454,8 +345,8 @@ class _ImpatientBank(Payment):
             "Both of them timed out, so they agree by pure coincidence.",
             lambda step: (
                 step.kind is Kind.TIMER
-                and _change(step)[1] == state_of("coordinator", step.after) == tpc.ABORTED
-                and tpc.ABORTED in _bank_states(step.after)
+                and change_in(step)[1] == state_of("coordinator", step.after) == tpc.ABORTED
+                and tpc.ABORTED in bank_states(step.after)
             ),
         ),
         Experiment(
@@ -478,7 +369,7 @@ class _ImpatientBank(Payment):
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name in OWNERS and step.kind is Kind.TIMER:
             return "It times out, takes the silence for an “Abort”, cancels its half and goes to lunch."
-        has_quitter = tpc.ABORTED in _bank_states(step.before)
+        has_quitter = tpc.ABORTED in bank_states(step.before)
         if step.name == "coordinator" and has_quitter and (before, after) == ("", tpc.COMMITTED):
             return "It proudly commits with two yes votes, unaware that a voter has gone to lunch."
         if step.subject == tpc.Decision(TRANSFER, tpc.COMMITTED) and before == tpc.ABORTED:
@@ -494,7 +385,7 @@ class _ImpatientBank(Payment):
 class _AgreeingBanks(Payment):
     title = "Everybody in doubt"
     plays_on = True
-    story = _SETTING + (
+    story = SETTING + (
         "After voting yes, a bank is “in doubt” until it hears the decision. "
         "These banks play it safe: they compare notes, and cancel if both are in doubt."
     )
@@ -502,7 +393,7 @@ class _AgreeingBanks(Payment):
     boast = "I believe in teamwork. If neither bank has heard a decision, there isn’t one."
     last_word = "It was such a good meeting. Perhaps we should have invited the coordinator."
     scenery = "mountains"
-    prelude = (_REQUEST, _ALICE_VOTES, "deliver p1>coordinator Vote")
+    prelude = (REQUEST, _ALICE_VOTES, "deliver p1>coordinator Vote")
     opening = "The coordinator has counted a yes from Alice’s bank, which is now in doubt."
     question = ALSO_IN_DOUBT
     verdict = "{idle} guessed “Abort”, but {moved} heard “Commit”."
@@ -512,14 +403,14 @@ class _AgreeingBanks(Payment):
             "Get a bank to hear about the payment from the other bank first.",
             "A bank that hasn’t voted may safely cancel, because nobody can commit without it.",
             lambda step: (
-                step.name in OWNERS and isinstance(step.subject, tpc.Ask) and _change(step) == ("", tpc.ABORTED)
+                step.name in OWNERS and isinstance(step.subject, tpc.Ask) and change_in(step) == ("", tpc.ABORTED)
             ),
         ),
         Experiment(
             "Peer pressure",
             "Get one in-doubt bank to talk the other into breaking its promise.",
             "One bank broke its promise on the word of another that knew no more than it did.",
-            lambda step: isinstance(step.subject, tpc.Ask) and _change(step) == (tpc.IN_DOUBT, tpc.ABORTED),
+            lambda step: isinstance(step.subject, tpc.Ask) and change_in(step) == (tpc.IN_DOUBT, tpc.ABORTED),
         ),
         Experiment(
             "Mutiny",
@@ -527,7 +418,7 @@ class _AgreeingBanks(Payment):
             "The banks have called it off between themselves. Nobody has told the coordinator.",
             lambda step: (
                 _is_unanimous(step.after)
-                and _bank_states(step.after) == {tpc.ABORTED}
+                and bank_states(step.after) == {tpc.ABORTED}
                 and not state_of("coordinator", step.after)
             ),
         ),
@@ -549,14 +440,14 @@ class _AgreeingBanks(Payment):
 
 class _ShortLog(PaymentWithApp):
     title = "A short log"
-    story = _SETTING + (
+    story = SETTING + (
         "This coordinator saves commits to disk but keeps aborts only in memory, and you can resend any old message."
     )
     verdict = "The coordinator told {idle} “Abort”, forgot, and told {moved} “Commit”."
     boast = "An abort means that nothing happened. I’m not paying to store nothing."
     last_word = "One forgotten abort: $40. But think what I saved on disk space."
     scenery = "city"
-    prelude = (_REQUEST, _ALICE_VOTES, _BOB_VOTES)
+    prelude = (REQUEST, _ALICE_VOTES, _BOB_VOTES)
     opening = "Both banks have voted yes, but the votes are slow, and the coordinator is about to time out."
     goal = HastyBanks.goal
     experiments = (
@@ -642,7 +533,6 @@ DISPLAYS: dict[str, Display] = {
     "tell, then write": _TellThenWrite(),
     "one yes": _OneYes(),
     "vote, then save": _VoteThenSave(),
-    "a deaf bank": DeafPayment(),
     "a bank times out": _ImpatientBank(),
     "everybody in doubt": _AgreeingBanks(),
     "a short log": _ShortLog(),

@@ -7,6 +7,7 @@ from distlib.browser._board.displays import (
     audit,
     branches,
     chat,
+    deaf_bank,
     essay,
     liar,
     payments,
@@ -19,7 +20,7 @@ from distlib.browser._board.displays import (
 
 DISPLAYS: dict[str, Display] = {
     name: display
-    for family in (payments, shop, essay, scores, branches, tickets, seat, chat, audit, liar, photo)
+    for family in (payments, deaf_bank, shop, essay, scores, branches, tickets, seat, chat, audit, liar, photo)
     for name, display in family.DISPLAYS.items()
 }
 

@@ -34,6 +34,8 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Bank manager", "Another dull day, just how I like it."),
         ("Bob", "All that sabotage, and I’m not a cent better off."),
     ],
+    "A yes after an “Abort”": [("Alice", "I told them to cancel. They’ve put my $40 on hold.")],
+    "Aborted by amnesia": [("Bob", "Nobody said no, and I still don’t get paid?")],
     "Not a dollar lost": [("Alice", "It took its time, but the sums add up.")],
     "Save, then send": [("Bank manager", "From now on, we write it down before we promise it.")],
     "Alice paid twice": [("Alice", "I like Bob, but not that much.")],
@@ -46,6 +48,8 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Ann", "My tutor will never believe the network ate it."),
         ("Ann", "Three thousand words, and some of them were good."),
     ],
+    "Nobody will take it": [("Ann", "It’s due at nine. Please, just take it.")],
+    "Sent to the wrong door": [("Ann", "Wasn’t I just here?")],
     "The essay survives": [
         ("Ann", "Every word is still there, including the typos."),
         ("Ann", "It moved? Nobody told me."),
@@ -74,6 +78,8 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Bob", "I’ve started to find the spinner rather soothing."),
     ],
     "Bob gets his score": [("Bob", "2–1! And the season isn’t even over.")],
+    "Stampede!": [("Bob", "I was told that I was in charge!")],
+    "The cache is haunted": [("Bob", "I’m queuing behind somebody who has gone home.")],
     "Saved by the lease": [("Bob", "You can stall me, but there’s always another chance.")],
     "Saved by the lease again": [("Bob", "Slow, but it beats tomorrow’s paper.")],
     "An endless tea break": [("Bob", "How big is that teapot?")],
@@ -82,6 +88,8 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Mia", "Five stars. Would not pay again."),
         ("Mia", "I never knew that shopping could be so affordable."),
     ],
+    "Paid for, never sent": [("Mia", "It says “Confirmed”. I’ll just wait here by the door.")],
+    "One order, two “Ships”": [("Mia", "They had the second bike in their hands!")],
     "No free bikes": [("Mia", "I was told there’d be a free bike.")],
     "Still no free bikes": [("Mia", "I really thought that one would work.")],
     "The books balance": [("Auditor", "It all adds up. How disappointing.")],
@@ -114,6 +122,8 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     ],
     "Nobody eats alone": [("Cat", "Same restaurant! Now for the bill.")],
     "Every dollar counted once": [("Head office", "$300 again. Why do we even ask?")],
+    "$20 in nobody’s till": [("Head office", "York blames Hull, and Hull blames the post.")],
+    "The news took a detour": [("Head office", "Gossip always travels faster than money.")],
     "$10 vanished": [("Head office", "Has anyone looked behind the sofa?")],
     "$10 out of thin air": [("Head office", "A record quarter, and we didn’t sell a thing.")],
     "$20 out of thin air": [("Head office", "Count it again. We may make even more.")],
@@ -122,11 +132,12 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
 
 _WINDFALLS = {"$40 out of thin air", "Bob was paid twice", "$10 out of thin air", "$20 out of thin air"}
 _SCHEMERS = {"Mal", "Mia"}
+_SETBACKS = {"Paid for, never sent", "One order, two “Ships”"}
 
 
 def _mood(speaker: str, headline: str, *, is_broken: bool) -> str:
     """Return the face that a speaker makes. Not everybody is sorry to see a protocol break."""
-    if speaker in _SCHEMERS:
+    if speaker in _SCHEMERS and headline not in _SETBACKS:
         return "smug" if is_broken else "suspicious"
     has_profited = headline in _WINDFALLS and speaker != "Bank manager"
     return "shocked" if is_broken and not has_profited else "happy"
@@ -135,16 +146,16 @@ def _mood(speaker: str, headline: str, *, is_broken: bool) -> str:
 def headlines(level: Json) -> set[str]:
     """Return the headlines with which a level of the book can end."""
     if level["search"]["distance"] is None:
-        return {level["triumph"]}
+        return {level["triumph"], *(each["harm"] for each in level.get("guarantees", ()) if not each["holds"])}
     return {scene["won"]["harm"] for scene in level["scenes"] if scene["won"]}
 
 
 def with_reactions(level: Json, turn: int = 0) -> Json:
     """Return a level with a remark for each of its headlines. The `turn` chooses between a headline's remarks."""
-    reactions, is_broken = [], level["search"]["distance"] is not None
+    reactions = []
     for headline in sorted(headlines(level) & REACTIONS.keys()):
         remarks = REACTIONS[headline]
         speaker, words = remarks[turn % len(remarks)]
-        mood = _mood(speaker, headline, is_broken=is_broken)
+        mood = _mood(speaker, headline, is_broken=headline != level["triumph"])
         reactions.append({"title": headline, "name": speaker, "portrait": speaker, "mood": mood, "text": words})
     return {**level, "reactions": reactions}

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake
+from distlib.browser._board.display import Display, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import Send, World
 
@@ -417,7 +417,7 @@ class Leased(Scores):
     title = "A page for two, for a while"
     story = _SETTING + (
         "The database answers anyone, but the cache puts one fan in charge with a lease, a lock with a time limit. "
-        "When a lease expires, the next request wins a new one, even a duplicate from a fan who has left."
+        "When a lease expires, the next request to reach the cache wins a new one."
     )
     prelude = ("timer r1 come", "timer r2 come")
     opening = "Ann and Bob have both asked for the score. The first request to arrive wins the lease."
@@ -441,10 +441,35 @@ class Leased(Scores):
             lambda step: _starts_query(step) and _is_stampede(step.after),
         ),
     )
+    guarantees = (
+        Guarantee(
+            "The database never serves two fans at once.",
+            lambda step: _starts_query(step) and _is_stampede(step.after),
+            hint="Get one fan’s query running. If that fan’s lease then expires, does the query stop?",
+            headline="Stampede!",
+            why=(
+                "A lease expired and the cache granted another, but the first fan wasn’t told and the database never "
+                "checks. An expired lease doesn’t stop its old holder, so both fans acted as if they were in charge."
+            ),
+            last_word="Only one of them was in charge. The other merely believed it.",
+        ),
+        Guarantee("Bob is never locked out for good."),
+        Guarantee(
+            "Ann can’t win a second lease after leaving.",
+            _is_haunting,
+            hint="Ann won’t ask again once she has left. Could her old request turn up a second time?",
+            headline="The cache is haunted",
+            why=(
+                "Ann had left and her lease had expired, but a duplicate of her request looked just like a new one. "
+                "The cache is now waiting for a ghost, and Bob must wait until this lease expires too."
+            ),
+            last_word="She isn’t even here, and she’s my best customer.",
+        ),
+    )
     hint = "Stalling Bob isn’t a win. If you walked away now, and every timer ran out, would he still be stuck?"
     why = (
-        "Every lease expires, so one mishap only delays Bob. Stalling him forever (starvation) "
-        "takes fresh sabotage every time. A lock that never expires needs only one mishap."
+        "Every lease expires, so Bob always gets another chance. You can keep delaying him (starvation), but as soon "
+        "as you stop, he gets the score."
     )
     boast = "One fan fetches while the rest wait, and I’ve put that fan on the clock."
     last_word = "You can stall Bob all day, but you’ll need lunch. My clock won’t."
@@ -490,14 +515,14 @@ class Leased(Scores):
         if _is_fetching("r2", world) and self.holder(world) != "Bob":
             return "Bob has lost his lease, and still has no score."
         if _has_ann_walked_off(world):
-            return "Ann’s lease can still expire. Can you get round that?"
+            return "Ann has left, but her lease is still running."
         if self._is_up_for_grabs(world):
             has_left = _node("r1", world).state == "gone"
-            return "Ann has left, but her request can be resent." if has_left else "Who will win the next lease?"
+            return "Ann has left, and the lease is free." if has_left else "Who will win the next lease?"
         if self.holder(world) == "Bob":
-            return "Bob is in charge. Can you take his lease away?"
+            return "Bob is in charge until his lease expires."
         if self.holder(world) == "Ann" and _node("r1", world).state == "waiting":
-            return "Ann is in charge. Can you keep it that way?"
+            return "Ann is in charge until her lease expires."
         return super().outlook(world)
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:

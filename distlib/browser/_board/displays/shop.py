@@ -6,7 +6,7 @@ from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.runtimes.trace import Kind
@@ -36,9 +36,8 @@ class BikeShop(Story):
 
     title = "A shop and its warehouse"
     story = (
-        "Mia is buying one bike, and wouldn’t mind two. Her phone repeats order #1 until it’s confirmed, and the "
-        "warehouse never asks whether she has paid. The shop charges her and then sends “Ship #1”, and both shop and "
-        "warehouse skip orders already on their disks."
+        "Mia is buying one bike, and wouldn’t mind two. Her phone repeats order #1 until it’s confirmed. "
+        "The shop charges her, sends “Ship #1” and confirms, and both machines skip orders already on their disks."
     )
     goal = "Get Mia a bike that she doesn’t pay for."
     normal = "When nothing fails, Mia pays for one bike and the warehouse ships one bike."
@@ -67,11 +66,35 @@ class BikeShop(Story):
             _confirms_in_vain,
         ),
     )
+    guarantees = (
+        Guarantee(
+            "Mia sees “Confirmed” only if “Ship” was sent.",
+            _confirms_in_vain,
+            hint="The shop works through a to-do list. What if it crashes halfway, and then gets the order again?",
+            headline="Paid for, never sent",
+            why=(
+                "The shop saved the order and crashed before sending “Ship #1”. When the order came again, it took "
+                "it for finished and just confirmed. A crash can separate any write from the message that follows it."
+            ),
+            last_word="We have her money and her order. Two out of three isn’t bad.",
+        ),
+        Guarantee("Mia never gets a bike without paying."),
+        Guarantee(
+            "The warehouse never gets one order twice.",
+            lambda step: isinstance(step.subject, outbox.Deliver) and step.before.saved["warehouse"],
+            hint="The shop sends “Ship #1” only once. Does the network have to deliver it only once?",
+            headline="One order, two “Ships”",
+            why=(
+                "The shop sent “Ship #1” once, but a network can duplicate any message. The warehouse found #1 on its "
+                "disk and kept the second bike. An operation that is safe to repeat is called idempotent."
+            ),
+            last_word="I only sent one! I can’t be blamed for an echo.",
+        ),
+    )
     hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
     why = (
         "The shop records the payment before it sends “Ship #1”, and the warehouse’s disk remembers what has shipped, "
-        "so no bike leaves unpaid. A crash can still leave Mia with a bill and no bike, but that’s a different flaw: "
-        "the shop guarantees safety (no free bikes), not liveness (every order ships)."
+        "so no bike leaves unpaid. The shop offers safety (no free bikes), but not liveness (every order ships)."
     )
     triumph = "No free bikes"
     boast = "We charge first and ship second, so why check at the door?"
@@ -191,15 +214,15 @@ class BikeShop(Story):
         """Say how the heist is going, and return a tone to match."""
         orders, parcels = outbox.saved(world)
         if not orders:
-            return "Can a bike leave before Mia pays?", "good"
+            return "Mia hasn’t paid, and nothing has shipped.", "good"
         if not _is_on_its_way(world):
-            return "Mia’s order is lost. That’s bad, but it isn’t a free bike.", "wait"
+            return "Mia has paid, but the warehouse was never told.", "wait"
         if not parcels:
             return "Mia has paid, but no bike has shipped.", "wait"  # also true if “Ship #1” has been lost
         if world.nodes["warehouse"] is None:
             return "The warehouse is down. What survives?", "wait"
         if not _is_confirmed("customer", world):
-            return "One bike is out. Can you make it two?", "wait"
+            return "One bike is out, and Mia’s phone is still waiting.", "wait"
         return "One bike is out, and one is still in stock.", "good"
 
     def harm(self, world: World) -> str:

@@ -27,7 +27,8 @@
 
     /* Return the open experiments that may still be possible after a frame. */
     ahead({ run, scene }) {
-      return this.open.filter((number) => scene.won || (this.source.isAhead?.(run, number) ?? true));
+      const { wayTo } = this.source;
+      return this.open.filter((number) => scene.won || !wayTo || wayTo(run, ({ experiments }) => experiments?.includes(number)));
     }
 
     get areFinished() {

@@ -1,6 +1,6 @@
 /* The engineer who designed the protocol, and who comments on the player's attempts to break it.
  *
- * In a first round, nothing that the engineer says or does may depend on whether the protocol can be broken. */
+ * Nothing that the engineer says or does may give away whether a protocol or a guarantee can be broken. */
 "use strict";
 (() => {
   const { el, text } = dsBoard;
@@ -21,15 +21,15 @@
   /* Return the trick that the player used to get from one frame to the next, or undefined. */
   const trickOf = (before, frame, experiments) => {
     const { kind, envelope, done } = frame.event;
-    if (experiments.completedBy(frame) !== undefined) return "medal";
+    if (experiments?.completedBy(frame) !== undefined) return "medal";
     if (kind === "crash" || done !== undefined) return "crash";
     if (kind === "lose" || (kind === "duplicate" && !envelope.offer)) return kind;
     const oldest = envelope && before.flying.find(({ from, to }) => from === envelope.from && to === envelope.to);
     return kind === "deliver" && oldest && oldest.id !== envelope.id ? "overtake" : undefined;
   };
 
-  const complaint = ({ run: { frames }, experiments }) => {
-    const tricks = frames.slice(1).map((frame, place) => trickOf(frames[place], frame, experiments));
+  const complaint = ({ run: { frames }, experiments, showsGuarantees }) => {
+    const tricks = frames.slice(1).map((frame, place) => trickOf(frames[place], frame, showsGuarantees ? null : experiments));
     const latest = tricks.slice(-MOVES_TO_READ).findLast(Boolean);
     if (!latest) return undefined;
     const [mood, ...keys] = COMPLAINTS[latest];
@@ -42,14 +42,15 @@
     const { run, level, won, proof } = game;
     const { scene } = run.now;
     if (game.hasEnded) return { mood: won ? "sheepish" : "happy", words: level.lastWord };
+    if (game.breach) return { mood: "shocked", words: game.breach.lastWord };
     if (proof) return remark("smug", "onVerdict");
     if (won || scene.flaw) return remark("shocked", "onFlaw");
     if (run.flawedFrame) return remark("sheepish", "onEscape");
     if (game.message && game.isRefuted) return remark("sheepish", "onWrongVerdict");
     if (run.job) return remark("worried", "onToDoList");
-    const { isKnownBreakable } = game;
-    if (isKnownBreakable ? scene.distance === null : game.isPlayedOut) return remark("happy", "onDeadEnd");
-    if (isKnownBreakable && run.length && scene.distance <= CLOSE_CALL_STEPS) return remark("worried", scene.distance === 1 ? "onLastStep" : "onCloseCall");
+    const { isKnownBreakable, distance } = game;
+    if (isKnownBreakable ? distance === null : game.isPlayedOut) return remark("happy", "onDeadEnd");
+    if (isKnownBreakable && run.length && distance <= CLOSE_CALL_STEPS) return remark("worried", distance === 1 ? "onLastStep" : "onCloseCall");
     return complaint(game) ?? { mood: "smug", words: level.boast };
   };
 

@@ -8,9 +8,11 @@
   /* Return a button that queues one of the game's actions. */
   const offer = (game, action, perform, looks, ...content) => button(action, () => game.act(perform), looks, ...content);
 
-  dsBoard.goalOf = ({ goal, claims }) => {
+  /* Return the player's task. It is to break a level's guarantees, unless too few of them are `standing`. */
+  dsBoard.goalOf = ({ goal, claims, guarantees }, standing = guarantees?.length) => {
+    const task = standing && text(["oneGuarantee", "twoGuarantees", "threeGuarantees"][standing - 1]);
     const aims = claims.map(({ name, isGoal }) => text(isGoal ? "blockGoal" : "breakClaim", { name }));
-    return [el("b.role", {}, text("role")), " ", goal || aims.join(" ") || text("noClaim")];
+    return [el("b.role", {}, text("role")), " ", task || goal || aims.join(" ") || text("noClaim")];
   };
 
   /* Return the buttons that lead on from a finished game. */
@@ -107,7 +109,7 @@
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
       offer(game, "reset", () => game.startOver(), { symbol, isOff: isAtStart }, text(word)),
     ];
-    if (game.hasEnded) {
+    if (game.hasEnded || game.breach) {
       return [
         back,
         run.frames.length > 1 && button("replay", () => game.replay(0, true).play(), { symbol: "diagram" }, text("replay")),
@@ -139,15 +141,27 @@
     return el("span.stars", { role: "img", "aria-label": text("stars", { count }) }, [0, 1, 2].map(star));
   };
 
-  const headlineOf = ({ won, level }) => (won ? won.harm || text("broken") : level.triumph || text("held"));
+  const headlineOf = ({ won, breach, level }) => (breach ? breach.harm : won ? won.harm || text("broken") : level.triumph || text("held"));
 
   /* Return the verdict on the stage, a character's reaction to it, and the invitation to the next round. */
   const stamp = (game) => {
     const { won, level, options } = game;
     const headline = headlineOf(game);
     const onward = options.workshop && button("onward", options.onward.go, { look: "invitation", symbol: "next" }, options.onward.label);
-    return [el(won ? ".verdict" : ".verdict.held", {}, headline), dsBoard.reactionTo(headline, level), onward || secondRound(game, "invitation")];
+    const invitation = game.breach ? afterBreach(game) : onward || secondRound(game, "invitation");
+    return [el(won || game.breach ? ".verdict" : ".verdict.held", {}, headline), dsBoard.reactionTo(headline, level), invitation];
   };
+
+  const afterBreach = (game) => {
+    const [perform, word] = game.guarantees.haveTargets ? [() => game.startOver(), "nextGuarantee"] : [() => game.declare(), "lastGuarantee"];
+    return offer(game, "next guarantee", perform, { look: "invitation", symbol: "next" }, text(word));
+  };
+
+  const breachNote = ({ breach, guarantees }) => [
+    el(".headline", {}, text(guarantees.haveTargets ? "firstBreach" : "secondBreach")),
+    el(".facts", {}, el("s", {}, breach.text)),
+    el(".said", {}, breach.why),
+  ];
 
   /* Return the sentences that say how short a win was, or how thorough a proof was. */
   const facts = ({ won, proof, level, options, run }) => {
@@ -169,9 +183,11 @@
     const { won, level, options, stars } = game;
     const isScored = stars !== undefined && !game.isBorrowed;
     const progress = game.wasGuided && !game.isSolved ? "usedHint" : ["usedHint", "twoStarsLeft", "oneStarLeft", "noStarsLeft"][stars];
+    const truth = game.showsGuarantees && level.guarantees.find(({ holds }) => holds);
     const remark = game.message ?? (isScored && text(progress));
     return [
-      el(".headline", {}, text(!won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && dsBoard.drawStars(stars)),
+      el(".headline", {}, text(truth ? "guaranteeHolds" : !won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && dsBoard.drawStars(stars)),
+      truth && el(".said", {}, el("b", {}, truth.text)),
       level.why && el(".said", {}, level.why),
       el(".facts", {}, facts(game).filter(Boolean).join(" ")),
       remark && el(".remark", {}, remark),
@@ -185,7 +201,7 @@
       if (!isGuided && !game.isKnownBreakable) return game.isPlayedOut && !game.message && el(".remark", {}, say("playedOut"));
       if (advice.isHopeless) return el(".remark", {}, text("noWay"));
       const rewind = offer(game, "rewind", () => game.rewind(), { look: "primary", symbol: "undo" }, text("rewind"));
-      return el(".actions", {}, el(".remark", {}, el("b", {}, text("deadEnd")), " ", text("deadEndWhy")), rewind);
+      return el(".actions", {}, el(".remark", {}, el("b", {}, text("deadEnd")), " ", text(game.showsGuarantees ? "noGuaranteeAhead" : "deadEndWhy")), rewind);
     }
     if (!advice || !isGuided) return null;
     if (advice.verdict === "unknown") return el(".remark", {}, say("unknown", { count: advice.states.toLocaleString("en") }));
@@ -193,13 +209,12 @@
   };
 
   /* Explain the buttons whose purpose isn't obvious. */
-  const key = ({ run, experiments, level, options }) => {
+  const key = ({ run, experiments, level, showsGuarantees }) => {
     const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
     const item = (symbol, word) => el(`span.${word}`, {}, icon(symbol), text(word));
     const mayLose = run.keepsMessages || has("lose");
-    const isOpenQuestion = options.starred !== undefined;
-    const last = level.isChange ? run.keepsMessages && item("send", "keyResend") : experiments.open.length > 0 && item("medal", "keyMedal");
-    return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), last, isOpenQuestion && item("shield", "keyVerdict"));
+    const last = level.isChange || showsGuarantees ? run.keepsMessages && item("send", "keyResend") : experiments.open.length > 0 && item("medal", "keyMedal");
+    return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), last);
   };
 
   /* Return the step counter. A puzzle has none, because its goal is the harm, which takes more taps than the flaw does. */
@@ -240,34 +255,35 @@
   };
 
   dsBoard.drawGame = (game, isLively) => {
-    const { run, view, won, proof, advice, hasEnded, experiments } = game;
+    const { run, view, won, proof, breach, advice, experiments, guarantees, showsGuarantees } = game;
+    const hasEnded = game.hasEnded || Boolean(breach);
     const { scene, flying } = run.picture;
-    const isOver = Boolean(won || proof);
+    const isOver = Boolean(won || proof || breach);
     const { finale } = run.now;
     const finalEnvelope = (message) => dsBoard.scriptedEnvelope(view, message, finale.event, () => game.act(() => game.deliverFinale()));
     const isFresh = run.isAtStart;
     const reaction = hasEnded && game.level.reactions?.find(({ title }) => title === headlineOf(game));
     const reacting = (node) => (reaction && node.portrait === reaction.portrait ? { ...node, mood: reaction.mood } : node);
-    const isDareOver = scene.stake?.tone === "wait" && (proof || game.isPlayedOut); // the stake would still egg the player on
+    const isDareOver = scene.stake?.tone === "wait" && (proof || breach || game.isPlayedOut); // the stake would still egg the player on
     view.draw({
       mode: "play",
-      mood: hasEnded ? (won ? "won" : "held") : isFresh ? "fresh" : "",
-      scene: { ...scene, nodes: scene.nodes.map(reacting), ...(isDareOver && { stake: { ...scene.stake, note: proof ? "" : text("noDanger") } }) },
+      mood: hasEnded ? (won || breach ? "won" : "held") : isFresh ? "fresh" : "",
+      scene: { ...scene, nodes: scene.nodes.map(reacting), ...(isDareOver && { stake: { ...scene.stake, note: proof || breach ? "" : text("noDanger") } }) },
       flying: hasEnded ? [] : flying,
       working: hasEnded || isFresh ? undefined : (run.job ?? run.now).event?.node,
       isLively,
       buttons: isOver ? undefined : (node) => cardButtons(game, node),
       envelope: finale ? finalEnvelope : isOver ? undefined : (message) => envelope(game, message),
-      goal: dsBoard.goalOf(game.level),
+      goal: dsBoard.goalOf(game.level, showsGuarantees ? guarantees.standing.length : 0),
       stamp: hasEnded && stamp(game),
-      note: hasEnded ? ending(game) : commentary(game),
+      note: breach ? breachNote(game) : hasEnded ? ending(game) : commentary(game),
       todo: run.job && todo(game),
       tools: tools(game, isOver),
       opponent: game.level.boast && dsBoard.drawEngineer(dsBoard.engineerIn(game)),
-      experiments: experiments.draw(run.now, () => game.draw()),
-      badge: !hasEnded && !run.job && experiments.badge(run.now),
+      experiments: showsGuarantees ? guarantees.draw(Boolean(proof)) : experiments.draw(run.now, () => game.draw()),
+      badge: !hasEnded && !showsGuarantees && !run.job && experiments.badge(run.now),
     });
-    if (isLively && !run.job) experiments.flash(run.now, view.experiments);
+    if (isLively && !run.job) (showsGuarantees ? guarantees : experiments).flash(run.now, view.experiments);
 
     // With hints on, the focus follows the ring, so that pressing Enter repeatedly plays the shortest win.
     const pointed = view.point(!game.waiting && (finale ? "finale" : game.isGuided && advice?.action));
@@ -277,7 +293,7 @@
     const line = run.job && el("span", {}, view.cast.line(run.job.event.effects[run.job.done])).textContent;
     const hint = pointed && !finale && text("hintIs", { move: pointed.getAttribute("aria-label") ?? pointed.textContent });
     const sentences = [...view.note.querySelectorAll(".db-headline, .db-said, .db-facts, .db-remark")].map((part) => part.textContent);
-    const finding = !run.job && experiments.list[experiments.completedBy(run.now)]?.finding;
+    const finding = !run.job && !showsGuarantees && experiments.list[experiments.completedBy(run.now)]?.finding;
     view.announce(...sentences, finding, line && text("upNext", { line }), scene.stake?.tone !== "good" && scene.stake?.note, hint);
   };
 })();

@@ -1,7 +1,7 @@
 /* The game: what happens when the player presses a button. panels.js decides what the board then shows. */
 "use strict";
 (() => {
-  const { say, text, sleep, isStill, View, Run, Adviser, Experiments, playFrames } = dsBoard;
+  const { say, text, sleep, isStill, View, Run, Adviser, Experiments, Guarantees, playFrames } = dsBoard;
   const PATIENCE_MILLISECONDS = 900;
   const AFTERMATH_MILLISECONDS = 1700;
   const SETTLING_MILLISECONDS = 500;
@@ -18,7 +18,9 @@
       Object.assign(this, { place, level, options });
       this.view = new View(place, level, level.opening);
       this.run = new Run(level, options.source ?? dsBoard.precomputed(level.scenes));
-      this.adviser = new Adviser(this.run, level.search, (states) => {
+      this.guarantees = new Guarantees(level.guarantees ?? [], this.run.source);
+      this.isHuntingMedals = false; // a level with guarantees hides its medals until the true one has been found
+      this.adviser = new Adviser(this.run, level.search, this.guarantees, (states) => {
         if (this.isGuided || this.waiting) this.tell(say("looking", { count: states.toLocaleString("en") }));
       });
       this.experiments = new Experiments(level.experiments, this.run.source, options.ticks);
@@ -49,14 +51,32 @@
       return Boolean(this.won || this.proof) && !this.isInAftermath && !this.run.now.finale;
     }
 
+    /* Whether the board shows the engineer's guarantees, in place of the level's goal and its medals. */
+    get showsGuarantees() {
+      return this.guarantees.list.length > 0 && !this.isHuntingMedals;
+    }
+
+    /* The guarantee that the last move has broken, or undefined. */
+    get breach() {
+      return this.proof ? undefined : this.guarantees.brokenBy(this.run.now);
+    }
+
+    /* The number of steps to a win or to a broken guarantee, or null if there is no way. It is undefined if unknown. */
+    get distance() {
+      const { guarantees, run } = this;
+      return guarantees.haveTargets ? (guarantees.advice(this.steps).distance ?? null) : run.now.scene.distance;
+    }
+
     /* Whether a puzzle still needs an attempt before it accepts a verdict. */
     get needsAttempt() {
+      if (this.guarantees.list.length) return !this.guarantees.broken.size;
       return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT && !this.experiments.done.size && !this.hasFailed;
     }
 
     /* Whether the player knows that the protocol can be broken. */
     get isKnownBreakable() {
-      const { options, level } = this;
+      const { options, level, guarantees } = this;
+      if (guarantees.list.length) return guarantees.haveTargets;
       return Boolean(options.showsDeadEnds || options.par || this.hasGuessedWrongly || this.run.flawedFrame || (this.isDecided && level.search?.distance));
     }
 
@@ -70,7 +90,7 @@
       const { run, experiments } = this;
       const { now } = run;
       const isTense = now.flying.length > 0 && now.scene.stake?.tone === "wait" && run.length < STEPS_OF_SUSPENSE;
-      const hasMore = experiments.ahead(now).length > 0 && (run.source.isAhead || run.length < STEPS_OF_SUSPENSE);
+      const hasMore = !this.showsGuarantees && experiments.ahead(now).length > 0 && (run.source.wayTo || run.length < STEPS_OF_SUSPENSE);
       return this.advice?.verdict === "safe" && !isTense && !hasMore && experiments.completedBy(now) === undefined;
     }
 
@@ -103,7 +123,7 @@
         this.draw(!this.waiting);
         if (this.waiting) return;
         this.view.keepInView();
-        if (this.hasEnded && this.awaitsApplause) this.applaud();
+        if ((this.hasEnded || this.breach) && this.awaitsApplause) this.applaud();
         this.awaitsApplause = false;
         this.consult();
       });
@@ -132,12 +152,12 @@
     async consult() {
       const { searches } = this.adviser;
       if (!this.isGuided && !this.level.scenes) await sleep(IDLE_MILLISECONDS); // a search would delay the next move
-      if (searches !== this.adviser.searches || this.won || this.proof || this.view.player) return;
+      if (searches !== this.adviser.searches || this.won || this.proof || this.breach || this.view.player) return;
       if (!this.isGuided && !this.watchesForDeadEnds) return;
       const before = this.message;
       try {
         const advice = await this.adviser.advise();
-        const isHopeless = advice.verdict === "safe" && (await this.adviser.search("")).verdict === "safe";
+        const isHopeless = advice.verdict === "safe" && !this.guarantees.haveTargets && (await this.adviser.search("")).verdict === "safe";
         if (advice.verdict === "cancelled" || this.waiting) return;
         this.advice = { ...advice, isHopeless, ...(advice.step && this.adviser.buttonFor(advice.step)) };
         this.hasFailed ||= this.isPlayedOut;
@@ -181,7 +201,7 @@
       if (this.run.isMidway) return this.nudge();
       await this.advance(Infinity);
       this.draw();
-      return !this.won;
+      return !this.won && !this.breach;
     }
 
     async press(key) {
@@ -212,6 +232,10 @@
     count() {
       this.movesMade++;
       this.isBorrowed = false;
+      if (this.guarantees.credit(this.run.now, this.wasGuided)) {
+        this.awaitsApplause = true;
+        this.wasNudged = false; // each guarantee has a free hint of its own
+      }
       if (!this.experiments.credit(this.run.now)) return;
       this.place.dispatchEvent(new CustomEvent("boardticked", { bubbles: true, detail: [...this.experiments.done] }));
     }
@@ -335,7 +359,7 @@
       const { job, cuts } = this.run;
       const distinct = cuts.filter((cut, place) => place === cuts.findIndex(({ disk }) => disk === cut.disk));
       const cut = cuts.length && (await this.pick(distinct));
-      if (cut) await this.commit({ ...job.event, done: job.done, experiments: cut.experiments }, await this.sceneAfter(cut.step), cut.step);
+      if (cut) await this.commit({ ...job.event, done: job.done, experiments: cut.experiments, breaks: cut.breaks }, await this.sceneAfter(cut.step), cut.step);
     }
 
     // Tools -----------------------------------------------------------------------------------------------------------
@@ -346,8 +370,12 @@
     }
 
     async startOver() {
+      const { guarantees } = this;
+      if (this.proof && this.wasGuided) guarantees.reset();
+      else this.isHuntingMedals ||= Boolean(this.proof);
       this.proof = null;
-      this.isGuided = this.wasGuided = this.isBorrowed = false;
+      this.isGuided = this.isBorrowed = false;
+      this.wasGuided = guarantees.wereGuided;
       await this.run.restart(this.level.prelude);
     }
 
@@ -361,26 +389,42 @@
 
     /* Give the level's own hint first. After that, turn the countdown and the gold ring on or off. */
     hint() {
-      if (this.level.hint && !this.wasNudged) this.message = [this.level.hint, " ", say(this.stars === undefined ? "pressAgain" : "pressAgainAndPay")];
+      const nudge = this.guarantees.haveTargets ? this.guarantees.hint(this.steps) : this.level.hint;
+      if (nudge && !this.wasNudged) this.message = [nudge, " ", say(this.stars === undefined ? "pressAgain" : "pressAgainAndPay")];
       else this.isGuided = !this.isGuided;
       this.wasNudged = true;
       this.wasGuided ||= this.isGuided;
+    }
+
+    /* Return the guarantee that the player believes to be true. There is no need to ask if only one is left. */
+    async pickGuarantee() {
+      const { list, standing } = this.guarantees;
+      const options = standing.map((number) => ({ action: `option ${number}`, content: list[number].text, guarantee: list[number] }));
+      return (options.length > 1 ? await this.view.choose(text("whichGuarantee"), options) : options[0])?.guarantee;
+    }
+
+    /* Say that the player's verdict is wrong. */
+    refute() {
+      this.message = [dsBoard.el("b.alarm", {}, text("wrong")), " ", text("keepGoing")];
+      this.hasGuessedWrongly = this.isRefuted = true;
     }
 
     /* Judge the claim that nobody can break the protocol. The player's moves stay on the board either way. */
     async declare() {
       const { isPuzzle } = this.options;
       if (this.needsAttempt) {
-        this.message = dsBoard.el("b.remark", {}, text("tryFirst"));
+        this.message = dsBoard.el("b.remark", {}, text(this.showsGuarantees ? "breakOneFirst" : "tryFirst"));
         return undefined;
+      }
+      if (this.guarantees.haveTargets) {
+        const guarantee = await this.pickGuarantee();
+        if (!guarantee?.holds) return guarantee && this.refute();
+        this.guarantees.concede();
       }
       const { search } = this.level;
       const [advice] = await Promise.all([this.adviser.search(""), search && this.view.showSearch(search)]);
       this.message = null;
-      if (advice.verdict === "breakable") {
-        this.message = [dsBoard.el("b.alarm", {}, text("wrong")), " ", text("keepGoing")];
-        this.hasGuessedWrongly = this.isRefuted = true;
-      }
+      if (advice.verdict === "breakable") this.refute();
       if (advice.verdict === "unknown") this.message = say("unknown", { count: advice.states.toLocaleString("en") });
       if (advice.verdict !== "safe") return undefined;
       this.proof = advice;
@@ -404,7 +448,8 @@
         const { recovery } = await run.source.advice(this.steps);
         return recovery && run.find(recovery);
       }
-      const move = [...flying.map(({ id }) => `deliver ${id}`), scene.recoveryMove].map((key) => run.move(key)).find(Boolean);
+      const restarts = scene.nodes.map(({ id }) => `start ${id}`);
+      const move = [...restarts, ...flying.map(({ id }) => `deliver ${id}`), scene.recoveryMove].map((key) => run.move(key)).find(Boolean);
       return move && { move, outcome: move.outcomes[0] ?? { step: "", note: move.note, isIgnored: true } };
     }
 

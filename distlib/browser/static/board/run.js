@@ -14,17 +14,33 @@
       return new Map(steps.map((step, place) => [step, scenes[scene.next[place]]]));
     };
     const sceneAfter = (run) => stepsOf(run).reduce((scene, step) => exits(scene).get(step) ?? scene, scenes[0]);
-    const completes = ({ experiments, outcomes = [], cuts = [] }, number) =>
-      experiments?.includes(number) || [...outcomes, ...cuts].some((part) => completes(part, number));
+    const eventsOf = (move) => (move.outcomes.length ? move.outcomes.flatMap((outcome) => [outcome, ...outcome.cuts]) : move);
+    const isHidden = ({ nodes, flying }, { key, kind }) =>
+      kind === "other" ||
+      flying.some(({ id, isRedundant }) => isRedundant && key === `${kind} ${id}`) ||
+      nodes.some(({ timers }) => timers.some(({ id, text }) => !text && key === `timer ${id}`));
+    const known = new Map();
+    /* Return each event that the board offers in a scene, with the scene after it. */
+    const optionsIn = (scene) => {
+      if (!known.has(scene)) {
+        const [after, events] = [exits(scene), scene.moves.filter((move) => !isHidden(scene, move)).flatMap(eventsOf)];
+        known.set(scene, events.map((event) => ({ event, next: after.get(event.step) ?? scene })));
+      }
+      return known.get(scene);
+    };
     return {
-      /* Return whether an experiment can still be completed after a run. A source that can't tell omits this method. */
-      isAhead(run, number) {
-        const reachable = new Set([sceneAfter(run)]);
-        for (const { moves, next } of reachable) {
-          if (moves.some((move) => completes(move, number))) return true;
-          for (const following of next) reachable.add(scenes[following]);
+      /* Return the nearest `event` after a run that `isWanted`, its `distance`, and the first `step` towards it. An ignored
+       * delivery has no step, so its key stands in for one. A source that can't look ahead omits this method. */
+      wayTo(run, isWanted) {
+        const ways = new Map([[sceneAfter(run), { distance: 0 }]]);
+        for (const [scene, { distance, step }] of ways) {
+          for (const { event, next } of optionsIn(scene)) {
+            const way = { event, distance: distance + 1, step: step ?? event.step ?? event.key };
+            if (isWanted(event)) return way;
+            if (!ways.has(next)) ways.set(next, way);
+          }
         }
-        return false;
+        return undefined;
       },
       scene: async (run) => sceneAfter(run),
       async advice(run) {
@@ -97,6 +113,7 @@
     /* Return the move, the outcome and perhaps the cut that a step stands for. */
     find(step) {
       for (const move of this.now.scene.moves ?? []) {
+        if (move.key === step) return { move, outcome: move }; // an ignored delivery
         for (const outcome of move.outcomes) {
           const cut = outcome.cuts.find((one) => one.step === step && !one.isBorrowed);
           if (cut || outcome.step === step) return { move, outcome, cut };
@@ -105,11 +122,11 @@
       return undefined;
     }
 
-    eventOf({ key, kind, node }, { effects = [], note, label, missed, isIgnored, experiments }) {
+    eventOf({ key, kind, node }, { effects = [], note, label, missed, isIgnored, experiments, breaks }) {
       const { flying, nodes } = this.now.scene;
       const envelope = flying.find(({ id }) => key === `${kind} ${id}`);
       const timer = nodes.flatMap(({ timers }) => timers).find(({ id }) => key === `timer ${id}`);
-      return { kind, node, envelope, timer, effects, note, label, missed, isIgnored, experiments };
+      return { kind, node, envelope, timer, effects, note, label, missed, isIgnored, experiments, breaks };
     }
 
     /* Return whether an event only repeats a request. A crash partway through it then achieves no more than losing

@@ -93,7 +93,6 @@ dsBoard.WORDS = {
   keyLose: "Lose a message",
   keyCrash: "Crash",
   keyResend: "Resend makes a duplicate",
-  keyVerdict: "Some puzzles are unbreakable",
   keyMedal: "Medals are optional extras",
   quiet: "Nothing is in flight. You can use the buttons on the cards, or undo a move.",
   exhausted: "This run is over, and you haven’t reached your goal. Could another run get there?",
@@ -125,6 +124,20 @@ dsBoard.WORDS = {
   showClue: "Show a clue",
   tryAgain: "Start over first.",
   untried: "Hunt for medals",
+
+  // Guarantees
+  guarantees: "The engineer’s guarantees",
+  threeGuarantees: "Two of these three guarantees are false. Break them!",
+  twoGuarantees: "One more guarantee is false. Break it!",
+  oneGuarantee: "One guarantee is left. Can anybody break it?",
+  firstBreach: "One down, one to go!",
+  secondBreach: "That’s both of them!",
+  nextGuarantee: "Break another",
+  lastGuarantee: "Test the last guarantee",
+  noGuaranteeAhead: "No guarantee can be broken from here.",
+  breakOneFirst: "Break one guarantee first. Then you can name the one that you think is true.",
+  whichGuarantee: "Which guarantee can nobody break?",
+  guaranteeHolds: "This guarantee holds",
 
   // Hints and verdicts
   pressAgain: "Press *Hint* again to see the best next move, if there is one.",
