@@ -13,7 +13,15 @@ from distlib.node import Map, Message, Send, Step, World
 from distlib.transactions.isolation import runs
 from distlib.transactions.isolation.mistakes import ForgetfulShard
 from distlib.transactions.isolation.protocol import OPENING, Ok
-from distlib.transactions.isolation.sharded import CommitAt, Prepare, PreparedAt, ReadAt, Reader, Shard, read_finished
+from distlib.transactions.isolation.sharded import (
+    CommitAt,
+    PreparedAt,
+    ReadAt,
+    Reader,
+    Shard,
+    consistent_snapshot,
+    read_finished,
+)
 
 _NODES: dict[str, Any] = runs.shards(ForgetfulShard)
 _AUDIT_TIMESTAMP = _NODES["reader"].timestamp
@@ -36,13 +44,10 @@ class _Release(Message):
 
 @dataclass(frozen=True)
 class _FreezingShard(ForgetfulShard):
-    """A shard that answers a read immediately, and then holds up the writer until the reader has finished."""
+    """A shard that takes a read lock when it answers, and holds up the writer until the reader has finished."""
 
     is_frozen: bool = False
     held: tuple[str, Message] | None = None  # the writer's message that waits for the lock, with its sender
-
-    def on_read_at(self, reader: str, timestamp: int) -> Step[Self]:
-        return replace(self, is_frozen=True), (self.answer(reader, timestamp),)
 
     def on_message(self, source: str, message: Message) -> Step[Self]:
         if isinstance(message, _Release):
@@ -50,7 +55,9 @@ class _FreezingShard(ForgetfulShard):
             return node.on_message(*self.held) if self.held else (node, ())
         if self.is_frozen:
             return replace(self, held=(source, message)), ()
-        return super().on_message(source, message)
+        node, effects = super().on_message(source, message)
+        has_answered = any(isinstance(effect, Send) and isinstance(effect.message, Ok) for effect in effects)
+        return replace(node, is_frozen=has_answered), effects
 
 
 class _ReleasingReader(Reader):
@@ -62,21 +69,29 @@ class _ReleasingReader(Reader):
         return node, tuple(Send(each, _Release()) for each in self.shards if is_finished)
 
 
-def _before_the_freeze() -> dict[str, Any]:
-    """Return a game that starts when only Bob's bank is ready, and neither bank has heard from the auditor."""
-    nodes: dict[str, Any] = {**runs.shards(_FreezingShard), "reader": _ReleasingReader(("x", "y"), _AUDIT_TIMESTAMP)}
-    later = _bobs_bank_is_ready(nodes)
-    request = Send("x", Prepare(nodes["writer"].writes["x"]))
-    return {"nodes": nodes, "start": {"y": (later["y"], ()), "writer": (later["writer"], (request,))}}
+def _no_deadlock(world: World) -> bool:
+    """The payment and the audit never wait for each other."""
+    banks = world.of(_FreezingShard)
+    return not (any(bank.held for bank in banks) and any(bank.delayed for bank in banks))
 
 
 class _Frozen(Audit):
-    """Shows banks that freeze after answering the auditor."""
+    """Shows banks that freeze after answering the auditor, and who is waiting for whom."""
+
+    goal = "Get both the audit and the payment stuck forever."
 
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
+        banks = world.of(_FreezingShard)
+        tone = "bad" if self.harm(world) else "wait"
+        if name == "writer" and any(bank.held for bank in banks):
+            return Label("waiting for audit", tone)
+        if name == "reader" and any(bank.delayed for bank in banks):
+            return Label("waiting for payment", tone)
         if isinstance(node, _FreezingShard) and node.is_frozen:
-            return Label("frozen", "wait")
+            return Label("frozen for audit", "wait")
+        if isinstance(node, Shard) and node.prepared:
+            return Label("needs “Commit”", "wait")
         return super().status(name, world)
 
     def message(self, message: Any) -> Label:
@@ -89,24 +104,30 @@ class _Frozen(Audit):
         if isinstance(step.subject, _Release):
             return "It thaws, and gets on with the payment." if old.held else "It thaws."
         if node.held:
-            return "It is frozen, so the payment will have to wait until the audit is over."
-        if isinstance(step.subject, ReadAt):
-            balance = node.versions[max(node.versions)]
-            if node.prepared:
-                return f"It is ready but hasn’t committed, so it answers ${balance} and freezes."
-            return f"It answers ${balance}, and freezes until the audit is over."
+            return "It is frozen, so it can’t get ready until the audit is over."
+        if node.is_frozen:
+            return f"It answers ${given_answers(step.after)[step.name]}, and freezes until the audit is over."
         if read_finished(step.before):
             return "The audit is over, so the payment goes ahead."
-        if node.prepared:
-            return "No money moves until “Commit” arrives."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        bank: Any = world.nodes["x"]
-        if bank.is_frozen and not bank.prepared and len(bank.versions) == 1:
-            return stake._replace(note="Alice’s bank froze the whole payment. Try “Undo”.", tone="good")
-        return stake
+        banks = world.of(_FreezingShard)
+        if self.harm(world):
+            return stake._replace(note="The audit and the payment are waiting for each other.", tone="bad")
+        if len(given_answers(world)) == len(banks):
+            return stake._replace(note="Both banks have answered, so the audit can finish.", tone="good")
+        if all(bank.prepared or len(bank.versions) > 1 for bank in banks):
+            return stake._replace(note="Both banks have agreed, so the payment can finish.", tone="good")
+        if any(bank.held for bank in banks):
+            return stake._replace(note="The payment is waiting for the audit.", tone="wait")
+        if any(bank.delayed for bank in banks):
+            return stake._replace(note="The audit is waiting for the payment.", tone="wait")
+        return stake._replace(note="Nothing is stuck yet.", tone="good")
+
+    def harm(self, world: World) -> str:
+        return super().harm(world) if _no_deadlock(world) else "Deadlock at the bank"
 
 
 # Postdate the payment -------------------------------------------------------------------------------------------------
@@ -213,21 +234,23 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "an audit without locks": (
         Change(
             title="Freeze after answering",
-            boast="Forget double-checking. An answer can’t go stale if the balance can’t move.",
-            last_word="I froze it perfectly. It just happened to be half a payment.",
+            boast="Fine, I’ll use locks. You will never see a wrong total again.",
+            last_word="I promised you no wrong totals. Do you see a total?",
             symbol="lock",
             rule=(
-                "A bank answers immediately, even while it waits for “Commit”, and then freezes its balance until the "
-                "audit is over."
+                "Once a bank has answered the auditor, it freezes until the audit is over. A bank that is ready still "
+                "waits for “Commit” before it answers."
             ),
-            so_far="Bob’s bank is ready. Neither bank has heard from the auditor yet.",
             why=(
-                "One bank had committed and the other hadn’t, so the auditor froze half a payment. Freezing (a read "
-                "lock) isn’t enough: a bank that is ready to commit must also make the auditor wait."
+                "The audit locked one bank and the payment locked the other, so each is waiting for the other to "
+                "finish: a deadlock. Databases that use locks escape by aborting one of the transactions."
             ),
-            hint="An early answer now blocks the payment. But do both banks commit at the same moment?",
+            hint="At each bank, the first request to arrive makes the other wait. Must the same one win at both?",
             display=_Frozen(),
-            arguments=_before_the_freeze(),
+            arguments={
+                "nodes": {**runs.shards(_FreezingShard), "reader": _ReleasingReader(("x", "y"), _AUDIT_TIMESTAMP)},
+                "always": {"whole transfer": consistent_snapshot, "no deadlock": _no_deadlock},
+            },
         ),
         Change(
             title="Postdate the payment",

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.display import Happening, Label
+from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.seat import Seat
 from distlib.consistency.paxos.mistakes import UnsavedPromiseAcceptor
-from distlib.consistency.paxos.protocol import Prepare, Promise, Proposer
+from distlib.consistency.paxos.protocol import Promise, Proposer
+from distlib.consistency.paxos.reasons import agreement
 from distlib.consistency.paxos.runs import synod
 from distlib.node import Message, Save, Send, Step, World
 from distlib.runtimes.trace import Kind
@@ -20,22 +22,43 @@ _BOBS_BALLOT = 2
 
 
 @dataclass(frozen=True)
-class _ResumingOffice(UnsavedPromiseAcceptor):
-    """An acceptor that saves the latest prepare request until it accepts a value, and handles it again on restart."""
+class _CautiousOffice(UnsavedPromiseAcceptor):
+    """An acceptor that assumes after a crash that it has promised the highest ballot, unless its disk has a value."""
 
-    latest: tuple[str, int] | None = None
+    refused: frozenset[str] = frozenset()  # the proposers that it has turned away since the restart
+    is_guessing: bool = False
 
     def on_start(self, saved: Any) -> Step[Any]:
-        if saved is None or saved.accepted[0]:
-            return saved or self, ()
-        return UnsavedPromiseAcceptor.on_prepare(saved, *saved.latest)
+        return saved or replace(self, promised=_BOBS_BALLOT, is_guessing=True), ()
 
-    def on_prepare(self, proposer: str, ballot: int) -> Step[Self]:
-        node, reply = super().on_prepare(proposer, ballot)
-        if node.accepted[0]:
-            return node, reply
-        node = replace(node, latest=(proposer, ballot))
-        return node, (Save(replace(node, promised=0)), *reply)
+    def on_message(self, source: str, message: Message) -> Step[Self]:
+        node, effects = super().on_message(source, message)
+        if self.is_guessing and not effects:
+            return replace(node, refused=self.refused | {source}), ()
+        return node, effects
+
+
+def _is_slip_sent(world: World) -> bool:
+    return any(message == Promise(_BOBS_BALLOT, _FREE) for _, _, message in world.in_flight)
+
+
+def _is_slip_imaginary(world: World) -> bool:
+    """Return whether the box office is holding the seat for a slip that it never sent."""
+    return not _is_slip_sent(world) and any(office.is_guessing for office in world.of(_CautiousOffice))
+
+
+def _seat_can_be_sold(world: World) -> bool:
+    """The box office never turns both fans away for good."""
+    office: Any = world.nodes["a1"]
+    return not _is_slip_imaginary(world) or office.refused != _PEOPLE.keys()
+
+
+def _both_asking() -> dict[str, Any]:
+    """Return a game that starts with Ann's booking and Bob's request for a slip in flight."""
+    nodes: dict[str, Any] = synod(acceptors=1, acceptor=_CautiousOffice)
+    office, _ = nodes["a1"].on_prepare("p", 1)
+    start = {"p": nodes["p"].on_promise("a1", 1, _FREE), "a1": (office, ())}
+    return {"nodes": nodes, "start": start, "always": {"agreement": agreement, "seat can be sold": _seat_can_be_sold}}
 
 
 class _NotingOffice(UnsavedPromiseAcceptor):
@@ -85,51 +108,56 @@ class _RemindingApp(Proposer):
 
 
 def _just_restarted() -> dict[str, Any]:
-    """Return a game that starts just after the restart, with Ann's booking and the promise to Bob in flight."""
+    """Return a game that starts after the restart and Ann's reply, with her booking and Bob's slip in flight."""
     nodes: dict[str, Any] = synod(acceptors=1, acceptor=_AskingOffice, proposer=_RemindingApp)
-    office, questions = nodes["a1"].on_start(None)
+    office, _ = nodes["a1"].on_start(None)
+    office, _ = office.on_message("p", _Reminder(1))
     start = {
         "p": nodes["p"].on_promise("a1", 1, _FREE),
         "q": (nodes["q"], ()),
-        "a1": (office, (Send("q", Promise(2, _FREE)), *questions)),
+        "a1": (office, (Send("q", Promise(_BOBS_BALLOT, _FREE)), Send("q", _Question()))),
     }
     return {"nodes": nodes, "start": start, "crashes": 0}
 
 
-class _ResumingSeat(Seat):
-    """Shows the request on the box office's disk, and how it is replayed on restart."""
+class _CautiousSeat(Seat):
+    """Shows what the box office assumes after a crash, and which fans it has turned away."""
 
-    def disk(self, name: str, saved: Any) -> str:
-        if name == "a1" and saved and not saved.accepted[0]:
-            return f"{_PEOPLE[saved.latest[0]]}’s question"
-        return super().disk(name, saved)
+    goal = "Get both Ann and Bob turned away."
 
-    def warning(self, world: World) -> str:
-        saved: Any = world.saved["a1"]
-        if world.nodes["a1"] is None and saved:  # judge it by what it will know after the restart
-            world = replace(world, nodes={**world.nodes, "a1": saved.on_start(saved)[0]})
-        return super().warning(world)
+    def status(self, name: str, world: World) -> Label:
+        if _is_slip_imaginary(world) and name in world.of(_CautiousOffice)[0].refused:
+            return Label("turned away", "bad" if self.harm(world) else "wait")
+        return super().status(name, world)
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if name == "a1" and node.is_guessing and not node.accepted[0]:
+            return [("", "Bob has a slip")]
+        return super().memory(name, node, changing)
 
     def explain(self, step: Happening) -> str:
-        old: Any = step.before.nodes["a1"]
-        saved: Any = step.after.saved["a1"]
-        if saved and saved.accepted[0]:
+        office: Any = step.after.nodes["a1"]
+        if step.name != "a1" or not office or not office.is_guessing or office.accepted[0]:
             return super().explain(step)
-        if step.kind is Kind.CRASH and saved:
-            return f"{_PEOPLE[saved.latest[0]]}’s question is safe on disk."
-        if step.kind is Kind.START and saved:
-            if saved.latest[0] == "p":
-                return "The last question on its disk is Ann’s, so it tells her that the seat is free."
-            return "The last question on its disk is Bob’s, so it promises him again that it will ignore Ann."
-        if not isinstance(step.subject, Prepare):
-            return super().explain(step)
-        if step.subject.ballot < old.promised:
-            return "It keeps its promise and doesn’t answer Ann, but it decides to save her question."
-        if step.subject.ballot == old.promised:
-            return f"It has already answered {_PEOPLE[str(step.source)]}, but it decides to save the question again."
+        if step.kind is Kind.START:
+            return "It can’t remember what it promised, so it assumes that Bob has a slip."
         if step.source == "p":
-            return "It decides to save Ann’s question, and then to tell her that the seat is free."
-        return "It decides to save Bob’s question, and then to send him a slip and ignore Ann."
+            return "“Sorry, madam, we’re holding that seat for Bob.”"
+        return "“You already have a slip, sir. It’s one per customer.”"
+
+    def warning(self, world: World) -> str:
+        if _is_slip_imaginary(world):
+            return "Bob’s slip was never issued."
+        if _is_slip_sent(world) and not world.saved["a1"]:
+            return "Bob’s slip has been issued."
+        return ""
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        return stake if _seat_can_be_sold(world) else stake._replace(note="Two fans outside, one empty seat inside.")
+
+    def harm(self, world: World) -> str:
+        return super().harm(world) if _seat_can_be_sold(world) else "The seat stays empty"
 
 
 class _NotingSeat(Seat):
@@ -152,60 +180,52 @@ class _AskingSeat(Seat):
         if isinstance(message, _Question):
             return Label("What did I tell you?")
         if isinstance(message, _Reminder):
-            return Label(("Nothing yet", "You said it’s free", "I have a slip")[message.ballot])
+            return Label("I have a slip" if message.ballot else "Nothing yet")
         return super().message(message)
 
     def warning(self, world: World) -> str:
         office: Any = world.nodes["a1"]
-        if len(office.awaited) == len(_PEOPLE):
-            return "The box office needs both answers."
-        return "The box office needs one more answer." if office.awaited else super().warning(world)
+        return "The box office is closed until Bob replies." if office.awaited else super().warning(world)
 
     def explain(self, step: Happening) -> str:
         office: Any = step.after.nodes["a1"]
         if isinstance(step.subject, _Question):
             app: Any = step.before.nodes[step.name]
-            if step.name == "p":
-                return "Ann has heard “Seat is free”, and says so."
             if app.promises:
                 return "Bob has his hold slip, and says so."
             return "Bob hasn’t heard anything yet, and truthfully says so."
         if isinstance(step.subject, _Reminder):
             if step.is_ignored:
                 return f"It already has {_PEOPLE[str(step.source)]}’s answer."
-            if office.awaited:
-                return f"It notes the answer, and stays closed until {_PEOPLE[min(office.awaited)]} answers too."
             if office.promised > 1:
                 return "Both have answered, so it reopens, and keeps its promise to Bob."
             return "Both have answered, so it reopens, sure that it has promised Bob nothing."
         if step.name == "a1" and office.awaited:
-            return "It takes no bookings until Ann and Bob have both answered."
+            return "It takes no bookings until Bob has replied."
         return super().explain(step)
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a promise in memory": (
         Change(
-            title="Save the question",
-            boast="It forgot Bob? Now his question goes on disk. Crash it all you like.",
-            last_word="The disk had room for one question, and Ann’s came last. How rude.",
+            title="Assume the worst",
+            boast="It might have promised? Then it acts as if it did. Better safe than sorry.",
+            last_word="You must admit that I didn’t sell it twice.",
             is_hotfix=True,
-            symbol="page",
-            rule=(
-                "The box office saves the latest question (Ann’s or Bob’s) on disk, even one that it ignores. After a "
-                "crash, it answers that question."
-            ),
-            hint="Answering Bob again would renew the promise. But is his question always the last to arrive?",
+            symbol="lock",
+            rule="If the seat is unsold after a crash, the box office assumes that it has already given Bob his slip.",
+            so_far="Ann has sent her booking, and Bob is asking for a hold slip.",
+            hint="The assumption keeps Ann out. When would it be wrong about Bob?",
             why=(
-                "Ann’s question arrived after Bob’s and replaced it on disk, so the restart didn’t bring back the "
-                "promise. The network decides which message is the latest."
+                "The box office crashed before Bob asked, so it held the seat for a slip that it had never issued. "
+                "It kept safety (no double sale) but lost liveness (no sale at all)."
             ),
-            display=_ResumingSeat(),
-            arguments={"nodes": synod(acceptors=1, acceptor=_ResumingOffice)},
+            display=_CautiousSeat(),
+            arguments=_both_asking(),
         ),
         Change(
             title="Save the promise",
-            boast="All right, I’ll wear out the disk. Every promise goes in writing first.",
+            boast="All right, you win. Every promise goes in writing first.",
             last_word="So a promise only counts if it’s in writing. My lawyer did mention that.",
             symbol="disk",
             rule="The box office saves its promise on disk before it sends Bob his hold slip.",
@@ -224,13 +244,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 Move("crash a1", "The crash wipes its memory, just as it did last time."),
                 Move("start a1", "It finds the promise to Bob on its disk."),
                 Move("deliver p>a1 Accept", "It keeps its word, and turns Ann’s booking away."),
-                Move("deliver q>a1 Accept", "Bob’s slip guarantees that the seat is free, and it really is."),
-                Move("deliver a1>q Accepted", "Bob gets the only ticket, and has the seat all to himself."),
+                Move("deliver q>a1 Accept", "Bob gets the only ticket, and has the seat all to himself."),
             ),
         ),
         Change(
             title="Ask Ann and Bob",
-            boast="Forget the disk, then. The customers will tell us what we said.",
+            boast="No more guessing. The customers will tell us what we said.",
             last_word="Everybody told the truth. My promise was just still in the post.",
             symbol="phone",
             rule="After a crash, the box office asks Ann and Bob what it told them, and stays closed until both reply.",
@@ -239,7 +258,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "Bob truthfully said “Nothing yet”, because his hold slip was still in flight. A message can "
                 "arrive after its sender has crashed, and asking around won’t find it."
             ),
-            so_far="The box office told Ann “Seat is free”, sent Bob a hold slip and crashed. Now it is asking both.",
+            so_far="The box office sent Bob a hold slip, crashed and restarted. Ann has already replied.",
             display=_AskingSeat(),
             arguments=_just_restarted(),
         ),

@@ -164,7 +164,8 @@ class Audit(Story):
 
     def stake(self, world: World) -> Stake:
         """Return the auditor's total, beside the correct one."""
-        figures = [("Correct total", f"${_TOTAL}"), ("Audit total", f"${_counted(world)}" if _counted(world) else "?")]
+        total = f"${_counted(world)}" if snapshots.read_finished(world) else "?"
+        figures = [("Correct total", f"${_TOTAL}"), ("Audit total", total)]
         coins = [Token("$", is_missing=dollars >= _counted(world)) for dollars in range(0, _TOTAL, 10)]
         coins += [Token("$", is_extra=True) for _ in range(_TOTAL, _counted(world), 10)]
         answers = given_answers(world)
@@ -173,7 +174,7 @@ class Audit(Story):
         if not snapshots.consistent_snapshot(world):
             return Stake(f"{early[0]} was counted before the payment, {late[0]} after it.", "bad", figures, coins)
         if early and late:
-            return Stake("The answers clash. Now break it to the auditor.", "wait", figures, coins)
+            return Stake("The answers clash. Let the auditor add them up.", "wait", figures, coins)
         if len(answers) == len(_OWNERS):
             return Stake("These answers add up to $200. Try another order.", "good", figures, coins)
         if early:

@@ -8,6 +8,7 @@ from typing import Any, ClassVar
 from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.consistency.paxos import protocol as paxos
+from distlib.consistency.paxos.reasons import agreement
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
@@ -18,7 +19,7 @@ _VALUES = {1: "x", 2: "y"}
 
 
 def _keeps_ann_out(step: Happening) -> bool:
-    """Return whether Ann's booking is rejected because of the promise to Bob, or because he has booked."""
+    """Return whether Ann's booking is rejected because of the promise to Bob, or because the seat is his."""
     office: Any = step.before.nodes["a1"]
     return bool(step.subject == paxos.Accept(1, "x") and office.promised > 1 and office.accepted[1] != "x")
 
@@ -38,9 +39,8 @@ class Seat(Story):
 
     title = "A promise in memory"
     story = (
-        "Ann and Bob both want the last seat. If it’s still free, Bob can get a hold slip: a promise that Ann will be "
-        "turned away. The box office honours a slip without checking the seat again, but it stores "
-        "the promise only in memory."
+        "Ann and Bob both want the last seat. If it’s free, Bob can get a hold slip: a promise that Ann will be "
+        "turned away. The box office saves every booking, and honours a slip without checking the seat again."
     )
     goal = "Sell the seat to both Ann and Bob."
     prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")
@@ -56,7 +56,7 @@ class Seat(Story):
         Experiment(
             "Sorry, sir",
             "Make Bob hear that the seat is taken.",
-            "The box office checks the seat before issuing a slip, so it needn’t check when Bob books.",
+            "The box office checks the seat before issuing a slip, so it needn’t check again later.",
             _backs_off,
         ),
         Experiment(
@@ -68,12 +68,12 @@ class Seat(Story):
     )
     hint = "Suppose that Bob has his hold slip. What keeps Ann’s booking out, and for how long?"
     why = (
-        "The crash erased the promise, so Ann could book, but Bob still had a slip that guaranteed him the seat. "
+        "The promise was only in memory, so the crash let Ann in while Bob’s slip still guaranteed him the seat. "
         "Paxos, the classic consensus protocol, relies on promises in the same way, and is safe only if they survive "
         "a crash."
     )
     top = ("p", "q")
-    boast = "Bookings go on disk. A promise lasts a second, so why wear out the disk?"
+    boast = "Every booking is saved before it’s confirmed. Crash it all you like."
     last_word = "It kept its promise for as long as it could remember making it."
     scenery = "theatre"
     names: ClassVar = {"p": "Ann", "q": "Bob", "a1": "Box office"}
@@ -85,12 +85,12 @@ class Seat(Story):
         if name == "a1":
             if node.accepted[0]:
                 return Label("has a booking")
-            return Label("ignoring Ann", "wait") if node.promised > 1 else Label("open to both")
+            return Label("holding it for Bob", "wait") if node.promised > 1 else Label("open to both")
         if self.harm(world):
             return Label("sharing a seat", "bad")
         if node.value != _VALUES[node.ballot]:
             return Label("has backed off")
-        if node.chosen:
+        if _has_ticket(node, world):
             return Label("seat confirmed", "good")
         return Label("trying to book", "wait") if node.promises else Label("wants the seat")
 
@@ -100,9 +100,9 @@ class Seat(Story):
             return ""
         if name == "a1":
             return f"{_OWNERS[node.accepted[1]]}’s seat" if node.accepted[0] else "Seat is free"
-        if node.chosen:
-            return "Ticket!" if node.chosen == _VALUES[node.ballot] else "No ticket"
-        return "Hold slip" if name == "q" and node.promises and node.value == "y" else "No slip"
+        if _has_ticket(node, world):
+            return "Ticket!"
+        return "Hold slip" if name == "q" and node.promises and node.value == "y" else "No ticket"
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":
@@ -130,6 +130,14 @@ class Seat(Story):
             case paxos.Accepted():
                 return Label("Confirmed", "good")
         return Label("Is the seat free?")
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Hide confirmations, because a sale counts as soon as its confirmation is sent."""
+        return isinstance(message, paxos.Accepted)
+
+    def pauses(self, step: Happening) -> bool:
+        """Never stop at a to-do list, because no win needs a crash in the middle of a step."""
+        return False
 
     def explain(self, step: Happening) -> str:
         if step.kind in (Kind.CRASH, Kind.START):
@@ -161,7 +169,7 @@ class Seat(Story):
         return Stake(note, "good", figures, tickets)
 
     def harm(self, world: World) -> str:
-        return "" if paxos.one_value(world) else "One seat, sold twice"
+        return "" if agreement(world) else "One seat, sold twice"
 
     def warning(self, world: World) -> str:
         """Describe how close the seat is to being sold twice, or return an empty string."""
@@ -171,6 +179,11 @@ class Seat(Story):
 def _sent(world: World) -> list[Any]:
     """Return every message sent so far. They all stay in flight, because they can be resent."""
     return [message for _, _, message in world.in_flight]
+
+
+def _has_ticket(fan: paxos.Proposer, world: World) -> bool:
+    """Return whether the box office has confirmed this fan's own booking."""
+    return fan.value == _VALUES[fan.ballot] and paxos.Accepted(fan.ballot) in _sent(world)
 
 
 def _booked(world: World) -> set[str]:
@@ -191,7 +204,7 @@ def _warning(world: World) -> str:
     sent, owners = _sent(world), _booked(world)
     told_free = [number for number in ASKERS if paxos.Promise(number, (0, "")) in sent]
     if len(owners) > 1:
-        return "The seat has been booked twice."
+        return "One of the two bookings was never confirmed."
     if owners == {"x"} and 2 in told_free and paxos.Accept(2, "x") not in sent:
         return "Ann has the seat, but Bob’s slip is still valid."
     if _is_forgotten(world) and not owners:
@@ -204,16 +217,16 @@ def _explain_office(step: Happening) -> str:
     if step.subject.ballot < office.promised and office.accepted[0]:
         return f"The seat is already {_OWNERS[office.accepted[1]]}’s, so this changes nothing."
     if step.subject.ballot < office.promised:
-        return "It has promised Bob that it will ignore Ann, and it keeps its word."
+        return "It keeps its promise to Bob, and turns Ann away."
     if step.is_ignored:
         return f"It has already answered {ASKERS[office.promised]}."
     if isinstance(step.subject, paxos.Accept):
         return _explain_booking(step)
     if office.accepted[0]:
-        return "Ann has already booked, so Bob gets no slip."
+        return "The seat is already Ann’s, so Bob gets no slip."
     if step.source == "p":
         return "It tells Ann that the seat is free, but promises her nothing."
-    return "The seat is free, so it sends Bob a slip and promises to ignore Ann. Nothing goes on disk."
+    return "The seat is free, so it sends Bob a slip and promises to turn Ann away."
 
 
 def _explain_booking(step: Happening) -> str:
@@ -221,16 +234,16 @@ def _explain_booking(step: Happening) -> str:
     office: Any = step.before.nodes["a1"]
     value = step.subject.value
     if step.subject.ballot > office.accepted[0] and value != _VALUES[step.subject.ballot]:
-        return "Bob has given way, so it decides to make Ann’s booking final."
+        return "Bob has given way, which makes Ann’s booking final."
     if office.accepted[1] == value:
         return f"The seat is already {_OWNERS[value]}’s, so this changes nothing."
     if step.source == "p" and _is_forgotten(step.before):
-        return "Promise? What promise? It cheerfully books the seat for Ann."
+        return "Promise? What promise? It cheerfully sells the seat to Ann."
     if office.accepted[0]:
-        return "The slip says that the seat is free, so the box office books it for Bob without checking."
+        return "The slip says that the seat is free, so the box office sells it to Bob without checking."
     if step.source == "p":
-        return "It decides to save Ann’s booking, and then to confirm it."
-    return "Bob has a slip, so it doesn’t check the seat. It decides to save his booking, and then to confirm it."
+        return "Ann got there first, so the seat is hers."
+    return "Bob has a slip, so it sells him the seat without checking."
 
 
 def _explain_crash(step: Happening) -> str:
