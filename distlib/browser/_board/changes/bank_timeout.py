@@ -8,7 +8,13 @@ from typing import Any
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.changes.payments import ALICE_HAS_VOTED, BOTH_VOTE, LAST_VOTE_IN_FLIGHT, voting
+from distlib.browser._board.changes.payments import (
+    ALICE_HAS_VOTED,
+    BOTH_VOTE,
+    LAST_VOTE_IN_FLIGHT,
+    VOTES_IN_FLIGHT,
+    voting,
+)
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import Payment
@@ -17,18 +23,8 @@ from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
 
 
-@dataclass(frozen=True)
-class _DuplicateVote(tpc.Vote):  # type: ignore[misc]
-    """A duplicate of a vote that has already been counted. Only the display can tell it from a new one."""
-
-
 class _StrikingCoordinator(RequestedCoordinator):
     """A coordinator that lets a bank withdraw a yes that has been counted."""
-
-    def on_message(self, source: str, message: Any) -> Any:
-        if isinstance(message, _DuplicateVote):
-            return self.on_vote(source, message.transfer, message.answer)
-        return super().on_message(source, message)
 
     def on_request(self, bank: str, transfer: str) -> Any:
         if bank in self.missing[transfer]:
@@ -42,14 +38,6 @@ class _WithdrawingBank(PoliteBank):
 
     def on_timer(self, transfer: str) -> Any:
         return self, (Send("coordinator", MayICancel(transfer)), SetTimer(transfer, self.timeout))
-
-
-def _with_duplicate_yes() -> dict[str, Any]:
-    """Return a game in which Alice's yes has been counted, and both Bob's yes and a duplicate of hers are in flight."""
-    game = voting(_StrikingCoordinator, _WithdrawingBank, voted=["p2"], counted=["p1"])
-    bank, effects = game["start"]["p1"]
-    game["start"]["p1"] = bank, (*effects, Send("coordinator", _DuplicateVote(TRANSFER, "yes")))
-    return game
 
 
 @dataclass(frozen=True)
@@ -164,11 +152,6 @@ class _Withdrawal(Request):
     verdict = "{idle} withdrew its yes, but a duplicate was counted."
     coordinator_timer = ""
 
-    def message(self, message: Any) -> Label:
-        return (
-            Label("Yes again", detail="duplicate") if isinstance(message, _DuplicateVote) else super().message(message)
-        )
-
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name in OWNERS and step.kind is Kind.TIMER:
             return "It asks to withdraw its yes, but keeps its promise until the coordinator agrees."
@@ -176,9 +159,9 @@ class _Withdrawal(Request):
             if isinstance(step.subject, MayICancel) and step.is_ignored:
                 return "It has no yes from that bank, so there is nothing to cross out."
             if isinstance(step.subject, tpc.Vote) and step.is_ignored:
-                return "It has that bank’s yes already, so the duplicate changes nothing for now. You can resend it."
+                return "It has that bank’s yes already, so the duplicate changes nothing for now."
             if isinstance(step.subject, MayICancel):
-                return "It crosses out the yes, and carries on collecting votes."
+                return "It crosses out the yes, so it needs one from Alice’s bank again."
             if not step.is_ignored and ("coordinator", step.source, GoAhead(TRANSFER)) in step.before.in_flight:
                 return "This yes was withdrawn, but a duplicate looks just like a new vote!"
         return super().twist(step, before, after)
@@ -225,7 +208,10 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Ask the other bank",
         symbol="bank",
-        rule="A bank that times out asks for news. If the other bank hasn’t voted yet, they both cancel.",
+        rule=(
+            "A bank that times out asks the other for news. If the other hasn’t voted, both cancel. If both have "
+            "voted yes, they wait for the decision."
+        ),
         so_far=ALICE_HAS_VOTED,
         why=(
             "A bank that hasn’t voted cancels when asked, so a commit becomes impossible. If both have voted, "
@@ -249,21 +235,18 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Take the yes back first",
         symbol="undo",
-        rule=(
-            "A bank may cancel once the coordinator has crossed out its yes. The coordinator then keeps collecting "
-            "votes."
-        ),
-        so_far="Alice’s yes has been counted, and the network has duplicated it. Bob’s yes hasn’t arrived yet.",
+        rule="A bank that wants to leave asks the coordinator to cross out its yes, and cancels only with permission.",
+        so_far=VOTES_IN_FLIGHT,
         why=(
             "The coordinator crossed out the yes but kept the vote open, so a duplicate of that yes counted again. "
             "It must abort the whole payment before releasing a bank."
         ),
-        hint="Have Alice’s bank withdraw first. Can the coordinator tell a duplicate from a new yes?",
+        hint="You can resend any message that has arrived. Can the coordinator tell a duplicate from a new yes?",
         boast="Take two: a bank takes its yes back, I cross it out, and we all go to lunch.",
         last_word="I crossed that yes out! Who has time to check whether it came back?",
         display=_Withdrawal(),
         arguments={
-            **_with_duplicate_yes(),
+            **voting(_StrikingCoordinator, _WithdrawingBank),
             "crashes": 0,
             "timers": {"p2": 0},
         },

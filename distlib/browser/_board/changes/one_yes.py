@@ -8,103 +8,228 @@ from typing import Any
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.changes.payments import (
-    ALICE_HAS_VOTED,
-    AmountBank,
-    AmountCoordinator,
-    WithAmount,
+    AMOUNTS,
+    PURCHASE,
+    Shopping,
+    ShoppingBank,
     adds_up,
+    has_shopped,
     is_yes,
-    same_outcome,
-    voting,
 )
-from distlib.browser._board.display import Happening
-from distlib.browser._board.displays.banks import NO_AMOUNT, OWNERS, state_of, tpc
+from distlib.browser._board.display import Happening, Label
+from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import Payment
-from distlib.node import World
+from distlib.node import Map, Message, Save, Send, World
 from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
 
+_ALICE_IS_BROKE = 10
+"""Alice's balance, in dollars, in the game in which her bank refuses."""
 
-def _unpromised(world: World) -> str:
-    """Name a bank that hasn't voted although the coordinator has committed."""
-    for bank, owner in OWNERS.items():
-        if state_of("coordinator", world) == tpc.COMMITTED and not state_of(bank, world):
-            return f"Committed, but {owner}’s bank hasn’t voted!"
-    return ""
+
+def _after_refusal(coordinator: Any, bank: Any, refuser: str) -> dict[str, Any]:
+    """Return a game in which one bank's no is in flight, and so is the other bank's `Prepare`."""
+    nodes = chapter.banks(2, coordinator=coordinator, bank=bank)
+    del nodes["customer"]
+    counting, (*requests, _) = nodes["coordinator"].on_begin("customer", TRANSFER, AMOUNTS)
+    unread = [request for request in requests if request.target != refuser]
+    log = Map({TRANSFER: tpc.Entry(tpc.ABORTED, 0)})
+    refusal = replace(nodes[refuser], log=log), (Save(log), Send("coordinator", tpc.Vote(TRANSFER, "no")))
+    return {"nodes": nodes, "start": {"coordinator": (counting, (Save(Map()), *unread)), refuser: refusal}}
+
+
+@dataclass(frozen=True)
+class _NumberedYes(tpc.Vote):  # type: ignore[misc]
+    """A yes vote with a serial number, by which the coordinator recognizes a duplicate."""
+
+    number: int
+
+
+@dataclass(frozen=True)
+class _NumberingBank(tpc.Bank):  # type: ignore[misc]
+    """A bank that numbers its yes votes. The numbers stop at two, which keeps the game finite."""
+
+    sent: int = 0  # in memory; supports only one transfer
+
+    def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
+        node, effects = super().on_prepare(coordinator, transfer, amount)
+        if transfer not in node.in_doubt():
+            return node, effects
+        number = min(self.sent + 1, 2)
+        saves = [effect for effect in effects if isinstance(effect, Save)]
+        return replace(node, sent=number), (*saves, Send(coordinator, _NumberedYes(transfer, "yes", number)))
 
 
 @dataclass(frozen=True)
 class _CountingCoordinator(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator that commits once it has received as many yes votes as there are banks."""
+    """A coordinator that commits once it has received as many different yes votes as there are banks."""
 
-    count: int = 0  # in memory; supports only one transfer
+    counted: frozenset[tuple[str, int]] = frozenset()  # in memory; supports only one transfer
 
-    def on_vote(self, bank: str, transfer: str, answer: str) -> Any:
-        if transfer not in self.missing or answer == "no":
-            return super().on_vote(bank, transfer, answer)
-        node = replace(self, count=self.count + 1)
-        return node.decide(transfer, tpc.COMMITTED) if node.count == len(self.banks) else (node, ())
+    def on_message(self, source: str, message: Any) -> Any:
+        if not isinstance(message, _NumberedYes):
+            return super().on_message(source, message)
+        if message.transfer not in self.missing:
+            return self, ()
+        node = replace(self, counted=self.counted | {(source, message.number)})
+        return node.decide(message.transfer, tpc.COMMITTED) if len(node.counted) == len(self.banks) else (node, ())
 
 
 class _Counting(Payment):
-    verdict = "The yes from {moved} counted twice, and {idle} had promised nothing."
-    commit_detail = NO_AMOUNT
+    goal = "Make Alice’s $40 vanish."
+    verdict = "{idle} said no, but {moved} said yes twice."
     coordinator_timer = ""
+
+    def status(self, name: str, world: World) -> Label:
+        return Label("account frozen", "bad") if name == "p2" else super().status(name, world)
+
+    def message(self, message: Any) -> Label:
+        return Label(f"Yes #{message.number}") if isinstance(message, _NumberedYes) else super().message(message)
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name == "coordinator" and node.missing:
-            return [("", f"yes votes: {node.count}")]
+            return [("", f"yes votes: {len(node.counted)} of 2")]
         return super().memory(name, node, changing)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        if not is_yes(step) or step.is_ignored:
-            return ""
-        if not after:
-            return "That’s one yes. It needs one more."
-        if all(state_of(bank, step.after) == tpc.IN_DOUBT for bank in OWNERS):
-            return "That’s two, so it commits. Luckily, both banks really have promised."
-        return "That’s two, so it commits. It never noticed that they were the same yes!"
+        match step.subject:
+            case tpc.Prepare() if before == tpc.IN_DOUBT:
+                return "Asked again, it politely answers again."
+            case tpc.Decision() if step.name == "p2":
+                return "Bob’s account is frozen, so nothing can go in, whatever the coordinator says."
+            case tpc.Vote(answer="no") if not step.is_ignored:
+                return "Even an optimist takes no for an answer. It aborts, and Alice’s money is safe."
+            case _ if not is_yes(step) or before:
+                return ""
+            case _ if step.is_ignored:
+                return "It has seen this number before, so the duplicate doesn’t count. Nice try!"
+            case _ if after:
+                return "Two different numbers, so it commits. It never checks who sent them!"
+        return "That’s one yes, and it needs another. You can resend any message that has arrived."
 
     def warning(self, world: World) -> str:
-        return _unpromised(world) or super().warning(world)
+        return {
+            "": "Bob’s bank has said no, but the coordinator hasn’t heard.",
+            tpc.COMMITTED: "Committed, although Bob’s bank said no!",
+        }.get(state_of("coordinator", world), "")
 
 
-class _EagerAmountCoordinator(AmountCoordinator, mistakes.EagerCoordinator):  # type: ignore[misc]
-    """A coordinator that commits after one yes, and includes each bank's amount in the announcement."""
+@dataclass(frozen=True)
+class _Undo(Message):
+    """The coordinator's order to reverse a transfer that it has committed."""
+
+    transfer: str
 
 
-class _EagerWithAmount(WithAmount):
-    asked = OWNERS
-    coordinator_timer = ""
-    verdict = "{idle} promised nothing and cancelled, but one yes made {moved} commit."
+class _UndoingCoordinator(mistakes.EagerCoordinator):  # type: ignore[misc]
+    """A coordinator that commits after one yes, and reverses the commit if a no arrives later."""
+
+    def on_vote(self, bank: str, transfer: str, answer: str) -> Any:
+        if answer == "yes" or self.log.get(transfer) != tpc.COMMITTED:
+            return super().on_vote(bank, transfer, answer)
+        log = self.log | {transfer: tpc.ABORTED}
+        orders = [Send(other, _Undo(transfer)) for other in self.banks if other != bank]
+        return replace(self, log=log), (Save(log), *orders)
+
+
+@dataclass(frozen=True)
+class _UndoingBank(ShoppingBank):
+    """A bank that reverses a transfer on request, if the money is still in the account."""
+
+    price = 3
+    log: Map = Map()  # on disk: the transfer and the purchase
+    has_failed_to_undo: bool = False
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if not isinstance(message, _Undo):
+            return super().on_message(source, message)
+        entry = self.log[message.transfer]
+        if entry.state != tpc.COMMITTED:
+            return self.settle(message.transfer, tpc.ABORTED)
+        if not self.can_pay(entry.amount):
+            return replace(self, has_failed_to_undo=True), ()
+        log = self.log | {message.transfer: entry._replace(state=tpc.ABORTED)}
+        return replace(self, log=log), (Save(log),)
+
+
+def _yes_and_no() -> dict[str, Any]:
+    """Return a game in which Alice's no and Bob's yes are both in flight, and Bob can go shopping."""
+    game = _after_refusal(_UndoingCoordinator, _UndoingBank, "p1")
+    counting, (save, request) = game["start"]["coordinator"]
+    bank, (*effects, _) = game["nodes"]["p2"].on_message("coordinator", request.message)
+    game["start"] |= {"coordinator": (counting, (save,)), "p2": (bank, (*effects, *bank.open_shop()))}
+    return game
+
+
+def _every_undo_works(world: World) -> bool:
+    return not any(bank.has_failed_to_undo for bank in world.of(_UndoingBank))
+
+
+class _Undoing(Shopping):
+    goal = "Make a “Reversal” fail."
+    shopper, purchase = "p2", "Buy $120 guitar"
+    verdict = "Alice never paid the $40, but Bob has put it towards a guitar."
+
+    def balance(self, bank: str, world: World) -> int:
+        return _ALICE_IS_BROKE if bank == "p1" else super().balance(bank, world)
+
+    def status(self, name: str, world: World) -> Label:
+        return Label("can’t pay $40", "bad") if name == "p1" else super().status(name, world)
+
+    def message(self, message: Any) -> Label:
+        return Label("Reversal", "bad", "−$40") if isinstance(message, _Undo) else super().message(message)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        if before or after != tpc.COMMITTED:
-            return ""
-        if step.name in OWNERS:
-            return "It hasn’t received “Prepare”, but “Commit” carries the amount, so the bank moves the full $40."
-        return "One yes is still enough, so it commits without hearing from the other bank."
+        match step.subject:
+            case _ if step.subject == PURCHASE and has_shopped(step.name, step.after):
+                return "Bob has been paid, so he treats himself. He has three chords, and $20 left."
+            case _ if step.subject == PURCHASE:
+                return "Card declined. Bob has only $100."
+            case tpc.Vote(answer="yes") if not before:
+                return "One yes is enough, so it commits. It can always reverse that later."
+            case tpc.Vote(answer="no") if before == tpc.COMMITTED:
+                return "A late no? No problem. It sends a “Reversal”."
+            case tpc.Vote(answer="no") if not before:
+                return "The no arrived first, so it aborts, and there is nothing to reverse."
+            case tpc.Decision() if step.name == "p1":
+                return "Alice has only $10, so her bank pays nothing, whatever the coordinator says."
+            case tpc.Decision() if (before, after) == (tpc.IN_DOUBT, tpc.COMMITTED):
+                return "Bob now has $140, and no reason to doubt it."
+            case _Undo() if after == tpc.COMMITTED:
+                return "It reaches for the $40, and finds $20 and a receipt for a guitar."
+            case _Undo() if before == tpc.COMMITTED:
+                return "It takes the $40 back, just as the engineer planned."
+            case _Undo() if before == tpc.IN_DOUBT:
+                return "It hasn’t paid Bob yet, so it simply cancels."
+        return ""
 
     def warning(self, world: World) -> str:
-        return _unpromised(world) or super().warning(world)
+        if has_shopped("p2", world):
+            return "Bob has spent money that Alice never paid!"
+        if state_of("p2", world) == tpc.COMMITTED:
+            return "Alice never paid, but a “Reversal” can still take Bob’s $40 back."
+        return "Committed, although Alice can’t pay!" if state_of("coordinator", world) == tpc.COMMITTED else ""
+
+    def harm(self, world: World) -> str:
+        return "" if _every_undo_works(world) else "Bob has spent it"
 
 
 _ONE_YES = (
     Change(
         title="Count to two",
         symbol="ticket",
-        rule="The coordinator counts the yes votes as they arrive, and commits only when the count reaches two.",
-        so_far="Bob’s bank has voted yes. Alice’s bank won’t know the amount until “Prepare” arrives.",
-        hint="Must two yes votes come from two banks? Once a message has arrived, the network can duplicate it.",
+        rule="The coordinator commits once it has two yes votes. Each vote is numbered, so a duplicate never counts.",
+        so_far="Today Bob’s account is frozen, so his bank has voted no. Alice’s bank has yet to vote.",
+        hint="A duplicate yes doesn’t count. What else could you resend, to get a new one?",
         why=(
-            "One yes arrived twice and counted twice. Only “Prepare” carries the amount, and the other bank missed it, "
-            "so it couldn’t do its half. Count voters, not votes."
+            "Alice’s bank was asked twice and answered twice, so the coordinator counted two yes votes before it "
+            "heard the no. Count voters, not votes."
         ),
         boast="Fine, two yes votes it is. I have a good feeling about this: I can count to two.",
         last_word="Two yes votes! It seemed rude to ask who they were from.",
         display=_Counting(),
         arguments={
-            **voting(_CountingCoordinator, tpc.Bank, voted=["p2"]),
+            **_after_refusal(_CountingCoordinator, _NumberingBank, "p2"),
             "always": {"all or nothing": adds_up},
             "crashes": 0,
         },
@@ -124,7 +249,7 @@ _ONE_YES = (
         arguments={"nodes": chapter.banks(2)},
         rematch=(
             Move("deliver customer"),
-            Move("deliver coordinator>p1 Prepare", "It votes yes. Just like last time, Bob’s bank hears nothing."),
+            Move("deliver coordinator>p1 Prepare", "It votes yes. As in round 1, Bob’s bank hears nothing."),
             Move("deliver p1>coordinator Vote", "One yes used to be enough. Now the coordinator waits for Bob’s bank."),
             Move("lose coordinator>p2 Prepare", "Bob’s bank never learns the amount, so it never votes."),
             Move("timer coordinator", "The second vote never came, so it aborts."),
@@ -133,27 +258,20 @@ _ONE_YES = (
         ),
     ),
     Change(
-        title="Put the amount in “Commit”",
-        symbol="send",
-        rule=(
-            "“Commit” now carries the amount, and one yes is still enough. A bank that hasn’t voted cancels if "
-            "the other asks it for news."
-        ),
-        so_far=ALICE_HAS_VOTED,
-        hint="One bank can ask the other for news. What if the other has never heard of the payment?",
+        title="Reverse it if need be",
+        symbol="undo",
+        rule="One yes is still enough. If a no turns up later, a “Reversal” takes the money back.",
+        so_far="Today Alice has only $10, so her bank has voted no. Bob’s bank has voted yes.",
+        hint="A “Reversal” works as long as the money is still there. When can Bob afford that guitar?",
         why=(
-            "One bank hadn’t voted, so it was free to cancel, and did. “Prepare” does more than deliver the "
-            "amount: it asks for a promise, and a commit needs one from every bank."
+            "Bob saw the $40 and spent it before the “Reversal” arrived. People act on a commit immediately, so the "
+            "coordinator must hear every vote before it commits."
         ),
-        boast="Warm-up over! “Commit” now names the amount, so no bank will move $0 again.",
-        last_word="A bank that never said yes can back out? What a negative attitude.",
+        boast="Warm-up over! If a bank ever does say no, I’ll just take the money back.",
+        last_word="I asked for my $40 back. He offered to play me something.",
         is_hotfix=True,
-        display=_EagerWithAmount(),
-        arguments={
-            **voting(_EagerAmountCoordinator, AmountBank, voted=["p1"]),
-            "always": {"all or nothing": same_outcome},  # a bank may now commit without having prepared
-            "crashes": 0,
-        },
+        display=_Undoing(),
+        arguments={**_yes_and_no(), "always": {"every undo works": _every_undo_works}, "crashes": 0},
     ),
 )
 

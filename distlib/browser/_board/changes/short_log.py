@@ -17,7 +17,6 @@ from distlib.browser._board.displays.payments import PaymentWithApp, contradicti
 from distlib.node import Map, Message, Save, Send, SetTimer, Step, World
 from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
-from distlib.runtimes.trace import Kind
 
 _STARTED = "started"
 
@@ -106,14 +105,15 @@ def _after_abort(coordinator: Any, bank: Any, saved: Map, *, replies: Sequence[A
 
 
 class _AfterAbort(PaymentWithApp):
-    """The display of a game that starts after an abort, in which the player can have Alice's app retry its request."""
-
-    def offer(self, source: str, target: str, message: Any) -> str:
-        return "Retry" if isinstance(message, tpc.Begin) else ""
+    """The display of a game that starts after an abort, with a duplicate of Alice's request in flight."""
 
     def message(self, message: Any) -> Label:
         label = super().message(message)
         return label._replace(detail="duplicate") if isinstance(message, tpc.Begin) else label
+
+
+def _is_fresh_yes(message: Any) -> bool:
+    return isinstance(message, _NumberedVote) and message.answer == "yes"
 
 
 class _Numbered(_AfterAbort):
@@ -122,26 +122,21 @@ class _Numbered(_AfterAbort):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _OldAbort):
-            return Label("Old abort", "bad", "no number")
-        label = super().message(message)
-        is_numbered = isinstance(message, _NumberedPrepare | _NumberedVote)
-        return label._replace(detail=f"attempt {message.attempt}") if is_numbered else label
-
-    def disk(self, name: str, saved: Any) -> str:
-        return super().disk(name, saved) or (f"attempt {saved['attempt']}" if saved and "attempt" in saved else "")
+            return Label("Old abort", "bad")
+        return Label("Fresh yes") if _is_fresh_yes(message) else super().message(message)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.subject:
             case tpc.Begin() if not step.is_ignored:
-                return "It has forgotten this payment, so it calls another vote: attempt 2."
+                return "It has forgotten this payment, so it asks both banks to vote again."
             case _NumberedVote() if (before, after) == ("", tpc.COMMITTED):
                 return "That makes two fresh yes votes, so it commits a payment that it has already aborted!"
             case _NumberedPrepare() if after == tpc.IN_DOUBT:
-                return "It hasn’t heard “Abort”, so it sends a fresh yes for attempt 2."
+                return "It hasn’t heard “Abort”, so it sends a fresh yes."
             case _NumberedPrepare() if after == tpc.ABORTED:
                 return "It has cancelled, so this time it votes no."
             case tpc.Decision() if (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
-                return "“Abort” carries no attempt number, so the bank obeys it and cancels its half."
+                return "It can’t tell that this “Abort” is old, so it cancels its half."
         return ""
 
     def warning(self, world: World) -> str:
@@ -185,42 +180,45 @@ class _TidyCoordinator(tpc.Coordinator):  # type: ignore[misc]
         return replace(self, log=log, acknowledged=frozenset()), (Save(log),)
 
 
+def _awaiting_one_acknowledgement() -> dict[str, Any]:
+    """Return a game in which both banks have cancelled, with their votes and Bob's acknowledgement in flight."""
+    acknowledgement = _Acknowledgement(TRANSFER)
+    replies = tpc.Vote(TRANSFER, "yes"), acknowledgement
+    game = _after_abort(_TidyCoordinator, _AcknowledgingBank, Map({TRANSFER: tpc.ABORTED}), replies=replies)
+    coordinator, saves = game["start"]["coordinator"]
+    bank, (*effects, _) = game["start"]["p1"]
+    coordinator, _ = coordinator.on_message("p1", acknowledgement)
+    game["start"] |= {"coordinator": (coordinator, saves), "p1": (bank, tuple(effects))}
+    return game
+
+
 class _Tidy(_AfterAbort):
     goal = "Get the coordinator to commit the aborted payment."
 
-    def offer(self, source: str, target: str, message: Any) -> str:
-        return "Resend yes" if message == tpc.Vote(TRANSFER, "yes") else super().offer(source, target, message)
-
     def message(self, message: Any) -> Label:
         if isinstance(message, _Acknowledgement):
-            return Label("Got it", detail="I’ve cancelled")
-        return Label("Old yes") if message == tpc.Vote(TRANSFER, "yes") else super().message(message)
+            return Label("I’ve cancelled")
+        return Label("Late yes") if message == tpc.Vote(TRANSFER, "yes") else super().message(message)
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name == "coordinator" and node.acknowledged:
-            return [("got it", ticks(node.acknowledged))]
+            return [("cancelled", ticks(node.acknowledged))]
         return super().memory(name, node, changing)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.subject:
-            case _ if step.kind is Kind.START:
-                return "The abort is still there, so your old trick has failed." if after else ""
-            case tpc.Decision():
-                return "It has cancelled its half for good, and acknowledges the abort."
             case _Acknowledgement() if before and not after:
                 return "Both banks have acknowledged the abort, so it erases its only record of the payment."
-            case _Acknowledgement() if before:
-                return "It keeps the abort on disk until the other bank has acknowledged it too."
             case _Acknowledgement():
                 return "It has already erased the abort."
             case tpc.Begin() if step.is_ignored:
-                return "It still has a record of this payment, so it ignores the duplicate. Alice can retry later."
+                return "It still has a record of this payment, so it ignores the duplicate. You can resend it later."
             case tpc.Begin():
                 return "It has no record of this payment, so it takes the duplicate for a new one and calls a vote."
             case tpc.Prepare():
                 return "It has cancelled, so this time it votes no."
             case tpc.Vote(answer="yes") if step.is_ignored:
-                return "It isn’t waiting for this vote right now. You can resend it later."
+                return "It isn’t waiting for this yes. You can resend it once a new vote is open."
             case tpc.Vote(answer="yes") if after == tpc.COMMITTED:
                 return "That makes two stale yes votes, so it commits a payment that both banks have cancelled!"
             case tpc.Vote(answer="yes"):
@@ -253,15 +251,15 @@ _SHORT_LOG = (
     Change(
         title="Count only fresh votes",
         symbol="ticket",
-        rule="Aborts aren’t saved, but “Prepare” and the votes carry an attempt number, and an old yes doesn’t count.",
-        so_far="In attempt 1, both banks voted yes, but the coordinator aborted, crashed and forgot.",
-        hint="The old yes votes are harmless now. What else is left over from attempt 1?",
+        rule="Aborts still aren’t saved, but after a restart the coordinator counts only fresh yes votes.",
+        so_far="The coordinator has aborted, crashed and forgotten. Neither bank has heard yet.",
+        hint="The old yes votes are harmless now. What else is left over from before the crash?",
         why=(
             "The votes were fresh, but the old “Abort” was still in flight, and a bank obeyed it after voting yes "
             "again. The coordinator can’t take back a decision by forgetting it."
         ),
-        boast="Here’s a cheaper idea: one small number makes every old yes worthless.",
-        last_word="I numbered the votes, but not the “Abort”. Numbers don’t grow on trees.",
+        boast="Here’s a cheaper idea: I stamp the votes, so an old yes is worthless.",
+        last_word="I stamped the votes, but not the “Abort”. Stamps don’t grow on trees.",
         display=_Numbered(),
         arguments={
             **_after_abort(_NumberingCoordinator, _NumberingBank, Map(attempt=1)),
@@ -272,25 +270,17 @@ _SHORT_LOG = (
         title="Save aborts, then tidy up",
         symbol="reset",
         rule="The coordinator writes each abort to disk, and erases it only when both banks have acknowledged it.",
-        so_far="Both yes votes were late, so the coordinator aborted. Both banks have cancelled, and sent “Got it”.",
+        so_far="Both yes votes got stuck in the network, so the coordinator aborted, and both banks cancelled.",
         hint="Once the abort has been erased, how would the coordinator recognize Alice’s request, or an old yes?",
         why=(
             "With the abort erased, a duplicate request looked new, and two stale yes votes committed it. Old "
             "messages can arrive at any time, so the coordinator must keep some record that this payment is over."
         ),
-        boast="Crash away: I save aborts now. Once both banks know, I get my bytes back.",
+        boast="Fine, I save aborts now. Once both banks know, I get my bytes back.",
         last_word="I erased the only proof that we’d aborted. It was taking up five bytes.",
         is_hotfix=True,
         display=_Tidy(),
-        arguments={
-            **_after_abort(
-                _TidyCoordinator,
-                _AcknowledgingBank,
-                Map({TRANSFER: tpc.ABORTED}),
-                replies=(tpc.Vote(TRANSFER, "yes"), _Acknowledgement(TRANSFER)),
-            ),
-            "crashes": {"coordinator": 1},
-        },
+        arguments={**_awaiting_one_acknowledgement(), "crashes": 0},
     ),
     Change(
         title="Save the request instead",

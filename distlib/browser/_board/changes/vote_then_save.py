@@ -8,15 +8,19 @@ from typing import Any
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.changes.payments import (
-    AmountBank,
+    PURCHASE,
     AmountCoordinator,
     CommitWithAmount,
+    Shopping,
+    ShoppingBank,
     WithAmount,
     adds_up,
+    dollars,
+    has_shopped,
     voting,
 )
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import NO_AMOUNT, OWNERS, is_settled, state_of, tpc
+from distlib.browser._board.displays.banks import NO_AMOUNT, OWNERS, state_of, tpc
 from distlib.browser._board.displays.payments import Payment, has_sent_yes
 from distlib.node import Map, Message, Save, Send, World
 from distlib.puzzles import banks as mistakes
@@ -86,8 +90,24 @@ class _CheckedBank(mistakes.HastyBank):  # type: ignore[misc]
         return super().on_message(source, message)
 
 
-class _RemindedBank(AmountBank, mistakes.HastyBank):  # type: ignore[misc]
-    """A bank that votes before saving, and takes the amount from the commit if it has forgotten the transfer."""
+class _HoldingBank(ShoppingBank):
+    """A bank that keeps its promise only in memory, and takes the amount from the commit if it has forgotten it."""
+
+    price = 2
+
+    def on_start(self, saved: Map | None) -> Any:
+        node, effects = super().on_start(saved)
+        return node, (*effects, *node.open_shop())
+
+    def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
+        if transfer not in self.log and not self.can_pay(-amount):
+            return self, (Send(coordinator, tpc.Vote(transfer, "no")),)
+        node, effects = super().on_prepare(coordinator, transfer, amount)
+        return node, tuple(effect for effect in effects if isinstance(effect, Send))
+
+
+def _no_overdraft(world: World) -> bool:
+    return all(dollars(world.saved[bank]) >= 0 for bank in OWNERS)
 
 
 class _Promising(Payment):
@@ -155,18 +175,51 @@ class _HealthCheck(_Forgetful):
         return super().twist(step, before, after)
 
 
-class _Reminder(_Forgetful, WithAmount):
-    asked = OWNERS
-    verdict = "{idle} forgot its yes and cancelled, but {moved} committed."
+class _Holding(Shopping, WithAmount):
+    goal = "Push Alice’s balance below zero."
+    shopper, purchase = "p1", "Buy $80 boots"
+    shows_bank_memory = True
+    verdict = "Alice’s bank promised Bob $40, and then let her spend it."
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if name == "p1":
+            return [("", "$40 on hold")] if node.in_doubt() else []
+        return super().memory(name, node, changing)
+
+    def disk(self, name: str, saved: Any) -> str:
+        return super().disk(name, saved) or ("bought boots" if PURCHASE in (saved or {}) else "")
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        if isinstance(step.subject, CommitWithAmount) and is_settled(step.name, step.before):
-            return "It has already settled this payment, and never changes its mind."
-        if isinstance(step.subject, CommitWithAmount) and not before and after:
-            return "It has forgotten the payment, but “Commit” names the amount, so it moves the $40 anyway."
-        if isinstance(step.subject, tpc.Ask) and not before and after and has_sent_yes(step.name, step.before):
-            return "With no record of its yes, it thinks that it is free to cancel, and does!"
-        return super().twist(step, before, after)
+        match step.subject:
+            case _ if step.subject == PURCHASE and has_shopped(step.name, step.after):
+                return "Nothing is on hold, so the card works. Alice has lovely boots, and $20."
+            case _ if step.subject == PURCHASE and before == tpc.IN_DOUBT:
+                return "Card declined. With $40 on hold for Bob, Alice can spend only $60."
+            case _ if step.subject == PURCHASE:
+                return "Card declined. Alice has paid Bob, and has only $60 left."
+            case _ if step.kind is Kind.START and not after:
+                return "As far as it knows, it owes Bob nothing."
+            case tpc.Prepare() if after == tpc.IN_DOUBT:
+                return "It puts $40 on hold for Bob, and votes yes."
+            case tpc.Prepare() if not after:
+                return "Alice has only $20 left, so it votes no."
+            case CommitWithAmount() if not before and has_shopped(step.name, step.before):
+                return "“Commit” is an order, so it pays $40 out of Alice’s last $20."
+            case CommitWithAmount() if not before:
+                return "It has forgotten the payment, but “Commit” names the amount. Your old trick isn’t enough."
+        return ""
+
+    def warning(self, world: World) -> str:
+        if state_of("coordinator", world) == tpc.ABORTED:
+            return ""
+        if has_sent_yes("p1", world) and not state_of("p1", world):
+            if has_shopped("p1", world):
+                return "Alice’s bank has promised $40, and has only $20!"
+            return "Alice’s bank said yes, but nothing is on hold!"
+        return "$40 is on hold for Bob." if state_of("p1", world) == tpc.IN_DOUBT else ""
+
+    def harm(self, world: World) -> str:
+        return "" if _no_overdraft(world) else "Alice is overdrawn"
 
 
 _VOTE_THEN_SAVE = (
@@ -221,24 +274,20 @@ _VOTE_THEN_SAVE = (
     Change(
         title="Put the amount in “Commit”",
         symbol="page",
-        rule=(
-            "Banks still vote before saving, but “Commit” now repeats the amount. A bank with no record cancels if "
-            "the other asks it for news."
-        ),
+        rule="A bank that votes yes just puts the money on hold, and skips the disk. “Commit” now repeats the amount.",
         so_far=_BOB_HAS_VOTED,
         why=(
-            "Bob’s bank asked for news before “Commit” arrived. With no record of its yes, Alice’s bank felt free to "
-            "cancel. It needed to remember its promise, not just the amount."
+            "The crash erased the hold, so Alice spent money that her bank had promised to Bob. A yes promises that "
+            "the money will still be there, so the hold must be on disk too."
         ),
-        hint="One bank can ask the other for news. What will a bank with an empty disk say?",
+        hint="Alice’s bank votes yes only if she has $40, and then guards it. What would make it stop?",
         boast="New plan: let them forget! “Commit” will remind them, and I keep my lap record.",
-        last_word="I reminded it of the amount. It was the promise that it had forgotten.",
-        display=_Reminder(),
+        last_word="I remembered the amount. It was the money that I forgot.",
+        display=_Holding(),
         arguments={
-            **voting(AmountCoordinator, _RemindedBank, counted=["p2"]),
+            **voting(AmountCoordinator, _HoldingBank, counted=["p2"]),
             "crashes": {"p1": 1},
-            "timers": {"p1": 0},
-            "always": {"all or nothing": adds_up},  # a commit no longer needs a record at every bank
+            "always": {"no overdraft": _no_overdraft},
         },
     ),
 )

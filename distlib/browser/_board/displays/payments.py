@@ -22,10 +22,6 @@ from distlib.node import World
 from distlib.runtimes.trace import Kind
 
 SETTING = "Alice is paying Bob $40. Both banks vote, and a coordinator tells them to commit (pay) or abort (cancel). "
-_SETTING_WITH_AMOUNT = (
-    "Alice is paying Bob $40. A coordinator sends each bank the amount, collects votes, and then sends a one-word "
-    "decision: commit (pay) or abort (cancel). "
-)
 REQUEST = "deliver customer"
 _ALICE_VOTES, _BOB_VOTES = (f"deliver coordinator>{bank} Prepare" for bank in OWNERS)
 _ALICE_SAYS = {
@@ -210,11 +206,16 @@ class _TellThenWrite(PaymentWithApp):
         return is_decision(step)
 
 
+def _is_baffled(saved: Any) -> bool:
+    """Return whether a disk belongs to a bank that was told to commit before it had heard of the payment."""
+    return bool(saved and saved.get(TRANSFER) == tpc.Entry(tpc.COMMITTED, 0))
+
+
 class _OneYes(Payment):
     title = "One yes"
     asked = OWNERS
     plays_on = True
-    story = _SETTING_WITH_AMOUNT + "This coordinator is an optimist: it commits after a single yes."
+    story = SETTING + "This coordinator is an optimist: it commits after a single yes."
     commit_detail = NO_AMOUNT
     boast = "Let’s warm up with a simple one. Why wait for two votes? Nobody ever says no."
     last_word = "I took silence for enthusiasm. Never mind, that was only the warm-up!"
@@ -253,16 +254,32 @@ class _OneYes(Payment):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Decision) and not before and after == tpc.COMMITTED:
-            return "It hasn’t received “Prepare”, which carries the amount, so it moves $0."
+            return "“Commit what?” The details were in “Prepare”, which it hasn’t seen, so no money moves."
+        if isinstance(step.subject, tpc.Prepare) and not before and after == tpc.IN_DOUBT:
+            return "It votes yes, which is a promise. While it waits, it can ask the other bank for news."
+        if step.name in OWNERS and step.kind is Kind.TIMER:
+            return "It asks whether there is a decision yet. A bank that hasn’t voted will answer by cancelling."
         if isinstance(step.subject, tpc.Vote) and not before and after == tpc.COMMITTED:
             (other,) = OWNERS.keys() - {step.source}
             return f"One yes is enough for an optimist, so it commits without hearing from {self.name(other)}."
         return ""
 
+    def status(self, name: str, world: World) -> Label:
+        return Label("“Commit what?”", "bad") if _is_baffled(world.saved[name]) else super().status(name, world)
+
+    def disk(self, name: str, saved: Any) -> str:
+        return "nothing moved" if _is_baffled(saved) else super().disk(name, saved)
+
+    def _verdict(self, world: World) -> str:
+        for bank in OWNERS:
+            if _is_baffled(world.saved[bank]):
+                return f"{self.name(bank)} was told to commit a payment that it had never heard of."
+        return super()._verdict(world)
+
     def warning(self, world: World) -> str:
         unaware = [self.name(bank) for bank in OWNERS if not state_of(bank, world)]
         if unaware and state_of("coordinator", world) == tpc.COMMITTED:
-            return f"Committed, but {unaware[0]} doesn’t know the amount!"
+            return f"Committed, but {unaware[0]} hasn’t heard of the payment!"
         return super().warning(world)
 
 
@@ -270,7 +287,7 @@ class _VoteThenSave(Payment):
     title = "Vote, then save"
     coordinator_timer = ""
     plays_on = True
-    story = _SETTING_WITH_AMOUNT + "These banks send their yes first, and write to disk afterwards."
+    story = SETTING + "These banks vote yes before saving the amount to disk, and “Commit” doesn’t repeat it."
     commit_detail = NO_AMOUNT
     boast = "Disks are slow, so my banks vote first and save later. Seen my benchmarks?"
     last_word = "The yes was so fast that it never reached the disk. Lovely benchmarks, though."
@@ -480,11 +497,16 @@ class _ShortLog(PaymentWithApp):
 
     def message(self, message: Any) -> Label:
         label = super().message(message)
+        if isinstance(message, tpc.Vote):
+            return label._replace(detail="")  # this stage is crowded enough without the small print
         return label._replace(detail="never saved") if message == tpc.Decision(TRANSFER, tpc.ABORTED) else label
 
     def status(self, name: str, world: World) -> Label:
         is_recounting = getattr(world.nodes[name], "missing", None) and _has_forgotten_an_abort(world)
-        return Label("counting again", "wait") if is_recounting else super().status(name, world)
+        if is_recounting:
+            return Label("counting again", "wait")
+        is_idle = name == "coordinator" and _has_forgotten_an_abort(world)
+        return Label("no vote open") if is_idle else super().status(name, world)
 
     def pauses(self, step: Happening) -> bool:
         return is_decision(step) and state_of(step.name, step.after) == tpc.ABORTED
@@ -497,7 +519,7 @@ class _ShortLog(PaymentWithApp):
         if not _has_forgotten_an_abort(step.before) or (step.is_ignored and not isinstance(step.subject, tpc.Vote)):
             return ""
         if step.is_ignored:
-            return "It isn’t counting votes right now. If it starts again, you can resend this one."
+            return "No vote is open, so it ignores this one. You can resend it once “Pay Bob” has arrived."
         match step.subject:
             case tpc.Begin():
                 return "It has no record of this payment, so it takes the duplicate for a new one and calls a vote."
