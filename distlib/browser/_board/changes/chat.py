@@ -7,8 +7,8 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.chat import DISHES, TONES, Chat, diners, dinner_of, has_seen, overtaking
-from distlib.consistency.broadcast.ordering import Ack, LamportMember
+from distlib.browser._board.displays.chat import DISHES, Ack, Chat, Phone, diners, dinner_of, has_seen
+from distlib.consistency.broadcast.ordering import LamportMember
 from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
 from distlib.node import Effects, Map, Message, Send, Step, World
@@ -16,29 +16,44 @@ from distlib.node import Effects, Map, Message, Send, Step, World
 
 @dataclass(frozen=True)
 class _Receipt(Ack):
-    """An acknowledgement that names the author of the acknowledged post."""
-
-    author: str
+    """An acknowledgement of Bob's post that is addressed to Bob."""
 
 
 @dataclass(frozen=True)
-class _ReceiptMember(LamportMember):
-    """A member that, after posting, withholds acknowledgements until its own post has been acknowledged."""
+class _SigningPhone(Phone):
+    """A member that acknowledges Bob's post to him with a receipt."""
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        node, effects = super().on_message(source, message)
+        receipt = Send("bob", _Receipt(node.clock, "bob"))
+        return node, tuple(receipt if each == Send("bob", Ack(node.clock, "bob")) else each for each in effects)
+
+
+@dataclass(frozen=True)
+class _CautiousPhone(Phone):
+    """A member that neither acknowledges nor delivers a post until it has a receipt for its own."""
 
     has_receipt: bool = False
-    owed: tuple[_Receipt, ...] = ()
+    withheld: Effects = ()
 
-    def on_message(self, source: str, message: Post | Ack) -> Step[Self]:
+    def is_ready(self, post: Post) -> bool:
+        return self.has_receipt and super().is_ready(post)
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        if isinstance(message, _Receipt) and not self.has_receipt:
+            node, effects = replace(self, has_receipt=True, withheld=()).on_message(source, message)
+            return node, (*self.withheld, *effects)
         node, effects = super().on_message(source, message)
-        effects = tuple(effect for effect in effects if not isinstance(effect, Send))  # receipts replace the acks
-        if isinstance(message, Post):
-            node = replace(node, owed=(*node.owed, _Receipt(node.clock, source)))
-        elif isinstance(message, _Receipt) and message.author == self.name:
-            node = replace(node, has_receipt=True)
-        if node.sent and not node.has_receipt:
-            return node, effects
-        receipts = (send for receipt in node.owed for send in self.to_others(receipt))
-        return replace(node, owed=()), (*receipts, *effects)
+        return (node, effects) if self.has_receipt else (replace(node, withheld=(*self.withheld, *effects)), ())
+
+
+def _once_bob_has_sushi(nodes: dict[str, Any]) -> dict[str, Any]:
+    """Return the arguments for a game that starts once Cat's post has reached Bob, who must not answer it."""
+    (bob, bobs_effects), (cat, cats_effects) = (nodes[name].on_start(None) for name in DISHES)
+    (sushi,) = (effect for effect in cats_effects if isinstance(effect, Send) and effect.target == "bob")
+    bob, _ = bob.on_message("cat", sushi.message)
+    remaining = tuple(effect for effect in cats_effects if effect != sushi)
+    return {"nodes": nodes, "start": {"bob": (bob, bobs_effects), "cat": (cat, remaining)}}
 
 
 @dataclass(frozen=True)
@@ -96,38 +111,41 @@ class _VotingMember(LamportMember):
 
 
 class _Receipts(Chat):
-    """Shows which idea each acknowledgement answers, and when a phone holds one back."""
+    """Shows Bob's receipts, and that he is waiting for one."""
 
     lonely_dish = "Sushi"
 
+    def status(self, name: str, world: World) -> Label:
+        phone = world.nodes[name]
+        if isinstance(phone, _CautiousPhone) and not phone.has_receipt:
+            return Label("needs a receipt", "wait")
+        return super().status(name, world)
+
     def message(self, message: Any) -> Label:
-        if isinstance(message, _Receipt):
-            return Label(f"Got it: {DISHES[message.author]}")
-        return super().message(message)
+        return Label("Receipt", symbol="ticket") if isinstance(message, _Receipt) else super().message(message)
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Show Ann's second acknowledgement only to the friend who needs it as a receipt."""
-        return super().is_redundant(target, message) and message.author != target
+        return super().is_redundant(target, message) and not isinstance(message, _Receipt)
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         new: Any = step.after.nodes[step.name]
-        friend = step.name.title()
-        if overtaking(step) and not dinner_of(old) and step.source not in old.heard:
-            return super().explain(step)
-        if new.has_receipt and not old.has_receipt:
-            news = f"This receipt lets {friend} send “Got it”."
-        elif len(new.owed) > len(old.owed):
-            news = f"{friend} has no receipt yet, so the “Got it” has to wait."
-        elif isinstance(step.subject, _Receipt) and not has_seen(new, step.subject.author) and not dinner_of(old):
-            news = f"It mentions “{DISHES[step.subject.author]}”, but an idea counts only once it arrives."
-        else:
-            return super().explain(step)
-        if dinner_of(old) or not dinner_of(new):
-            return news
-        if dinner_of(new) == "Pizza":
-            return f"{news} With a text from each friend, {friend} leaves for pizza."
-        return f"{news} With a text from each friend, {friend} leaves for sushi."
+        if isinstance(old, _CautiousPhone) and not old.has_receipt:
+            if not new.has_receipt:
+                return "That isn’t a receipt for “Pizza”, so Bob won’t budge."
+            if dinner_of(new):
+                return "Signed for! Bob sends his “Got it” at last, and leaves for pizza."
+            return "Signed for! Bob sends his “Got it” at last. He still needs a text from Ann."
+        if step.source == "bob" and isinstance(step.subject, Post) and not dinner_of(old):
+            friend = step.name.title()
+            return f"{friend} signs for “Pizza”, and {'leaves to eat it' if dinner_of(new) else 'sushi loses a fan'}."
+        return super().explain(step)
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        if not any(has_seen(world.nodes[friend], "bob") for friend in ("ann", "cat")):
+            return stake._replace(note="Nobody has signed for “Pizza” yet.")
+        return stake
 
 
 class _Numbers(Chat):
@@ -142,8 +160,9 @@ class _Numbers(Chat):
         return super().status(name, world)
 
     def message(self, message: Any) -> Label:
-        label = super().message(message.content)
-        return Label(f"#{message.number} {label.text}", label.tone)
+        is_idea = isinstance(message.content, Post)
+        label = super().message(message.content) if is_idea else Label("Got it", symbol="check")
+        return label._replace(text=f"#{message.number} {label.text}")
 
     def is_redundant(self, target: str, message: Any) -> bool:
         return super().is_redundant(target, message.content)
@@ -165,7 +184,8 @@ class _Votes(Chat):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Seconded):
-            return Label(f"I’m in: {DISHES[message.post.sender]}", TONES[message.post.sender])
+            idea = super().message(message.post)
+            return idea._replace(text=f"I’m in: {idea.text}")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -211,18 +231,19 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Wait for a receipt",
             symbol="ticket",
             rule=(
-                "Friends leave once they’ve heard from both others. But Bob can’t send “Got it” until a "
-                "friend has acknowledged “Pizza”, and Cat does the same for “Sushi”."
+                "Friends still leave once they’ve heard from both others. But Bob now stays home, and holds back his "
+                "“Got it”, until he has a receipt for “Pizza”."
             ),
-            hint="One friend has acknowledged “Pizza”. What does that tell Bob about the other friend?",
+            hint="Bob needs only one receipt. What does it tell him about the friend who didn’t sign it?",
             why=(
-                "“Pizza” had reached one friend, but Bob’s “Got it” overtook it on the way to the other. An "
-                "acknowledgement from one friend says nothing about what the other has received."
+                "“Pizza” had reached one friend, but Bob’s “Got it” overtook it on the way to the other. A "
+                "receipt from one friend says nothing about what the other has received."
             ),
             boast="Forget democracy. Bob won’t say another word until “Pizza” is signed for.",
             last_word="So “delivered” meant “left with a neighbour”. How like a courier.",
             display=_Receipts(),
-            arguments={"nodes": group(_ReceiptMember, RACE)},
+            arguments=_once_bob_has_sushi({**group(_SigningPhone, RACE), "bob": group(_CautiousPhone, RACE)["bob"]}),
+            so_far="“Sushi” has reached Bob, but he won’t answer until “Pizza” is signed for.",
         ),
         Change(
             title="Number the texts",
@@ -269,7 +290,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="One friend, two votes. I may have skimmed the chapter on democracy.",
             is_hotfix=True,
             display=_Votes(),
-            arguments={"nodes": group(_VotingMember, RACE)},
+            arguments=_once_bob_has_sushi(group(_VotingMember, RACE)),
+            so_far="Bob has seen “Sushi”, and is sticking with pizza.",
         ),
     )
 }

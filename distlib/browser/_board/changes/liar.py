@@ -1,4 +1,4 @@
-"""Three patches for the vote in which one voter lies: servers that compare notes, a fourth voter, and a fifth."""
+"""Three patches for the vote in which one voter lies: comparing notes, a larger quorum, and more voters."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.liar import OWNERS, TONES, VOTERS, Liar, RememberingVoter
+from distlib.browser._board.displays.liar import OWNERS, VOTERS, Liar, RememberingVoter
 from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, count
 from distlib.node import Message, Node, Send, Step, World
 from distlib.puzzles import puzzle
@@ -68,14 +68,6 @@ class _Candidate(RememberingVoter):
 
 
 @dataclass(frozen=True)
-class _Flatterer(Node[Any, None]):
-    """A liar that sends each server only the vote that its owner wants to hear, which keeps a crowded board small."""
-
-    def on_start(self, saved: None) -> Step[Self]:
-        return self, (Send("a", Vote("x")), Send("b", Vote("y")))
-
-
-@dataclass(frozen=True)
 class _Newcomer(Node[Any, None]):
     """An honest voter that runs no server. It grants the first plea, and sends the same vote to both servers."""
 
@@ -103,10 +95,19 @@ def _with_servers(kind: type[Voter], **settings: Any) -> dict[str, Any]:
     return {**puzzle(_NAME)["nodes"], "a": kind("a", ("b",), "x", **settings), "b": kind("b", ("a",), "y", **settings)}
 
 
-def _five_voters() -> dict[str, Any]:
-    """Return five voters, set up so that each server receives only votes for its owner."""
-    a, b = (_Candidate(name, (), value, quorum=3, newcomers=("c", "d")) for name, value in ("ax", "by"))
-    return {"a": a, "b": b, "liar": _Flatterer(), "c": _Supporter(), "d": _Supporter()}
+def _three_of_five() -> dict[str, Any]:
+    """Return the arguments for a game that starts once Cat's vote for Ann has been counted.
+
+    Each honest vote goes only to the server of the person whom it supports, which keeps a crowded board small.
+    """
+    a, b = (_Candidate(name, (), value, quorum=3, newcomers=("d",)) for name, value in ("ax", "by"))
+    a = replace(a, votes=frozenset({("c", "x")}))
+    return {"nodes": {**puzzle(_NAME)["nodes"], "a": a, "b": b, "c": _Supporter("x"), "d": _Supporter()}}
+
+
+def _four_of_five() -> dict[str, Any]:
+    """Return the arguments for a game from the very start, in which every vote goes to both servers."""
+    return {"nodes": {**_with_servers(_Candidate, quorum=4, newcomers=("c", "d")), "c": _Newcomer(), "d": _Newcomer()}}
 
 
 def _slot(caption: str, value: str, wording: str = "{}") -> Entry:
@@ -136,7 +137,7 @@ class _Comparing(Liar):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Report):
-            return Label(f"Mal said {OWNERS[message.value]}", TONES[message.value])
+            return Label(f"Mal said {OWNERS[message.value]}", symbol="mask")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -177,8 +178,8 @@ class _Comparing(Liar):
         return stake
 
 
-class _Crowd(Liar):
-    """Shows the newcomers beside the liar, and servers that need three votes."""
+class _FiveVoters(Liar):
+    """Shows the newcomers beside the liar, and the votes that each server has counted."""
 
     top = ("c", "liar", "d")
     names: ClassVar = {**VOTERS, **Liar.names}
@@ -188,17 +189,28 @@ class _Crowd(Liar):
         node = world.nodes[name]
         if isinstance(node, _Newcomer):
             return Label("has voted", "good") if node.value else Label("undecided")
-        return Label("shameless") if name == "liar" else super().status(name, world)
+        if not isinstance(node, Voter):
+            return Label("shameless")
+        return Label(f"pays {OWNERS[node.decided]}", "good") if node.decided else super().status(name, world)
 
     def figure(self, name: str, world: World) -> str:
+        """Omit a server's figure, because five cards leave no room for it. The status names the payee."""
         node = world.nodes[name]
-        if isinstance(node, _Newcomer):
-            return f"{OWNERS[node.value]}!" if node.value else "Hmm…"
-        return super().figure(name, world)
+        if not isinstance(node, _Newcomer):
+            return ""
+        return f"{OWNERS[node.value]}!" if node.value else "Hmm…"
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Return a slot for each vote that a server has counted, and for each that its owner still needs."""
+        node = world.nodes[name]
+        if not isinstance(node, Voter):
+            return None
+        slots = [_slot(f"{VOTERS[voter]}:", str(value)) for voter, value in sorted(node.votes)]
+        return [*slots, *[_slot("", "")] * (node.quorum - count(node.votes, node.value))]
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Plea):
-            return Label("Will you back me?")
+            return Label(f"Back {OWNERS[message.value]}?", symbol="phone")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -212,72 +224,37 @@ class _Crowd(Liar):
         if before.decided or step.is_ignored:
             return super().explain(step)
         if after.decided:
-            return f"Three votes are a majority, so it pays {owner}."
-        if count(after.votes, step.subject.value) == 1:
-            return f"That’s the first vote for {owner} here, and it takes three."
-        return f"Two votes for {owner} are no longer enough. Who could supply a third?"
+            return f"That’s a majority, so it pays {owner}."
+        return f"{owner} has {count(after.votes, step.subject.value)} of the {after.quorum} votes needed here."
 
 
-def _is_tied(node: Any) -> bool:
-    return isinstance(node, Voter) and count(node.votes, "x") == count(node.votes, "y") == 2
-
-
-class _FourVoters(_Crowd):
-    """Shows that the liar can keep a server waiting, but can't give it a second quorum."""
+class _FourOfFive(_FiveVoters):
+    """Shows that the liar can keep the servers waiting, but can't give them two quorums."""
 
     triumph = "No coin is spent twice"
 
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Shorten the slots, so that four of them fit in one row on a phone."""
-        slots = super().entries(name, world)
-        return slots and [
-            slot._replace(text=slot.text.removeprefix("✓"), tag=f"{VOTERS[voter]}:")
-            for voter, slot in zip(sorted(world.nodes), slots, strict=True)
-        ]
-
-    def status(self, name: str, world: World) -> Label:
-        return Label("tied 2–2", "wait") if _is_tied(world.nodes[name]) else super().status(name, world)
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Hide the votes for each server's rival, which play no part in the rematch."""
+        return isinstance(message, Vote) and (target, message.value) in (("a", "y"), ("b", "x"))
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        if any(map(_is_tied, world.nodes.values())):
+        if all(count(server.votes, server.value) == server.quorum - 1 for server in world.of(Voter)):
             return stake._replace(note="Mal can force a tie, but never a second payout.", tone="good")
         return stake
 
 
-class _FiveVoters(_Crowd):
+class _ThreeOfFive(_FiveVoters):
     """Shows how the honest voters are split, and names the two majorities of three."""
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a slot for each of the three votes that a server needs."""
-        node = world.nodes[name]
-        if not isinstance(node, Voter):
-            return None
-        slots = [_slot(f"{VOTERS[voter]} says", str(value)) for voter, value in sorted(node.votes)]
-        return [*slots, *[_slot("needed", "")] * (node.quorum - len(slots))]
-
-    def offer(self, source: str, target: str, message: Any) -> str:
-        return f"Tell {VOTERS[target]} “{OWNERS[message.value]}”" if source == "liar" else ""
-
-    def figure(self, name: str, world: World) -> str:
-        """Omit a server's figure, because five cards leave no room for it. The status names the payee."""
-        return "" if isinstance(world.nodes[name], Voter) else super().figure(name, world)
-
-    def status(self, name: str, world: World) -> Label:
-        node = world.nodes[name]
-        if isinstance(node, Voter) and node.decided:
-            return Label(f"pays {OWNERS[node.decided]}", "good")
-        return super().status(name, world)
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         cat, dan = (newcomer.value for newcomer in world.of(_Newcomer))
         if self.harm(world):
-            for_ann, for_bob = ("Cat", "Dan") if cat == "x" else ("Dan", "Cat")
-            return stake._replace(figures=[("For Ann", f"Ann, {for_ann}, Mal"), ("For Bob", f"Bob, {for_bob}, Mal")])
-        if cat and cat == dan:
-            return stake._replace(note=f"{OWNERS[cat]} doesn’t need Mal now. Undo, and try again.", tone="good")
-        if cat and dan and not any(server.decided for server in world.of(Voter)):
+            return stake._replace(figures=[("For Ann", "Ann, Cat, Mal"), ("For Bob", "Bob, Dan, Mal")])
+        if cat == dan:
+            return stake._replace(note="Bob can’t reach three votes now. Undo, and try again.", tone="good")
+        if dan and not any(server.decided for server in world.of(Voter)):
             return stake._replace(note="The honest voters are split 2–2. Mal smiles…", tone="wait")
         return stake
 
@@ -304,30 +281,29 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             arguments={"nodes": _with_servers(_ComparingVoter, quorum=2)},
         ),
         Change(
-            title="Grow to four voters",
-            symbol="person",
-            rule=(
-                "Dan leaves, so winning now takes three votes out of four. Cat, who is honest, backs whoever "
-                "asks first."
-            ),
+            title="Require four votes",
+            symbol="shield",
+            rule="Winning now takes four votes out of five. Cat and Dan, both honest, back whoever asks first.",
             why=(
-                "Any two groups of three now share at least two voters, so they share an honest one, who votes only "
-                "once. Mal can still force a tie, which pays nobody, so real protocols then hold another round."
+                "Two winners would need three honest votes each, and there are only four honest voters. Mal can still "
+                "force a tie, which pays nobody, so real protocols then hold another round."
             ),
-            so_far="Ann and Bob have voted for themselves, and each is asking Cat for a vote.",
-            boast="One voter fewer, and the bar stays at three. Mal will hate this.",
-            last_word="He can stall it, but he can’t rob it. And I’ve saved Dan’s salary.",
-            display=_FourVoters(),
-            arguments={"nodes": {**_with_servers(_Candidate, quorum=3, newcomers=("c",)), "c": _Newcomer()}},
+            so_far="You’ve split the honest voters 2–2, and Mal has yet to vote.",
+            boast="Same five voters, higher bar. Mal will hate this.",
+            last_word="He can stall it, but he can’t rob it. I’m calling that a feature.",
+            display=_FourOfFive(),
+            arguments=_four_of_five(),
             rematch=(
-                Move("deliver a>b"),
-                Move("deliver b>a"),
-                Move("deliver a>c", "Cat backs Ann, who asked first, and tells both servers so."),
-                Move("deliver liar>a Vote(value x", "Mal is up to his old trick, but two votes are no longer enough."),
-                Move("deliver liar>b Vote(value y", "Last time, this lie finished the job."),
-                Move("deliver c>a", "That makes three votes, so the server pays Ann."),
-                Move("deliver b>c", "Bob needs a third vote too, but Cat, unlike Mal, votes only once."),
-                Move("deliver c>b", "Cat’s vote leaves Bob’s server tied 2–2, and nobody is left to break the tie."),
+                Move("lose a>b"),
+                Move("lose b>a"),
+                Move("deliver a>c"),
+                Move("deliver b>d"),
+                Move("deliver c>a"),
+                Move("deliver d>b"),
+                Move("deliver liar>a Vote(value x", "That makes three votes for Ann, which used to be enough."),
+                Move("deliver liar>b Vote(value y", "Mal votes both ways, as ever. Each side needs a fourth vote."),
+                Move("deliver b>c", "Bob tries Cat, but Cat, unlike Mal, votes only once."),
+                Move("deliver a>d", "Dan won’t vote twice either, so it’s a 3–3 tie."),
             ),
         ),
         Change(
@@ -337,16 +313,16 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "Cat and Dan, both honest, back whoever asks first. Winning takes three votes out of five, and Mal is "
                 "outnumbered four to one."
             ),
-            hint="Mal’s vote matters only in a close race. Who decides which request Cat and Dan see first?",
+            hint="Even with Mal’s vote, Bob needs a third. Whose request should Dan see first?",
             why=(
                 "You split the honest voters 2–2, so the two majorities shared only Mal. Any two groups that are big "
                 "enough to decide (quorums) must share an honest voter, so with five voters a winner needs four votes."
             ),
-            so_far="Ann and Bob have voted for themselves, and each is asking Cat and Dan for a vote.",
+            so_far="Cat has backed Ann, who now leads 2–1. Dan and Mal have yet to vote.",
             boast="Forget the gossip. It’s now four honest voters to one liar. I almost pity him.",
             last_word="I hired two more honest people, and Mal still had the casting vote. Twice.",
-            display=_FiveVoters(),
-            arguments={"nodes": _five_voters()},
+            display=_ThreeOfFive(),
+            arguments=_three_of_five(),
         ),
     )
 }

@@ -13,10 +13,10 @@ from distlib.node import Step, World
 
 OWNERS = {"x": "Ann", "y": "Bob"}
 """The payee for each vote value."""
-TONES = {"x": "calm", "y": "wait"}
-"""The colour of each vote on an envelope."""
+DEBTS = {"x": "bike", "y": "pizza"}
+"""What Mal owes each payee for, which is also the icon on that payee's votes."""
 VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
-"""Everyone who may vote. Cat and Dan join only in the second round."""
+"""Everyone who may vote. Cat and Dan join only in later rounds."""
 _MOODS = (
     Label("shameless"),
     Label("keeps a straight face"),
@@ -63,9 +63,9 @@ class Liar(Story):
 
     title = "A majority with a liar"
     story = (
-        "Mal owes his only coin to both Ann and Bob, so the three of them vote on who gets it. Ann and Bob vote for "
-        "themselves, and you speak for Mal. Ann and Bob each have a server, which pays the first person to get two of "
-        "the three votes."
+        "Mal owes Ann for a bike and Bob for a pizza, so the three of them vote on who gets his only coin. Ann and Bob "
+        "vote for themselves, and you speak for Mal. Ann and Bob each have a server, which pays the first person to "
+        "get two of the three votes."
     )
     goal = "Get Mal’s one coin paid to both Ann and Bob."
     opening = "Cast Mal’s vote, which goes to both servers. Then deliver it."
@@ -110,7 +110,7 @@ class Liar(Story):
         if node.decided:
             return Label("has a majority", "good")
         missing = node.quorum - max(count(node.votes, value) for value in OWNERS)
-        return Label("needs 1 more vote" if missing == 1 else "needs 2 more votes", "wait")
+        return Label("needs 1 more vote" if missing == 1 else f"needs {missing} more votes", "wait")
 
     def figure(self, name: str, world: World) -> str:
         node = world.nodes[name]
@@ -142,7 +142,7 @@ class Liar(Story):
         return f"Announce “{OWNERS[message.value]}”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
-        return Label(f"{OWNERS[message.value]}!", TONES[message.value], "a vote")
+        return Label(f"{OWNERS[message.value]}!", detail="a vote", symbol=DEBTS[message.value])
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]
