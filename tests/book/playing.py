@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import pytest
-from playwright.sync_api import Locator, expect
+from playwright.sync_api import Locator, Page, expect
 
 MOST_PRESSES = 150  # A step takes several presses if it has a to-do list or a choice of outcomes.
 MOVES_BEFORE_VERDICT = 4
-SHORTEST = "No attack exposes the flaw sooner."
+SHORTEST = "You found the flaw in the fewest possible moves."
 
 
 def press(board: Locator, *actions: str) -> None:
@@ -56,6 +56,27 @@ def make_an_attempt(board: Locator) -> None:
             board.locator("[data-do=all]").press("Enter")
         board.locator("[data-do=reset]").press("Enter")
         board.locator("[aria-busy=false] [data-do=undo][aria-disabled]").wait_for()
+
+
+def break_the_false_guarantees(board: Locator) -> list[str]:
+    """Follow the hints by keyboard until only the true guarantee is left, and return the two headlines."""
+    headlines = []
+    for is_last in (False, True):
+        turn_on_the_hints(board)
+        follow_the_hints(board)
+        headlines.append(str(board.locator(".db-stamp .db-verdict").text_content()))
+        if not is_last:
+            board.locator("[data-do='next guarantee']:focus").press("Enter")
+            board.locator(".db-stamp .db-verdict").wait_for(state="detached")
+    return headlines
+
+
+def open_solved_puzzles(page: Page) -> None:
+    page.goto("/book/puzzles.html")
+    page.locator("section:has(> .puzzle)").evaluate_all(
+        "all => all.map(({id}) => book.store.set(`solved ${id}`, true))"
+    )
+    page.reload()
 
 
 def skip_the_hotfixes(board: Locator) -> None:

@@ -13,7 +13,16 @@ from distlib.browser._board.cell_to_board import PUZZLE
 from distlib.browser._board.displays.puzzles import DISPLAYS
 from distlib.puzzles import puzzle
 from tests.book.firefox import PATIENCE_SECONDS
-from tests.book.playing import SHORTEST, copied_link, make_an_attempt, press, replay_to_the_end, win_by_keyboard, win_in
+from tests.book.playing import (
+    SHORTEST,
+    break_the_false_guarantees,
+    copied_link,
+    make_an_attempt,
+    press,
+    replay_to_the_end,
+    win_by_keyboard,
+    win_in,
+)
 from tests.repository import ROOT
 
 pytestmark = pytest.mark.browser
@@ -79,30 +88,11 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
         if traces := [*found.violations.values(), *found.stuck.values()]:
             win_in(board, traces[0][-1].time_seconds - len(DISPLAYS[name].prelude))
         else:
-            make_an_attempt(board)
-            board.get_by_role("button", name="Nobody can break it").press("Enter")
+            headlines = {guarantee.headline for guarantee in DISPLAYS[name].guarantees if guarantee.is_broken_by}
+            assert {*break_the_false_guarantees(board)} == headlines
+            board.get_by_role("button", name="Test the last guarantee").press("Enter")
             board.locator(".db-held").wait_for()
     assert not [url for url in loaded if "pyodide" in url]
-
-
-def test_a_puzzle_that_nobody_can_break_is_solved_by_trying_and_then_saying_so(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
-    board.scroll_into_view_if_needed()
-    declare = board.get_by_role("button", name="Nobody can break it")
-    declare.press("Enter")
-    board.locator(".db-note").get_by_text("Try to break it first").wait_for()
-    assert not board.locator(".db-verdict").count()
-    make_an_attempt(board)
-    stake = board.locator(".db-amounts").text_content()
-    declare.click()
-    board.locator(".db-held").wait_for()
-    assert board.locator(".db-amounts").text_content() != stake  # the order has been carried out
-    assert not page.locator(".why:visible").count()  # it would repeat the board's explanation
-    page.reload()
-    assert "You have solved 1 of " in str(page.locator(".solved-count").text_content())
-    assert board.locator("xpath=ancestor::section[1]").locator(".why").is_visible()
-    assert page.locator(".why").count() > page.locator(".why:visible").count() == 1
 
 
 def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(page: Page) -> None:
@@ -115,50 +105,6 @@ def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(
     press(board, "finale")
     expect(board.locator(".db-verdict")).to_have_text("Bob is locked out")
     assert page.locator(".solved").count() == 1
-
-
-def test_a_medal_keeps_its_clue_hidden_until_the_player_asks_for_it(page):
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
-    board.scroll_into_view_if_needed()
-    experiment = DISPLAYS["a shop and its warehouse"].experiments[1]
-    medal = board.get_by_role("button", name=experiment.title)
-    expect(medal).not_to_contain_text(experiment.text)
-    medal.press("Enter")
-    expect(medal).to_contain_text(experiment.text)
-    expect(medal).not_to_contain_text("Start over first")
-    press(board, "deliver customer>shop", "next", "plug")  # the bike can't ship now
-    expect(medal).to_contain_text("Start over first")
-
-
-def test_a_medal_is_awarded_with_its_finding_and_kept_after_a_reload(page):
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
-    board.scroll_into_view_if_needed()
-    press(board, "timer customer", "deliver customer>shop")
-    expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("no order yet")  # until it is saved
-    press(board, "all", "deliver customer>shop")
-    experiment = DISPLAYS["a shop and its warehouse"].experiments[0]
-    expect(board.locator(".db-result")).to_have_text(experiment.title)
-    press(board, "reset")
-    expect(board.locator(".db-result")).to_have_count(0)
-    press(board, "declare")  # after only three moves
-    board.locator(".db-held").wait_for()
-    page.reload()
-    board.scroll_into_view_if_needed()
-    expect(board.get_by_role("button", name="Medal earned")).to_contain_text(experiment.finding)
-
-
-def test_a_retry_adds_a_second_envelope_and_the_engineer_notices_the_third_medal(page: Page) -> None:
-    page.goto("/book/puzzles.html")
-    board = page.locator("[data-boards=a-shop-and-its-warehouse]")
-    board.scroll_into_view_if_needed()
-    press(board, "timer customer")
-    expect(board.locator(".db-count")).to_have_text("×2")
-    press(board, "deliver customer", "next", "plug", "start shop", "deliver customer", "deliver shop>customer", "reset")
-    press(board, "deliver customer", "all", "deliver shop>warehouse", "crash warehouse", "start warehouse")
-    expect(board.locator(".db-tried")).to_have_count(3)
-    expect(board.locator(".db-speech")).to_contain_text("All three medals!")
 
 
 def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page: Page) -> None:
@@ -198,7 +144,7 @@ def test_the_board_announces_the_flaw_and_the_diagram_marks_it(page):
     board.scroll_into_view_if_needed()
     press(board, "deliver coordinator>p1", "deliver p1")
     expect(board.locator(".db-remark")).to_contain_text("You’ve found a crack")
-    expect(board.locator("[data-do=declare]")).to_have_attribute("aria-disabled", "true")
+    assert not board.locator("[data-do=declare]:not([aria-disabled])").count()
     press(board, "deliver coordinator>p2 Decision")
     press(board, "deliver coordinator>p1")
     expect(board.locator(".db-bubble")).to_be_visible()
@@ -218,7 +164,7 @@ def test_a_win_that_is_longer_than_the_shortest_earns_its_star_and_leaves_the_se
     press(board, "deliver coordinator>p1", "timer p2")  # the model checker times out first, and so is a step sooner
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
     expect(board.locator(".db-note")).not_to_contain_text(SHORTEST)
-    press(board, "reset")
+    press(board, "hunt")
     expect(board.get_by_role("button", name="Round 2")).to_be_visible()
 
 
@@ -230,10 +176,11 @@ def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_
     page.evaluate("book.store.set('solved cover-hasty', true)")  # a returning reader can choose between the games
     page.reload()
     board.get_by_role("button", name="Rounds 3–4").click()
-    board.locator(".db-experiment").first.wait_for()
+    board.locator(".db-guarantees").wait_for()
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("deciding")
-    press(board, "plug", "reset", "deliver coordinator>p1", "crash p1", "start p1", "reset")
+    press(board, "plug", "reset")  # the crash has left both banks stuck
+    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "timer coordinator", "all", "reset")
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "declare")
     board.locator(".db-held").wait_for()
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # rather than a timeout and an abort
@@ -253,9 +200,9 @@ def test_the_recovery_can_be_skipped(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=money-in-flight]")
     board.scroll_into_view_if_needed()
-    make_an_attempt(board)
+    break_the_false_guarantees(board)
     page.emulate_media(reduced_motion="no-preference")
-    press(board, "timer a look", "declare")
+    press(board, "next guarantee")
     # Timers are disabled after the click, so the recovery can end only if it doesn't pause again.
     board.locator("[data-do=skip]").evaluate("skip => { skip.click(); window.setTimeout = () => {}; }")
     board.locator(".db-stamp .db-held").wait_for()
@@ -365,6 +312,8 @@ def test_wrongly_saying_that_nobody_can_break_it_says_so_and_keeps_the_moves(pag
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-file-moves]")
     board.scroll_into_view_if_needed()
+    board.locator("button.db-letter").first.wait_for()
+    assert not board.locator("[data-do=declare]").count()  # a verdict needs an attempt first
     make_an_attempt(board)
     board.locator("button.db-letter").first.click()
     board.locator("[data-do=undo]:not([aria-disabled])").wait_for()

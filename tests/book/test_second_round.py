@@ -11,7 +11,14 @@ from distlib import explore
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.puzzles import PUZZLES
-from tests.book.playing import make_an_attempt, press, skip_the_hotfixes, win_by_keyboard, win_in
+from tests.book.playing import (
+    break_the_false_guarantees,
+    open_solved_puzzles,
+    press,
+    skip_the_hotfixes,
+    win_by_keyboard,
+    win_in,
+)
 from tests.book.reader import barriers
 
 pytestmark = pytest.mark.browser
@@ -24,14 +31,6 @@ def board_of(page, name):
     board = page.locator(f".board-place[data-boards={re.sub(r'[^a-z]+', '-', name)}]")
     board.scroll_into_view_if_needed()
     return board
-
-
-def open_solved_puzzles(page):
-    page.goto("/book/puzzles.html")
-    page.locator("section:has(> .puzzle)").evaluate_all(
-        "all => all.map(({id}) => book.store.set(`solved ${id}`, true))"
-    )
-    page.reload()
 
 
 def shortest_attack(name, change):
@@ -97,15 +96,16 @@ def test_the_covers_second_round_works_from_a_file(page, book):
 def test_the_second_round_stays_hidden_until_the_player_knows_whether_the_protocol_can_be_broken(page):
     page.goto("/book/puzzles.html")
     board = board_of(page, "a shop and its warehouse")
-    make_an_attempt(board)
+    break_the_false_guarantees(board)
     assert "Round 2" not in board.text_content()
-    press(board, "declare")
+    press(board, "next guarantee")
     expect(board.locator("[data-do='round 2']")).to_have_text("Round 2: sabotage it")
 
 
 def break_the_five_voters(board):
-    press(board, "send liar>a", "send liar>b")
-    press(board, *(f"deliver {link}" for link in ("liar>a", "liar>b", "a>c", "b>d", "c>a", "d>b")))
+    press(board, "send liar>a Vote(value x", "deliver liar>a Vote(value x")
+    press(board, "send liar>a Vote(value y", "deliver liar>b Vote(value y")
+    press(board, "deliver b>d", "deliver d>b")
 
 
 def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
@@ -140,8 +140,8 @@ def test_a_hotfix_earns_a_star_only_if_it_is_broken_unaided_and_that_star_surviv
     expect(board.locator(".db-change:has-text('You broke it') .db-name")).to_have_text("Grow to five voters")
 
 
-@pytest.mark.parametrize("name", ["a deaf bank", "a bank times out"])  # only the second can be broken
-def test_the_engineer_boasts_and_complains_whether_or_not_the_protocol_can_be_broken(page, name):
+def test_the_engineer_boasts_and_complains(page):
+    name = "a bank times out"
     page.goto("/book/puzzles.html")
     board = board_of(page, name)
     speech, face = board.locator(".db-speech"), board.locator(".db-opponent .db-face")

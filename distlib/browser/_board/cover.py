@@ -12,7 +12,7 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.board import Board
-from distlib.browser._board.display import Experiment, Happening
+from distlib.browser._board.display import Experiment, Guarantee, Happening
 from distlib.browser._board.displays.banks import (
     OPENING,
     OWNERS,
@@ -31,13 +31,22 @@ mistakes: Any = import_module("distlib.transactions.two_phase_commit.mistakes")
 AMOUNT = 40
 
 
+def _states(step: Happening) -> list[str]:
+    """Return the state of the transfer at the coordinator and at each bank, after a step."""
+    return [state_of(name, step.after) for name in ("coordinator", *OWNERS)]
+
+
+def _blocks_both_banks(step: Happening) -> bool:
+    return step.after.nodes["coordinator"] is None and _states(step) == ["", tpc.IN_DOUBT, tpc.IN_DOUBT]
+
+
 class CarefulBanks(Banks):
     """The story of the coordinator that logs its decision before announcing it."""
 
     title = "The stress test"
     story = (
-        "With the decision saved first, the payment survived a coordinator crash. Will it hold if any message may be "
-        "lost or duplicated, and any machine may crash or time out?"
+        "With the decision saved first, the payment survived a coordinator crash. Now you can also lose or duplicate "
+        "messages, and make any machine crash or time out."
     )
     key_sentence = 1
     goal = "Make $40 vanish again, or decide that nobody can."
@@ -65,11 +74,32 @@ class CarefulBanks(Banks):
             "Two hostages",
             "Leave both banks in doubt, with no decision on disk and nobody to ask.",
             "Both banks have promised, so they are stuck until the coordinator restarts.",
-            lambda step: (
-                step.after.nodes["coordinator"] is None
-                and [state_of(name, step.after) for name in ("coordinator", *OWNERS)]
-                == ["", tpc.IN_DOUBT, tpc.IN_DOUBT]
+            _blocks_both_banks,
+        ),
+    )
+    guarantees = (
+        Guarantee(
+            "If both banks vote yes, Bob gets paid.",
+            lambda step: _states(step) == [tpc.ABORTED, tpc.IN_DOUBT, tpc.IN_DOUBT],
+            hint="A vote counts only once it arrives. How long will the coordinator wait for it?",
+            headline="Two yes votes, no payment",
+            why=(
+                "Both banks said yes, but the coordinator didn’t have both votes, so it aborted. It can’t tell a slow "
+                "vote from a dead bank, and until it has decided, aborting is always safe."
             ),
+            last_word="They said yes, but they didn’t say it to me.",
+        ),
+        Guarantee("Money never vanishes or appears."),
+        Guarantee(
+            "One crash can’t leave both banks stuck.",
+            _blocks_both_banks,
+            hint="A bank that has voted yes may not decide for itself. Which machine does it depend on?",
+            headline="Both banks are stuck",
+            why=(
+                "Both banks have promised to obey a decision, and the only machine that can make it is down. They must "
+                "wait until it restarts. This is called blocking, and it is two-phase commit’s great weakness."
+            ),
+            last_word="The money is perfectly safe. It’s just that nobody can touch it.",
         ),
     )
     hint = "What if a bank crashes, or a message arrives twice? Can you make any machine go back on its word?"

@@ -5,7 +5,7 @@ plain text. A *tone* is one of "good", "bad", "wait" and "calm", and selects a c
 
 >>> from distlib.transactions import two_phase_commit as tpc
 >>> Display().message(tpc.Vote("t1", "yes"))
-Label(text='Vote', tone='calm', detail='transfer: t1, answer: yes')
+Label(text='Vote', tone='calm', detail='transfer: t1, answer: yes', symbol='')
 """
 
 from __future__ import annotations
@@ -31,11 +31,12 @@ _SYMBOLS = {
 
 
 class Label(NamedTuple):
-    """A short text with a tone, and an optional second line in smaller type."""
+    """A short text with a tone, an optional second line in smaller type, and an optional icon for an envelope."""
 
     text: str
     tone: str = "calm"
     detail: str = ""
+    symbol: str = ""
 
 
 class Entry(NamedTuple):
@@ -153,7 +154,7 @@ class Display:
     They must be the start of a shortest win, if there is one, and must leave every experiment possible.
     """
     experiments: Sequence[Experiment] = ()
-    """Three things to try, each of which earns a medal, from the easiest to the hardest."""
+    """Three things to try once the puzzle is solved, each of which earns a medal, from the easiest to the hardest."""
     guarantees: Sequence[Guarantee] = ()
     """Three guarantees, exactly one of which holds. In the book, they replace a `goal` that nobody can reach."""
     hint: str = ""

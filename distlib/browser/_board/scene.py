@@ -73,7 +73,7 @@ class Painter:
 
     def _envelope(self, source: str, target: str, message: Any) -> Json:
         label = self.display.message(message)
-        envelope = {"id": f"{source}>{target} {words(message)}", "from": source, "to": target, **label._asdict()}
+        envelope = {"id": f"{source}>{target} {words(message)}", "from": source, "to": target, **_label(label)}
         extras = {
             "isRedundant": self.display.is_redundant(target, message),
             "isLastCopy": self.display.is_last_copy(message),
@@ -118,7 +118,7 @@ class Painter:
             "name": display.name(name),
             "portrait": display.name(name),  # unlike the name, it isn't translated
             "isUp": node is not None,
-            "status": (Label("") if node is None else display.status(name, world))._asdict(),
+            "status": _label(Label("") if node is None else display.status(name, world)),
             "figure": display.figure(name, world),
             "entries": None if entries is None else [entry._asdict() for entry in entries],
             "memory": None if memory is None else _pairs(() if node is None else memory),
@@ -140,6 +140,10 @@ class Painter:
             return None
         tokens = [token._asdict() for token in stake.tokens]
         return {"note": stake.note, "tone": stake.tone, "figures": _pairs(stake.figures), "tokens": tokens}
+
+
+def _label(label: Label) -> Json:
+    return {key: value for key, value in label._asdict().items() if value or key != "symbol"}
 
 
 def _fields(node: Any) -> Sequence[str]:

@@ -171,7 +171,7 @@ class _SavingTwice(TrustedSave):
     def outlook(self, world: World) -> tuple[str, str]:
         new_server: Any = world.nodes["s2"]
         if disks_with_essay(world) == ("s2",) and not new_server.copy.move:
-            return "The new server has the essay, but not yet the file.", "wait"
+            return "The essay has got there ahead of the moving file.", "wait"
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
@@ -222,7 +222,7 @@ class _Overwriting(Essay):
 
     def outlook(self, world: World) -> tuple[str, str]:
         if disks_with_essay(world):
-            return "The essay is saved, but “Blank file” can be resent.", "wait"
+            return "The essay is on the new disk, for now.", "wait"
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
@@ -282,7 +282,7 @@ _PATCHES = (
         symbol="server",
         rule=(
             "Ann saves to both servers, and sees “Saved” once the new one has her essay. "
-            "When the old server’s file arrives, it overwrites that copy, even if blank."
+            "The old server still sends its file, and the new one installs it."
         ),
         so_far="Ann has sent her essay to both servers. Her file is on the old server, and is still blank.",
         why=(

@@ -108,19 +108,20 @@ class Banks(Display):
         """Return a message in everyday words."""
         match message:
             case tpc.Decision():
-                is_commit = message.state == tpc.COMMITTED
-                return (
-                    Label("Commit", "good", self.commit_detail) if is_commit else Label("Abort", "bad", "call it off")
-                )
+                if message.state == tpc.COMMITTED:
+                    return Label("Commit", "good", self.commit_detail, "check")
+                return Label("Abort", "bad", "call it off", "ban")
             case tpc.Vote():
-                return Label("Yes", detail="I promise") if message.answer == "yes" else Label("No", "bad", "I refuse")
+                if message.answer == "yes":
+                    return Label("Yes", detail="I promise", symbol="thumb")
+                return Label("No", "bad", "I refuse", "ban")
             case tpc.Begin():
                 return Label("Pay Bob")
             case tpc.Prepare():
                 dollars = abs(message.amount) * self.dollars_per_unit
                 return Label("Prepare", detail=f"pay ${dollars}?" if message.amount < 0 else f"receive ${dollars}?")
             case tpc.Ask():
-                return Label("Any news?")
+                return Label("Any news?", symbol="question")
             case tpc.Recover():
                 return Label("I’m back")
         return super().message(message)

@@ -77,10 +77,10 @@ def _are_both_payments_hidden(world: World) -> bool:
     return not uncounted(world) and snapshot.adds_up(world) == TOTAL - _BOTH_PAYMENTS
 
 
-def _hides_payment_from(payer: str, step: Happening) -> bool:
-    """Return whether a step is the count that leaves a branch's payment out of both tills' counts."""
+def _overtakes_leeds_payment(step: Happening) -> bool:
+    """Return whether a step makes York count while money that Leeds sent before counting is still in flight."""
     before, after = ({each.payer for each in _hidden(world)} for world in (step.before, step.after))
-    return payer in after - before
+    return "a" in after - before
 
 
 class Branches(Story):
@@ -116,20 +116,20 @@ class Branches(Story):
     )
     guarantees = (
         Guarantee(
-            "Either York or Hull finds the $20 in its till.",
-            lambda step: _hides_payment_from("b", step),
-            hint="Get York to pay before it counts. Can Hull count before that money arrives?",
-            headline="$20 in nobody’s till",
+            "York’s $20 can’t slip past both tills.",
+            lambda step: _delivers_hidden_payment(step) and step.source == "b",
+            hint="Can you make both York and Hull count while the $20 is in the mail? Deliver it afterwards.",
+            headline="$20 missed both tills",
             why=(
                 "York counted after the $20 had left, and Hull counted before it arrived. Adding up the tills isn’t "
-                "enough, which is why Hull keeps its count open for late payments until it hears from York."
+                "enough, so Hull kept its count open, and has just added the late $20 to it."
             ),
             last_word="It isn’t missing. It’s merely between counts.",
         ),
         Guarantee(
-            "News of the count can’t overtake the $10.",
-            lambda step: _hides_payment_from("a", step),
-            hint="Leeds’s letter to York must queue behind its $10. Who else could tell York about the count?",
+            "“I’ve counted” can’t beat the $10 to York.",
+            _overtakes_leeds_payment,
+            hint="Pay York before the count starts. Leeds’s letter must wait behind the $10, but who else writes to York?",
             headline="The news took a detour",
             why=(
                 "Mail stays in order only between one pair of branches, so the news reached York sooner by way of "
@@ -188,7 +188,7 @@ class Branches(Story):
         """Return the label of a payment or a marker."""
         if isinstance(message, snapshot.Money):
             return Label(f"${message.amount}", "good")
-        return Label("I’ve counted", detail="now you")
+        return Label("I’ve counted", symbol="check")
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the markers that return to Leeds, whose count is final by then."""
@@ -245,7 +245,7 @@ class Branches(Story):
     def figures(self, world: World) -> list[tuple[str, str]]:
         """Return the count so far, and the money that the player is keeping out of it."""
         missed = sum(each.amount for each in _hidden(world))
-        return [("Counted", f"${snapshot.adds_up(world)} of ${TOTAL}"), ("In no till", f"${missed}")]
+        return [("Counted", f"${snapshot.adds_up(world)} of ${TOTAL}"), ("Missed", f"${missed}")]
 
     def stake(self, world: World) -> Stake:
         """Return how the heist is going."""
@@ -260,7 +260,7 @@ class Branches(Story):
         if suspense := self.tempting_double(world) or self.tempting_theft(world):
             return Stake(suspense, "wait", figures, coins)
         if len(waiting) == len(self.names):
-            return Stake("All $300 is in the tills, ready to be counted.", "good", figures, coins)
+            return Stake("No branch has counted yet.", "good", figures, coins)
         if len(waiting) > 1:
             return Stake("York and Hull will count as soon as they hear the news.", "wait", figures, coins)
         if waiting:
@@ -310,15 +310,16 @@ class Branches(Story):
 class _SoundAudit(Branches):
     """The first round, whose stake doesn't dare the player to fool the audit."""
 
+    def figures(self, world: World) -> list[tuple[str, str]]:
+        counted, _ = super().figures(world)
+        return [counted, ("In the mail", f"${sum(each.amount for each in _payments(world))}")]
+
     def tempting_double(self, world: World) -> str:
         return ""
 
     def tempting_theft(self, world: World) -> str:
         amounts = [each.amount for each in _hidden(world)]
-        if amounts:
-            return f"${sum(amounts)} is in the mail, and no count includes it yet."
-        amounts = [each.amount for each in _payments(world)]
-        return f"${sum(amounts)} is in the mail." if amounts else ""
+        return f"Both tills have missed the ${max(amounts)}. What if it arrives now?" if amounts else ""
 
 
 DISPLAYS: dict[str, Display] = {"money in flight": _SoundAudit()}

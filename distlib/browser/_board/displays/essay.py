@@ -142,9 +142,9 @@ class Essay(Story):
         """Return the label of an envelope."""
         match message:
             case sharding.Take():
-                return Label("File with essay", "good") if message.text else Label("Blank file")
+                return Label("File with essay", "good", symbol="page") if message.text else Label("Blank file")
             case sharding.Answer():  # a save and a read get the very same reply, so their labels must suit it
-                return Label("Essay saved", "good") if message.text else Label("Nothing found")
+                return Label("Essay saved", "good", symbol="check") if message.text else Label("Nothing found")
             case sharding.At():
                 return Label("Use old server" if message.server == "s1" else "Use new server")
         texts = {
@@ -155,7 +155,8 @@ class Essay(Story):
             sharding.Taken: "Got the file",
             sharding.Drop: "Delete the file",
         }
-        return Label(texts[type(message)])
+        symbols = {sharding.Write: "page", sharding.Where: "question", sharding.Taken: "thumb"}
+        return Label(texts[type(message)], symbol=symbols.get(type(message), ""))
 
     def explain(self, step: Happening) -> str:
         """Return what a step means for the essay."""

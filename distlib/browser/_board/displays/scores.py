@@ -156,7 +156,7 @@ class Scores(Story):
     symbols: ClassVar = dict.fromkeys(FANS, "person")
     timers: ClassVar = {
         "come": "Open the page",
-        "patience": "Keep her waiting",
+        "patience": "Let her give up",
         "again": "Ask again",
         "slice": "Finish query",
     }
@@ -225,12 +225,12 @@ class Scores(Story):
     def message(self, message: Any) -> Label:
         """Return the label of a message's envelope."""
         labels = {
-            site.Get: Label("Score request"),
+            site.Get: Label("Score request", symbol="question"),
             site.Hit: Label("The score", "good", "2–1"),
             site.Miss: Label("You’re in charge"),
-            site.Wait: Label("Wait", "bad", "it’s locked"),
-            site.Fetch: Label("Query"),
-            site.Cancel: Label("Cancel query"),
+            site.Wait: Label("Wait", "bad", "it’s locked", "lock"),
+            site.Fetch: Label("Query", symbol="lens"),
+            site.Cancel: Label("Cancel query", symbol="ban"),
             site.Row: Label("Query result", "good", "2–1"),
             site.Fill: Label("Fresh score", "good", "store it"),
         }

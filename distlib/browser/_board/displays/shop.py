@@ -37,7 +37,7 @@ class BikeShop(Story):
     title = "A shop and its warehouse"
     story = (
         "Mia is buying one bike, and wouldn’t mind two. Her phone repeats order #1 until it’s confirmed. "
-        "The shop charges her, sends “Ship #1” and confirms, and both machines skip orders already on their disks."
+        "The shop charges Mia, sends “Ship #1” and confirms, and both machines skip orders already on their disks."
     )
     goal = "Get Mia a bike that she doesn’t pay for."
     normal = "When nothing fails, Mia pays for one bike and the warehouse ships one bike."
@@ -105,7 +105,7 @@ class BikeShop(Story):
 
     def timer(self, name: str, timer: Hashable) -> str:
         """Return the label of the phone's timer, which is the only one that does anything."""
-        return "Time out: order again" if name == "customer" else ""
+        return "Order again" if name == "customer" else ""
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Remove the phone's button once it has stopped retrying."""
@@ -150,9 +150,9 @@ class BikeShop(Story):
     def message(self, message: Any) -> Label:
         """Return a message in everyday words."""
         labels = {
-            outbox.Order: Label("Order #1"),
-            outbox.Taken: Label("Confirmed", "good"),
-            outbox.Deliver: Label("Ship #1"),
+            outbox.Order: Label("Order #1", symbol="bike"),
+            outbox.Taken: Label("Confirmed", "good", symbol="check"),
+            outbox.Deliver: Label("Ship #1", symbol="parcel"),
         }
         return labels.get(type(message), Label("Shipped #1", "good"))
 

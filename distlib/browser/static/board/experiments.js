@@ -75,7 +75,7 @@
           el("span.feat", {}, el("b", {}, title), " ", el("span.clue", {}, words)),
         );
       };
-      return el(".medals", { role: "group", "aria-label": text("medals"), "data-caption": text("medalCount", { count: this.done.size }) }, this.list.map(medal));
+      return el(".medals", { role: "group", "aria-label": text("medals") }, this.list.map(medal));
     }
 
     /* Celebrate the medal that a frame has just earned, among the buttons that `draw` has put in `element`. */

@@ -18,6 +18,12 @@
       this.ways = new Map(); // the advice for each run
     }
 
+    /* Take the guarantees off the board for good. */
+    withdraw() {
+      this.list = [];
+      this.reset();
+    }
+
     /* The numbers of the guarantees that haven't been broken yet. */
     get standing() {
       return [...this.list.keys()].filter((number) => !this.broken.has(number));
@@ -51,11 +57,6 @@
       this.wereGuided ||= isGuided;
       this.ways.clear();
       return true;
-    }
-
-    /* Cross off the remaining false guarantees, because the player has named the true one. */
-    concede() {
-      for (const [number, { holds }] of this.list.entries()) if (!holds) this.broken.add(number);
     }
 
     /* Return the guarantee that a frame has just broken, or undefined. */

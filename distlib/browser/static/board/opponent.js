@@ -28,8 +28,8 @@
     return kind === "deliver" && oldest && oldest.id !== envelope.id ? "overtake" : undefined;
   };
 
-  const complaint = ({ run: { frames }, experiments, showsGuarantees }) => {
-    const tricks = frames.slice(1).map((frame, place) => trickOf(frames[place], frame, showsGuarantees ? null : experiments));
+  const complaint = ({ run: { frames }, experiments, isHuntingMedals }) => {
+    const tricks = frames.slice(1).map((frame, place) => trickOf(frames[place], frame, isHuntingMedals ? experiments : null));
     const latest = tricks.slice(-MOVES_TO_READ).findLast(Boolean);
     if (!latest) return undefined;
     const [mood, ...keys] = COMPLAINTS[latest];

@@ -8,11 +8,15 @@
   /* Return a button that queues one of the game's actions. */
   const offer = (game, action, perform, looks, ...content) => button(action, () => game.act(perform), looks, ...content);
 
-  /* Return the player's task. It is to break a level's guarantees, unless too few of them are `standing`. */
-  dsBoard.goalOf = ({ goal, claims, guarantees }, standing = guarantees?.length) => {
-    const task = standing && text(["oneGuarantee", "twoGuarantees", "threeGuarantees"][standing - 1]);
+  /* Return a level's goal, or the `task` that takes its place. */
+  dsBoard.goalOf = ({ goal, claims, guarantees }, task = guarantees?.length && text("threeGuarantees")) => {
     const aims = claims.map(({ name, isGoal }) => text(isGoal ? "blockGoal" : "breakClaim", { name }));
     return [el("b.role", {}, text("role")), " ", task || goal || aims.join(" ") || text("noClaim")];
+  };
+
+  const taskIn = ({ isHuntingMedals, showsGuarantees, guarantees, proof }) => {
+    if (isHuntingMedals) return text("earnMedals");
+    return showsGuarantees && text(proof ? "trueGuarantee" : ["oneGuarantee", "twoGuarantees", "threeGuarantees"][guarantees.standing.length - 1]);
   };
 
   /* Return the buttons that lead on from a finished game. */
@@ -103,11 +107,11 @@
     const tool = (action, perform, symbol, word, isOff, looks) =>
       offer(game, action, () => isOff || perform(), { symbol, isOff, ...looks }, text(word));
     const isAtStart = run.isAtStart && !game.proof;
-    const [symbol, word] = game.hasEnded && !game.wasGuided && game.experiments.open.length ? ["medal", "untried"] : ["reset", "startOver"];
+    const mayHunt = game.isSolved && !game.isHuntingMedals && game.experiments.list.length > 0 && (game.hasEnded || isAtStart);
     const back = [
       options.back && !(options.back.isSkip && game.hasEnded) && button("back", options.back.go, { symbol: options.back.isSkip ? "skip" : "previous" }, options.back.label),
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
-      offer(game, "reset", () => game.startOver(), { symbol, isOff: isAtStart }, text(word)),
+      mayHunt ? tool("hunt", () => game.huntMedals(), "medal", "untried") : tool("reset", () => game.startOver(), "reset", "startOver", isAtStart),
     ];
     if (game.hasEnded || game.breach) {
       return [
@@ -132,7 +136,7 @@
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
       run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend),
       hasClaims && tool("hint", () => game.hint(), "hint", hintWord, isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
-      hasClaims && !options.showsDeadEnds && !options.par && declare,
+      hasClaims && game.acceptsVerdict && declare,
     ];
   };
 
@@ -153,8 +157,9 @@
   };
 
   const afterBreach = (game) => {
-    const [perform, word] = game.guarantees.haveTargets ? [() => game.startOver(), "nextGuarantee"] : [() => game.declare(), "lastGuarantee"];
-    return offer(game, "next guarantee", perform, { look: "invitation", symbol: "next" }, text(word));
+    const invite = (perform, word) => offer(game, "next guarantee", perform, { look: "invitation", symbol: "next" }, text(word));
+    if (!game.guarantees.haveTargets) return invite(() => game.declare(), "lastGuarantee");
+    return game.distance === null ? invite(() => game.startOver(), "restartForNext") : invite(() => game.playOn(), "playOnForNext");
   };
 
   const breachNote = ({ breach, guarantees }) => [
@@ -198,7 +203,8 @@
   const guidance = (game) => {
     const { advice, isGuided, run } = game;
     if (advice?.verdict === "safe" && (isGuided || !run.job)) {
-      if (!isGuided && !game.isKnownBreakable) return game.isPlayedOut && !game.message && el(".remark", {}, say("playedOut"));
+      const playedOut = game.isPlayedOut && !game.message && el(".remark", {}, say(game.isHuntingMedals ? "noMedalAhead" : "playedOut"));
+      if (!isGuided && (game.isHuntingMedals || !game.isKnownBreakable)) return playedOut;
       if (advice.isHopeless) return el(".remark", {}, text("noWay"));
       const rewind = offer(game, "rewind", () => game.rewind(), { look: "primary", symbol: "undo" }, text("rewind"));
       return el(".actions", {}, el(".remark", {}, el("b", {}, text("deadEnd")), " ", text(game.showsGuarantees ? "noGuaranteeAhead" : "deadEndWhy")), rewind);
@@ -209,12 +215,11 @@
   };
 
   /* Explain the buttons whose purpose isn't obvious. */
-  const key = ({ run, experiments, level, showsGuarantees }) => {
+  const key = ({ run }) => {
     const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
     const item = (symbol, word) => el(`span.${word}`, {}, icon(symbol), text(word));
     const mayLose = run.keepsMessages || has("lose");
-    const last = level.isChange || showsGuarantees ? run.keepsMessages && item("send", "keyResend") : experiments.open.length > 0 && item("medal", "keyMedal");
-    return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), last);
+    return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), run.keepsMessages && item("send", "keyResend"));
   };
 
   /* Return the step counter. A puzzle has none, because its goal is the harm, which takes more taps than the flaw does. */
@@ -245,17 +250,18 @@
     const step = !now.isAftermath && [counter(game), " "];
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
     const hasButtons = now.scene.nodes.some((node) => cardButtons(game, node).flat().some(Boolean));
+    const crashed = now.scene.nodes.find(({ id }) => run.move(`start ${id}`));
     const closing = el(".opening", {}, el(".remark", {}, text(game.proof ? "settling" : "aftermath")), skip);
     if (game.proof) return closing; // a recovery is too quick for a caption on each step
     return [
       el(".said", {}, step, view.cast.narrate(now, !now.isAftermath)),
       effects.length > 0 && view.cast.list(effects, done ?? Infinity),
-      game.isInAftermath ? closing : guidance(game) || (run.flawedFrame === now && el(".remark", {}, text("exploitIt"))) || (!now.flying.length && el(hasButtons ? ".facts.quiet" : ".remark", {}, say(hasButtons ? "quiet" : "exhausted"))),
+      game.isInAftermath ? closing : guidance(game) || (run.flawedFrame === now && el(".remark", {}, text("exploitIt"))) || (!now.flying.length && el(hasButtons ? ".facts.quiet" : ".remark", {}, say(crashed ? "quietWhileDown" : hasButtons ? "quiet" : "exhausted", { node: crashed?.name }))),
     ];
   };
 
   dsBoard.drawGame = (game, isLively) => {
-    const { run, view, won, proof, breach, advice, experiments, guarantees, showsGuarantees } = game;
+    const { run, view, won, proof, breach, advice, experiments, guarantees, showsGuarantees, isHuntingMedals } = game;
     const hasEnded = game.hasEnded || Boolean(breach);
     const { scene, flying } = run.picture;
     const isOver = Boolean(won || proof || breach);
@@ -274,14 +280,14 @@
       isLively,
       buttons: isOver ? undefined : (node) => cardButtons(game, node),
       envelope: finale ? finalEnvelope : isOver ? undefined : (message) => envelope(game, message),
-      goal: dsBoard.goalOf(game.level, showsGuarantees ? guarantees.standing.length : 0),
+      goal: dsBoard.goalOf(game.level, taskIn(game)),
       stamp: hasEnded && stamp(game),
       note: breach ? breachNote(game) : hasEnded ? ending(game) : commentary(game),
       todo: run.job && todo(game),
       tools: tools(game, isOver),
       opponent: game.level.boast && dsBoard.drawEngineer(dsBoard.engineerIn(game)),
-      experiments: showsGuarantees ? guarantees.draw(Boolean(proof)) : experiments.draw(run.now, () => game.draw()),
-      badge: !hasEnded && !showsGuarantees && !run.job && experiments.badge(run.now),
+      experiments: showsGuarantees ? guarantees.draw(Boolean(proof)) : isHuntingMedals && experiments.draw(run.now, () => game.draw()),
+      badge: !hasEnded && isHuntingMedals && !run.job && experiments.badge(run.now),
     });
     if (isLively && !run.job) (showsGuarantees ? guarantees : experiments).flash(run.now, view.experiments);
 
@@ -293,7 +299,7 @@
     const line = run.job && el("span", {}, view.cast.line(run.job.event.effects[run.job.done])).textContent;
     const hint = pointed && !finale && text("hintIs", { move: pointed.getAttribute("aria-label") ?? pointed.textContent });
     const sentences = [...view.note.querySelectorAll(".db-headline, .db-said, .db-facts, .db-remark")].map((part) => part.textContent);
-    const finding = !run.job && !showsGuarantees && experiments.list[experiments.completedBy(run.now)]?.finding;
+    const finding = !run.job && experiments.list[game.newMedal]?.finding;
     view.announce(...sentences, finding, line && text("upNext", { line }), scene.stake?.tone !== "good" && scene.stake?.note, hint);
   };
 })();

@@ -7,7 +7,7 @@
   const SETTLING_MILLISECONDS = 500;
   const SPEED_UP = 0.8; // each step of a recovery is shorter than the last, so that a long one doesn't drag
   const MOST_SETTLING_STEPS = 40;
-  const MOVES_BEFORE_VERDICT = 4; // unless an experiment has been done, or a run has been played out
+  const MOVES_BEFORE_VERDICT = 4; // unless a run has been played out
   const STEPS_BEFORE_QUIET_END = 4;
   const STEPS_BEFORE_DEAD_END = 6;
   const STEPS_OF_SUSPENSE = 12;
@@ -19,7 +19,7 @@
       this.view = new View(place, level, level.opening);
       this.run = new Run(level, options.source ?? dsBoard.precomputed(level.scenes));
       this.guarantees = new Guarantees(level.guarantees ?? [], this.run.source);
-      this.isHuntingMedals = false; // a level with guarantees hides its medals until the true one has been found
+      this.isHuntingMedals = false; // until then, medals are awarded silently, so that they don't distract from the goal
       this.adviser = new Adviser(this.run, level.search, this.guarantees, (states) => {
         if (this.isGuided || this.waiting) this.tell(say("looking", { count: states.toLocaleString("en") }));
       });
@@ -51,9 +51,14 @@
       return Boolean(this.won || this.proof) && !this.isInAftermath && !this.run.now.finale;
     }
 
-    /* Whether the board shows the engineer's guarantees, in place of the level's goal and its medals. */
+    /* Whether the board shows the engineer's guarantees, in place of the level's goal. */
     get showsGuarantees() {
-      return this.guarantees.list.length > 0 && !this.isHuntingMedals;
+      return this.guarantees.list.length > 0;
+    }
+
+    /* The number of the medal that the last move has earned, if the board is showing medals. */
+    get newMedal() {
+      return this.isHuntingMedals ? this.experiments.completedBy(this.run.now) : undefined;
     }
 
     /* The guarantee that the last move has broken, or undefined. */
@@ -67,16 +72,18 @@
       return guarantees.haveTargets ? (guarantees.advice(this.steps).distance ?? null) : run.now.scene.distance;
     }
 
-    /* Whether a puzzle still needs an attempt before it accepts a verdict. */
-    get needsAttempt() {
-      if (this.guarantees.list.length) return !this.guarantees.broken.size;
-      return Boolean(this.options.isPuzzle) && this.movesMade < MOVES_BEFORE_VERDICT && !this.experiments.done.size && !this.hasFailed;
+    /* Whether the player may say that nobody can break the protocol. A puzzle wants an attempt first. */
+    get acceptsVerdict() {
+      const { options, guarantees } = this;
+      if (this.showsGuarantees) return !guarantees.haveTargets;
+      if (options.showsDeadEnds || options.par || this.isHuntingMedals) return false;
+      return !options.isPuzzle || this.movesMade >= MOVES_BEFORE_VERDICT || this.hasFailed;
     }
 
     /* Whether the player knows that the protocol can be broken. */
     get isKnownBreakable() {
       const { options, level, guarantees } = this;
-      if (guarantees.list.length) return guarantees.haveTargets;
+      if (this.showsGuarantees) return guarantees.haveTargets;
       return Boolean(options.showsDeadEnds || options.par || this.hasGuessedWrongly || this.run.flawedFrame || (this.isDecided && level.search?.distance));
     }
 
@@ -90,8 +97,8 @@
       const { run, experiments } = this;
       const { now } = run;
       const isTense = now.flying.length > 0 && now.scene.stake?.tone === "wait" && run.length < STEPS_OF_SUSPENSE;
-      const hasMore = !this.showsGuarantees && experiments.ahead(now).length > 0 && (run.source.wayTo || run.length < STEPS_OF_SUSPENSE);
-      return this.advice?.verdict === "safe" && !isTense && !hasMore && experiments.completedBy(now) === undefined;
+      const hasMore = this.isHuntingMedals && experiments.ahead(now).length > 0 && (run.source.wayTo || run.length < STEPS_OF_SUSPENSE);
+      return this.advice?.verdict === "safe" && !isTense && !hasMore && this.newMedal === undefined;
     }
 
     draw(isLively = false) {
@@ -145,7 +152,7 @@
     get watchesForDeadEnds() {
       const { run, options } = this;
       const hasTried = run.length >= Math.min(options.par ?? Infinity, run.now.flying.length ? STEPS_BEFORE_DEAD_END : STEPS_BEFORE_QUIET_END);
-      return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || run.flawedFrame || this.hasGuessedWrongly || this.experiments.done.size > 0));
+      return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || this.guarantees.haveTargets || run.flawedFrame || this.hasGuessedWrongly));
     }
 
     /* Look ahead, if the player has asked for hints or the level points out dead ends. */
@@ -286,7 +293,6 @@
     report() {
       this.awaitsApplause = this.isDecided = true;
       this.isSolved ||= !this.wasGuided;
-      this.experiments.show(null); // on a phone, an open medal would hide the engineer's last word
       const detail = { isSolved: !this.wasGuided, run: this.steps };
       this.place.dispatchEvent(new CustomEvent("boardwon", { bubbles: true, detail }));
     }
@@ -372,11 +378,23 @@
     async startOver() {
       const { guarantees } = this;
       if (this.proof && this.wasGuided) guarantees.reset();
-      else this.isHuntingMedals ||= Boolean(this.proof);
       this.proof = null;
       this.isGuided = this.isBorrowed = false;
       this.wasGuided = guarantees.wereGuided;
       await this.run.restart(this.level.prelude);
+    }
+
+    huntMedals() {
+      this.isHuntingMedals = true;
+      this.guarantees.withdraw();
+      this.experiments.show(null);
+      return this.startOver();
+    }
+
+    /* Continue the run that has just broken a guarantee. */
+    playOn() {
+      this.guarantees.latest = null;
+      this.isGuided = false;
     }
 
     /* Undo moves until a win is possible again. */
@@ -396,41 +414,21 @@
       this.wasGuided ||= this.isGuided;
     }
 
-    /* Return the guarantee that the player believes to be true. There is no need to ask if only one is left. */
-    async pickGuarantee() {
-      const { list, standing } = this.guarantees;
-      const options = standing.map((number) => ({ action: `option ${number}`, content: list[number].text, guarantee: list[number] }));
-      return (options.length > 1 ? await this.view.choose(text("whichGuarantee"), options) : options[0])?.guarantee;
-    }
-
-    /* Say that the player's verdict is wrong. */
-    refute() {
-      this.message = [dsBoard.el("b.alarm", {}, text("wrong")), " ", text("keepGoing")];
-      this.hasGuessedWrongly = this.isRefuted = true;
-    }
-
     /* Judge the claim that nobody can break the protocol. The player's moves stay on the board either way. */
     async declare() {
-      const { isPuzzle } = this.options;
-      if (this.needsAttempt) {
-        this.message = dsBoard.el("b.remark", {}, text(this.showsGuarantees ? "breakOneFirst" : "tryFirst"));
-        return undefined;
-      }
-      if (this.guarantees.haveTargets) {
-        const guarantee = await this.pickGuarantee();
-        if (!guarantee?.holds) return guarantee && this.refute();
-        this.guarantees.concede();
-      }
       const { search } = this.level;
       const [advice] = await Promise.all([this.adviser.search(""), search && this.view.showSearch(search)]);
       this.message = null;
-      if (advice.verdict === "breakable") this.refute();
+      if (advice.verdict === "breakable") {
+        this.message = [dsBoard.el("b.alarm", {}, text("wrong")), " ", text("keepGoing")];
+        this.hasGuessedWrongly = this.isRefuted = true;
+      }
       if (advice.verdict === "unknown") this.message = say("unknown", { count: advice.states.toLocaleString("en") });
       if (advice.verdict !== "safe") return undefined;
       this.proof = advice;
       this.run.job = null;
       try {
-        if (isPuzzle) await this.settle();
+        if (this.options.isPuzzle) await this.settle();
       } finally {
         this.report();
       }

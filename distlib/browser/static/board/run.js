@@ -268,8 +268,9 @@
       for (const { envelope } of past) {
         if (envelope && !envelope.isRedundant && !(this.keepsMessages && shown.some(({ id }) => id === envelope.id))) shown.push(envelope);
       }
-      // The stake's figures follow the card's, but its note would give away the rest of the list.
-      const stake = saved && scene.stake ? { ...scene.stake, figures: after.stake.figures, tokens: after.stake.tokens } : scene.stake;
+      // The stake's figures follow the card's. Its old note would contradict them, and its new one would be premature.
+      const hasMoved = saved && JSON.stringify(scene.stake?.figures) !== JSON.stringify(after.stake?.figures);
+      const stake = hasMoved ? { ...after.stake, tone: scene.stake.tone, note: "" } : scene.stake;
       return { scene: { ...scene, stake, nodes: scene.nodes.map(working) }, flying: shown };
     }
 

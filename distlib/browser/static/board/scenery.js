@@ -224,7 +224,7 @@
         line("gold", 6, "M-100-70h200"), fill("lit", "M-26 0q20-24 26-58q6 34 26 58z"))),
     ],
     theatre: () => [
-      sun(60, -190, 22), fill("far", hills(60, 110, 60, 100, 70, 90)), tree(-70, -36, 1.1), fill("sand", below(-38)),
+      fill("far", hills(60, 110, 60, 100, 70, 90)), tree(-70, -36, 1.1), fill("sand", below(-38)),
       mirrored(() => fill("beam", "M170-420L-90-24q70 22 150 0z")), fill("ground", below(-4)), fill("sun", across(44, (x) => arch(x - 6, -4, 12, 7))),
       mirrored(() => [fill("red", "M90-600V-290Q110-160 208-112Q184-70 180-20H520V-600z"),
         line("near", 3, "M130-290Q146-180 218-116M180-290Q190-190 228-120M222-100q-14 40-14 78M250-290V-22M300-290V-22M360-290V-22M430-290V-22"), line("gold", 7, "M206-110l38-8")]),

@@ -1,7 +1,7 @@
 /* The layout of the board. It draws whatever play.js or watch.js gives it, and knows nothing about the rules. */
 "use strict";
 (() => {
-  const { el, button, text, fill, Cast, Card, Padlock, Mail, drawStake, drawDiagram, isStill } = dsBoard;
+  const { el, icon, isIcon, button, text, fill, Cast, Card, Padlock, Mail, drawStake, drawDiagram, isStill } = dsBoard;
 
   const NARROW_PIXELS = 640; // as in board.css
   const TALLEST_PIXELS = 760; // the most that a narrow board's table is stretched to
@@ -133,12 +133,12 @@
     }
 
     /* Return the face of an envelope: what it says, who sent it, and to whom. */
-    face({ text: words, detail, from, to }) {
+    face({ text: words, detail, symbol, from, to }) {
       const sender = el("span.sender", {}, text("sender", { from: this.cast.name(from) }));
       const addressee = el("span.addressee", { "data-hue": this.cast.hue(to) }, text("addressee", { to: this.cast.name(to) }));
       const ends = [el("span", {}, this.cast.name(from)), " ", el("span", { "data-hue": this.cast.hue(to) }, `→ ${this.cast.name(to)}`)];
       const route = el("span.route", { "aria-hidden": true }, ends); // replaces those two lines on a flat envelope
-      return [el("b", {}, words), detail && el("span.detail", { title: detail }, detail), sender, addressee, route];
+      return [el("b", {}, isIcon(symbol) && icon(symbol), words), detail && el("span.detail", { title: detail }, detail), sender, addressee, route];
     }
 
     /* Throw confetti from the verdict. */

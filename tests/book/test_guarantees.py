@@ -1,0 +1,118 @@
+"""A puzzle whose protocol is correct is solved by breaking the two false guarantees among the engineer's three."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.book.playing import break_the_false_guarantees, press
+from tests.book.reader import barriers
+
+pytestmark = pytest.mark.browser
+
+SHOP = "a-shop-and-its-warehouse"
+
+
+def ship_twice(board):
+    press(board, "deliver customer", "all", "deliver shop>warehouse", "resend")
+    board.locator("[data-do^='option shop>']").click()
+    press(board, "deliver shop>warehouse")
+
+
+def lose_the_order(board):
+    press(board, "deliver customer", "next", "plug", "start", "timer customer", "deliver customer", "deliver shop>")
+
+
+def open_puzzle(page, name):
+    page.goto("/book/puzzles.html")
+    board = page.locator(f"[data-boards={name}]")
+    board.scroll_into_view_if_needed()
+    return board
+
+
+def test_breaking_both_false_guarantees_and_testing_the_third_solves_the_puzzle(page):
+    board = open_puzzle(page, SHOP)
+    ship_twice(board)
+    expect(board.locator(".db-verdict")).to_have_text("One order, two “Ships”")
+    press(board, "next guarantee")
+    lose_the_order(board)
+    expect(board.locator(".db-verdict")).to_have_text("Paid for, never sent")
+    assert not page.locator(".solved").count()
+    press(board, "next guarantee")
+    expect(board.locator(".db-guarantee[data-tone=good]")).to_contain_text("Mia never gets a bike without paying.")
+    assert not page.locator(".why:visible").count()  # it would repeat the board's explanation
+    page.reload()
+    assert "You have solved 1 of " in str(page.locator(".solved-count").text_content())
+    assert board.locator("xpath=ancestor::section[1]").locator(".why").is_visible()
+    assert page.locator(".why").count() > page.locator(".why:visible").count() == 1
+
+
+def test_a_guarantee_stays_broken_after_an_undo_and_cannot_be_broken_twice(page):
+    board = open_puzzle(page, SHOP)
+    ship_twice(board)
+    press(board, "undo", "deliver shop>warehouse")
+    expect(board.locator(".db-note")).to_contain_text("wheels it back")
+    expect(board.locator(".db-ruling")).to_have_text(["Broken"])
+    assert not board.locator(".db-verdict, [data-do=declare]").count()
+
+
+def test_a_run_goes_on_if_it_can_still_break_the_other_guarantee(page):
+    board = open_puzzle(page, "money-in-flight")
+    press(board, "timer a b", "timer b", "timer a look", "deliver a>c", "deliver c>b")
+    board.get_by_role("button", name="Play on").click()
+    press(board, "deliver b>c Money")
+    expect(board.locator(".db-verdict")).to_have_text("$20 missed both tills")
+    press(board, "next guarantee")
+    expect(board.locator(".db-amounts")).to_contain_text("$300 of $300")  # the audit recovers from both
+
+
+def test_the_board_says_when_a_run_can_break_no_more_guarantees(page):
+    board = open_puzzle(page, "money-in-flight")
+    press(board, "timer a look", "deliver a>b")
+    expect(board.locator(".db-remark")).to_contain_text("No guarantee can be broken from here")
+    press(board, "rewind")
+    expect(board.get_by_role("group", name="York", exact=True)).to_contain_text("hasn’t counted")
+
+
+def test_the_gold_ring_forfeits_the_star_until_both_guarantees_are_broken_again_without_it(page):
+    board = open_puzzle(page, SHOP)
+    break_the_false_guarantees(board)
+    press(board, "reset", "declare")
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 0 of 3")
+    press(board, "reset")
+    for attack in (ship_twice, lose_the_order):
+        attack(board)
+        press(board, "next guarantee")
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
+
+
+def test_the_deaf_banks_recovery_restarts_the_coordinator_and_has_the_bank_ask(page):
+    board = open_puzzle(page, "a-deaf-bank")
+    press(board, "deliver coordinator>p1", "crash coordinator", "start coordinator", "timer p1")
+    press(board, "deliver p1>coordinator Ask", "reset")
+    press(board, "timer coordinator", "deliver coordinator>p1 Decision", "crash coordinator")
+    press(board, "deliver coordinator>p1 Prepare", "next guarantee")
+    expect(board.locator(".db-stamp .db-held")).to_have_text("Every dollar is safe")
+    expect(board.locator(".db-card .db-pill")).to_have_text(["aborted"] * 3)
+    press(board, "replay")
+    board.get_by_role("slider").press("End")
+    expect(board.locator(".db-diagram")).to_contain_text("Any news?")
+
+
+@pytest.mark.parametrize("theme", ["light", "dark"])
+def test_the_guarantees_and_their_endings_fit_a_phone_and_are_accessible(page, theme):
+    page.set_viewport_size({"width": 390, "height": 844})
+    page.emulate_media(color_scheme=theme)
+    board = open_puzzle(page, SHOP)
+    board.get_by_role("button", name="Play").click()
+
+    def check():
+        board.locator("[aria-busy=false]").wait_for()
+        assert board.locator("dialog").evaluate("screen => screen.scrollHeight <= screen.clientHeight")
+        assert not barriers(page)
+
+    for attack in (ship_twice, lose_the_order):
+        attack(board)
+        check()
+        press(board, "next guarantee")
+        check()

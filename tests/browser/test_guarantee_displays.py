@@ -1,0 +1,50 @@
+"""Each correct protocol among the book's games has three guarantees, of which only its own claim is true."""
+
+from __future__ import annotations
+
+from functools import cache
+
+import pytest
+
+from distlib import explore
+from distlib.browser._board import cover, games
+from distlib.browser._board.display import Guarantee
+from distlib.browser._board.displays.puzzles import DISPLAYS
+from distlib.browser._board.displays.reactions import REACTIONS
+
+GAMES = {**DISPLAYS, **cover.DISPLAYS}
+GUARANTEED = [name for name, display in GAMES.items() if display.guarantees]
+PHONE_LINE, PHONE_BUBBLE = 46, 80  # characters
+
+
+@cache
+def first_round(name):
+    return next(games.levels(name))
+
+
+@pytest.mark.parametrize("name", GAMES)
+def test_a_game_has_guarantees_exactly_if_nobody_can_break_it(name):
+    found = explore(**games.arguments(name), stop_at_violation=True)
+    assert (name in GUARANTEED) == (not found.violations and not found.stuck)
+
+
+@pytest.mark.parametrize("name", GUARANTEED)
+def test_two_guarantees_can_be_broken_and_the_games_own_claim_cannot(name):
+    holds = [guarantee["holds"] for guarantee in first_round(name)["guarantees"]]
+    assert sorted(holds) == [False, False, True]
+    assert holds == [guarantee.is_broken_by is None for guarantee in GAMES[name].guarantees]
+
+
+@pytest.mark.parametrize("name", GUARANTEED)
+def test_a_false_guarantee_has_a_hint_an_explanation_and_reactions_and_each_fits_a_phone(name):
+    for guarantee in GAMES[name].guarantees:
+        assert len(guarantee.text) <= PHONE_LINE
+        if guarantee.is_broken_by:
+            assert all(guarantee)
+            assert guarantee.headline in REACTIONS
+            assert len(guarantee.last_word) <= PHONE_BUBBLE
+
+
+def test_the_claim_of_a_faulty_protocol_is_not_reported_to_hold(monkeypatch):
+    monkeypatch.setattr(GAMES["a file moves"], "guarantees", [Guarantee("The essay is safe.")])
+    assert [guarantee["holds"] for guarantee in next(games.levels("a file moves"))["guarantees"]] == [False]
