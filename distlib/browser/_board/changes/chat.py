@@ -2,49 +2,82 @@
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from dataclasses import dataclass, field, replace
-from typing import Any, Self
+from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.chat import DISHES, Ack, Chat, Phone, diners, dinner_of, has_seen
+from distlib.browser._board.displays.chat import DISHES, Chat, diners, dinner_of, has_seen
 from distlib.consistency.broadcast.ordering import LamportMember
 from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
-from distlib.node import Effects, Map, Message, Send, Step, World
+from distlib.node import CancelTimer, Effects, Map, Message, Send, SetTimer, Step, World
 
 
 @dataclass(frozen=True)
-class _Receipt(Ack):
-    """An acknowledgement of Bob's post that is addressed to Bob."""
+class _Plan(Message):
+    """Announces the post that the organizer or her deputy has picked."""
+
+    post: Post
 
 
 @dataclass(frozen=True)
-class _SigningPhone(Phone):
-    """A member that acknowledges Bob's post to him with a receipt."""
-
-    def on_message(self, source: str, message: Any) -> Step[Self]:
-        node, effects = super().on_message(source, message)
-        receipt = Send("bob", _Receipt(node.clock, "bob"))
-        return node, tuple(receipt if each == Send("bob", Ack(node.clock, "bob")) else each for each in effects)
+class _Question(Message):
+    """Asks the organizer whether she has picked a post."""
 
 
 @dataclass(frozen=True)
-class _CautiousPhone(Phone):
-    """A member that neither acknowledges nor delivers a post until it has a receipt for its own."""
+class _NotYet(Message):
+    """Tells the deputy that the organizer hasn't picked a post."""
 
-    has_receipt: bool = False
-    withheld: Effects = ()
+
+class _Guest(LamportMember):
+    """A member that sends its post to the organizer, and delivers the post in the first plan it receives."""
 
     def is_ready(self, post: Post) -> bool:
-        return self.has_receipt and super().is_ready(post)
+        return False  # only a plan delivers a post
+
+    def broadcast(self, post: Post) -> Step[Self]:
+        return self.hold(post), (Send("ann", post),)
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        if isinstance(message, _Receipt) and not self.has_receipt:
-            node, effects = replace(self, has_receipt=True, withheld=()).on_message(source, message)
-            return node, (*self.withheld, *effects)
+        return self.deliver(message.post) if isinstance(message, _Plan) and not self.delivered else (self, ())
+
+    def pick(self, post: Post) -> Step[Self]:
+        """Deliver a post, and tell the other members to do the same."""
+        node, effects = self.deliver(post)
+        return node, (*effects, *self.to_others(_Plan(post)))
+
+
+class _Organizer(_Guest):
+    """A member that picks the first post it receives."""
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        if self.delivered:
+            return self, ()
+        if isinstance(message, _Question):
+            return self, (Send(source, _NotYet()),)
+        return self.pick(message) if isinstance(message, Post) else super().on_message(source, message)
+
+
+@dataclass(frozen=True)
+class _Deputy(_Guest):
+    """A member that checks with the organizer after a timeout, and picks its own post if she hasn't picked one."""
+
+    has_asked: bool = False
+
+    def broadcast(self, post: Post) -> Step[Self]:
+        return self.hold(post), (SetTimer("ask", (60, 60)),)
+
+    def on_timer(self, name: Hashable) -> Step[Self]:
+        return replace(self, has_asked=True), (Send("ann", _Question()),)
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        if isinstance(message, _NotYet) and not self.delivered:
+            return self.pick(self.held[0])
         node, effects = super().on_message(source, message)
-        return (node, effects) if self.has_receipt else (replace(node, withheld=(*self.withheld, *effects)), ())
+        return node, effects if self.has_asked else (*effects, CancelTimer("ask"))
 
 
 def _once_bob_has_sushi(nodes: dict[str, Any]) -> dict[str, Any]:
@@ -110,42 +143,59 @@ class _VotingMember(LamportMember):
         return node, self.to_others(_Seconded(message)) if message == favourite else ()
 
 
-class _Receipts(Chat):
-    """Shows Bob's receipts, and that he is waiting for one."""
+class _Organizing(Chat):
+    """Shows who is in charge, and what each friend is waiting for."""
 
     lonely_dish = "Sushi"
+    timers: ClassVar = {"ask": "Get hungry"}
 
     def status(self, name: str, world: World) -> Label:
         phone = world.nodes[name]
-        if isinstance(phone, _CautiousPhone) and not phone.has_receipt:
-            return Label("needs a receipt", "wait")
-        return super().status(name, world)
+        if dinner_of(phone):
+            return super().status(name, world)
+        if isinstance(phone, _Deputy):
+            return Label("needs Ann’s answer", "wait") if phone.has_asked else Label("loyal deputy")
+        return Label("needs an idea" if isinstance(phone, _Organizer) else "needs a plan")
 
     def message(self, message: Any) -> Label:
-        return Label("Receipt", symbol="ticket") if isinstance(message, _Receipt) else super().message(message)
-
-    def is_redundant(self, target: str, message: Any) -> bool:
-        return super().is_redundant(target, message) and not isinstance(message, _Receipt)
+        if isinstance(message, _Question):
+            return Label("Picked yet?", symbol="question")
+        if isinstance(message, _NotYet):
+            return Label("Not yet", symbol="timer")
+        if isinstance(message, _Plan):
+            idea = super().message(message.post)
+            return idea._replace(text=f"{idea.text} it is!")
+        return super().message(message)
 
     def explain(self, step: Happening) -> str:
-        old: Any = step.before.nodes[step.name]
-        new: Any = step.after.nodes[step.name]
-        if isinstance(old, _CautiousPhone) and not old.has_receipt:
-            if not new.has_receipt:
-                return "That isn’t a receipt for “Pizza”, so Bob won’t budge."
-            if dinner_of(new):
-                return "Signed for! Bob sends his “Got it” at last, and leaves for pizza."
-            return "Signed for! Bob sends his “Got it” at last. He still needs a text from Ann."
-        if step.source == "bob" and isinstance(step.subject, Post) and not dinner_of(old):
-            friend = step.name.title()
-            return f"{friend} signs for “Pizza”, and {'leaves to eat it' if dinner_of(new) else 'sushi loses a fan'}."
-        return super().explain(step)
+        friend = step.name.title()
+        if step.source is None:
+            return "Cat would never go behind Ann’s back, so she asks first."
+        if dinner_of(step.before.nodes[step.name]):
+            if isinstance(step.subject, _Question):
+                return "Ann has picked, and has already texted Cat to say so."
+            return f"Too late: {friend} is already reading the menu."
+        if isinstance(step.subject, _Question):
+            return "Ann has no ideas yet, and truthfully says so."
+        if isinstance(step.subject, _NotYet):
+            return "Straight from the organizer! Cat takes charge and, after careful thought, picks sushi."
+        if isinstance(step.subject, _Plan):
+            return f"A plan is a plan. {friend} leaves for {DISHES[step.subject.post.sender].lower()}."
+        return "Ann picks pizza, tells the others, and leaves."
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        if not any(has_seen(world.nodes[friend], "bob") for friend in ("ann", "cat")):
-            return stake._replace(note="Nobody has signed for “Pizza” yet.")
-        return stake
+        pizza, sushi = diners(world, "Pizza"), diners(world, "Sushi")
+        if pizza and sushi:
+            return stake._replace(note="One dinner, two organizers.")
+        if "Cat" in pizza or "Ann" in sushi:
+            return stake._replace(note="Ann and Cat agree, so the evening is safe.", tone="good")
+        if sushi:
+            return stake._replace(note="Cat has taken charge, and Ann doesn’t know…", tone="wait")
+        if any(isinstance(text, _NotYet) for _, _, text in world.in_flight):
+            return stake._replace(note="“Not yet” was true when Ann sent it…", tone="wait")
+        note = "Ann has picked, so she’ll never say “Not yet”." if pizza else "Ann is in charge, and nobody has left."
+        return stake._replace(note=note, tone="good")
 
 
 class _Numbers(Chat):
@@ -160,8 +210,7 @@ class _Numbers(Chat):
         return super().status(name, world)
 
     def message(self, message: Any) -> Label:
-        is_idea = isinstance(message.content, Post)
-        label = super().message(message.content) if is_idea else Label("Got it", symbol="check")
+        label = super().message(message.content)
         return label._replace(text=f"#{message.number} {label.text}")
 
     def is_redundant(self, target: str, message: Any) -> bool:
@@ -195,8 +244,8 @@ class _Votes(Chat):
             if dinner_of(old):
                 return f"Too late: {friend} is already reading the menu."
             if step.subject.post.sender == "bob":
-                return f"Bob suggested it, so that’s two friends out of three. {friend} leaves for pizza."
-            return f"Cat suggested it, so that’s two friends out of three. {friend} leaves for sushi."
+                return f"With Bob, that’s two friends out of three. {friend} leaves for pizza."
+            return f"With Cat, that’s two friends out of three. {friend} leaves for sushi."
         if dinner_of(old):
             if dinner_of(old) == DISHES[step.subject.sender]:
                 return f"{friend} is already on the way there, and texts “I’m in”."
@@ -228,22 +277,24 @@ class _Votes(Chat):
 CHANGES: dict[str, tuple[Change, ...]] = {
     "everyone has acknowledged": (
         Change(
-            title="Wait for a receipt",
-            symbol="ticket",
-            rule=(
-                "Friends still leave once they’ve heard from both others. But Bob now stays home, and holds back his "
-                "“Got it”, until he has a receipt for “Pizza”."
-            ),
-            hint="Bob needs only one receipt. What does it tell him about the friend who didn’t sign it?",
+            title="Appoint an organizer",
+            symbol="crown",
+            rule="Ann picks the first idea she gets. Her deputy, Cat, picks only if Ann says that she hasn’t yet.",
+            hint="Ann never lies. But how long does “Not yet” stay true?",
             why=(
-                "“Pizza” had reached one friend, but Bob’s “Got it” overtook it on the way to the other. A "
-                "receipt from one friend says nothing about what the other has received."
+                "“Not yet” was true when Ann sent it, but it wasn’t a promise, so both friends picked. Two leaders "
+                "at the same time are called split brain. A deputy may take over only once the old leader can’t act."
             ),
-            boast="Forget democracy. Bob won’t say another word until “Pizza” is signed for.",
-            last_word="So “delivered” meant “left with a neighbour”. How like a courier.",
-            display=_Receipts(),
-            arguments=_once_bob_has_sushi({**group(_SigningPhone, RACE), "bob": group(_CautiousPhone, RACE)["bob"]}),
-            so_far="“Sushi” has reached Bob, but he won’t answer until “Pizza” is signed for.",
+            boast="Forget democracy. One boss, and a deputy who always checks with her first.",
+            last_word="She said “not yet”. I heard “be my guest”.",
+            display=_Organizing(),
+            arguments={
+                "nodes": {
+                    name: group(role, RACE)[name]
+                    for name, role in zip(RACE, (_Organizer, _Guest, _Deputy), strict=True)
+                }
+            },
+            so_far="Bob has sent Ann his idea. Cat is keeping hers in reserve.",
         ),
         Change(
             title="Number the texts",
@@ -277,21 +328,18 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Let the majority decide",
             symbol="person",
-            rule=(
-                "Friends now answer the best idea so far with “I’m in” (pizza beats sushi). Its author plus one voter "
-                "make a majority, so anyone who gets an “I’m in” leaves for that restaurant."
-            ),
+            rule="Friends text “I’m in” for the best idea so far. Anyone who gets an “I’m in” leaves for that place.",
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(
                 "One friend backed sushi and then switched to pizza, so she counted in both majorities. A majority "
                 "(a quorum) settles a question only if each voter votes once."
             ),
-            boast="I’ve abolished “Got it”, so it can’t overtake anything. We’re a democracy now.",
+            boast="No more “Got it”. One suggests, another is in, and that’s two out of three.",
             last_word="One friend, two votes. I may have skimmed the chapter on democracy.",
             is_hotfix=True,
             display=_Votes(),
             arguments=_once_bob_has_sushi(group(_VotingMember, RACE)),
-            so_far="Bob has seen “Sushi”, and is sticking with pizza.",
+            so_far="Bob has seen “Sushi”, but pizza still beats sushi.",
         ),
     )
 }

@@ -1,4 +1,4 @@
-"""Three patches for the vote in which one voter lies: comparing notes, a larger quorum, and more voters."""
+"""Three patches for the vote in which one voter lies: comparing notes, signatures, and a fourth voter."""
 
 from __future__ import annotations
 
@@ -50,44 +50,54 @@ class _ComparingVoter(Voter):
 
 
 @dataclass(frozen=True)
-class _Plea(Message):
-    """Asks a newcomer to vote for the sender."""
+class _Forgery(Message):
+    """A vote that the liar casts in another voter's name."""
 
+    voter: str
     value: str
 
 
-@dataclass(frozen=True)
-class _Candidate(RememberingVoter):
-    """A voter that asks each newcomer for a vote."""
+_FORGERIES = (Send("b", _Forgery("a", "y")), Send("a", _Forgery("b", "x")), Send("b", _Forgery("c", "y")))
 
-    newcomers: tuple[str, ...] = ()
+
+@dataclass(frozen=True)
+class _Sender(Node[Any, None]):
+    """A voter that runs no server, and sends a fixed list of messages."""
+
+    sends: tuple[Send, ...]
 
     def on_start(self, saved: None) -> Step[Self]:
-        node, votes = super().on_start(saved)
-        return node, (*votes, *(Send(newcomer, _Plea(self.value)) for newcomer in self.newcomers))
+        return self, self.sends
+
+
+_CAT = _Sender((Send("a", Vote("x")), Send("b", Vote("x"))))
 
 
 @dataclass(frozen=True)
-class _Newcomer(Node[Any, None]):
-    """An honest voter that runs no server. It grants the first plea, and sends the same vote to both servers."""
+class _TrustingVoter(RememberingVoter):
+    """A voter that counts the first vote in each name, regardless of who sent it."""
 
-    value: str = ""
+    has_sent: bool = False
 
     def on_start(self, saved: None) -> Step[Self]:
-        return self, ()
+        """Count this voter's own vote, and send it to the other server unless it `has_sent` it already."""
+        return (self, ()) if self.has_sent else super().on_start(saved)
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        if self.value:
-            return self, ()
-        return replace(self, value=message.value), tuple(Send(server, Vote(message.value)) for server in "ab")
+        voter = _name_on(source, message)
+        return (self, ()) if voter in dict(self.votes) else self.on_vote(voter, message.value)
 
 
-@dataclass(frozen=True)
-class _Supporter(_Newcomer):
-    """A newcomer that sends its vote only to the server that has won it, which keeps a crowded board small."""
+class _CheckingVoter(_TrustingVoter):
+    """A voter that checks signatures. A vote's signature is valid only if its sender is the voter that it names."""
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        return (self, ()) if self.value else (replace(self, value=message.value), (Send(source, Vote(message.value)),))
+        return super().on_message(source, message) if _name_on(source, message) == source else (self, ())
+
+
+def _name_on(source: str, vote: Any) -> str:
+    """Return the voter that a vote claims to be from."""
+    return vote.voter if isinstance(vote, _Forgery) else source
 
 
 def _with_servers(kind: type[Voter], **settings: Any) -> dict[str, Any]:
@@ -95,19 +105,17 @@ def _with_servers(kind: type[Voter], **settings: Any) -> dict[str, Any]:
     return {**puzzle(_NAME)["nodes"], "a": kind("a", ("b",), "x", **settings), "b": kind("b", ("a",), "y", **settings)}
 
 
-def _three_of_five() -> dict[str, Any]:
-    """Return the arguments for a game that starts once Cat's vote for Ann has been counted.
-
-    Each honest vote goes only to the server of the person whom it supports, which keeps a crowded board small.
-    """
-    a, b = (_Candidate(name, (), value, quorum=3, newcomers=("d",)) for name, value in ("ax", "by"))
-    a = replace(a, votes=frozenset({("c", "x")}))
-    return {"nodes": {**puzzle(_NAME)["nodes"], "a": a, "b": b, "c": _Supporter("x"), "d": _Supporter()}}
+def _unsigned_votes() -> dict[str, Any]:
+    """Return the arguments for a game that starts once both servers have counted Ann's vote and Mal's."""
+    counted = frozenset({("a", "x"), ("liar", "y")})
+    servers = _with_servers(_TrustingVoter, quorum=3, votes=counted)
+    return {"nodes": {**servers, "a": replace(servers["a"], has_sent=True), "c": _CAT, "liar": _Sender(_FORGERIES)}}
 
 
-def _four_of_five() -> dict[str, Any]:
-    """Return the arguments for a game from the very start, in which every vote goes to both servers."""
-    return {"nodes": {**_with_servers(_Candidate, quorum=4, newcomers=("c", "d")), "c": _Newcomer(), "d": _Newcomer()}}
+def _signed_votes() -> dict[str, Any]:
+    """Return the arguments for a game from the very start, in which the liar may both forge and vote both ways."""
+    own_votes = (Send(server, Vote(value)) for server in "ab" for value in OWNERS)
+    return {"nodes": {**_with_servers(_CheckingVoter, quorum=3), "c": _CAT, "liar": _Sender((*own_votes, *_FORGERIES))}}
 
 
 def _slot(caption: str, value: str, wording: str = "{}") -> Entry:
@@ -178,84 +186,73 @@ class _Comparing(Liar):
         return stake
 
 
-class _FiveVoters(Liar):
-    """Shows the newcomers beside the liar, and the votes that each server has counted."""
+class _FourVoters(Liar):
+    """Shows Cat beside the liar, and the votes that he casts in other people's names."""
 
-    top = ("c", "liar", "d")
+    top = ("liar", "c")
     names: ClassVar = {**VOTERS, **Liar.names}
-    symbols: ClassVar = {"c": "person", "d": "person"}
+    symbols: ClassVar = {"c": "person"}
 
     def status(self, name: str, world: World) -> Label:
-        node = world.nodes[name]
-        if isinstance(node, _Newcomer):
-            return Label("has voted", "good") if node.value else Label("undecided")
-        if not isinstance(node, Voter):
-            return Label("shameless")
-        return Label(f"pays {OWNERS[node.decided]}", "good") if node.decided else super().status(name, world)
-
-    def figure(self, name: str, world: World) -> str:
-        """Omit a server's figure, because five cards leave no room for it. The status names the payee."""
-        node = world.nodes[name]
-        if not isinstance(node, _Newcomer):
-            return ""
-        return f"{OWNERS[node.value]}!" if node.value else "Hmm…"
+        if name == "c":
+            return Label("backs Ann")
+        return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a slot for each vote that a server has counted, and for each that its owner still needs."""
-        node = world.nodes[name]
-        if not isinstance(node, Voter):
-            return None
-        slots = [_slot(f"{VOTERS[voter]}:", str(value)) for voter, value in sorted(node.votes)]
-        return [*slots, *[_slot("", "")] * (node.quorum - count(node.votes, node.value))]
+        """Caption each slot with a bare name, because four slots leave no room for more."""
+        slots = super().entries(name, world)
+        return slots and [slot._replace(tag=slot.tag.removesuffix(" says")) for slot in slots]
+
+    def offer(self, source: str, target: str, message: Any) -> str:
+        if isinstance(message, _Forgery):
+            return f"Pose as {VOTERS[message.voter]}"
+        return super().offer(source, target, message) if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
-        if isinstance(message, _Plea):
-            return Label(f"Back {OWNERS[message.value]}?", symbol="phone")
+        if isinstance(message, _Forgery):
+            return Label(f"{OWNERS[message.value]}!", "bad", f"“from {VOTERS[message.voter]}”", "mask")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]
         after: Any = step.after.nodes[step.name]
-        owner = OWNERS[step.subject.value]
-        if isinstance(before, _Newcomer):
-            if before.value:
-                return f"{VOTERS[step.name]} has already voted for {OWNERS[before.value]}, and honest voters vote once."
-            return f"{owner} asked first, so {VOTERS[step.name]} votes for {owner}."
-        if before.decided or step.is_ignored:
+        voter, owner = VOTERS[_name_on(str(step.source), step.subject)], OWNERS[step.subject.value]
+        if before.decided:
             return super().explain(step)
-        if after.decided:
-            return f"That’s a majority, so it pays {owner}."
-        return f"{owner} has {count(after.votes, step.subject.value)} of the {after.quorum} votes needed here."
+        if step.is_ignored:
+            return f"It already has a vote in {voter}’s name, and only the first one counts."
+        result = f"That’s three votes, so it pays {owner}." if after.decided else "Nobody has three votes here yet."
+        if not isinstance(step.subject, _Forgery):
+            return f"It counts {voter}’s real vote. {result}"
+        return f"{voter} {'has a deep voice today' if voter == 'Cat' else 'is being oddly generous'}. {result}"
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        if self.harm(world):
+            figures = [("Real voters", "4"), ("Played by Mal", "3")]
+            return stake._replace(note="Mal was most of the electorate.", figures=figures)
+        a, b = world.of(Voter)
+        if ("b", "y") in a.votes or ("c", "x") in b.votes:
+            return stake._replace(note="A real vote has taken a slot that Mal needs. Undo!", tone="good")
+        return stake
 
 
-class _FourOfFive(_FiveVoters):
-    """Shows that the liar can keep the servers waiting, but can't give them two quorums."""
+class _Signatures(_FourVoters):
+    """Shows that the liar can keep a server waiting, but can't give the servers two quorums."""
 
     triumph = "No coin is spent twice"
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the votes for each server's rival, which play no part in the rematch."""
-        return isinstance(message, Vote) and (target, message.value) in (("a", "y"), ("b", "x"))
+        """Hide the forgeries that play no part in the rematch."""
+        return isinstance(message, _Forgery) and message.voter != "c"
+
+    def offer(self, source: str, target: str, message: Any) -> str:
+        return "" if self.is_redundant(target, message) else super().offer(source, target, message)
 
     def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        if all(count(server.votes, server.value) == server.quorum - 1 for server in world.of(Voter)):
+        stake = Liar.stake(self, world)
+        if ("c", "x") in world.of(Voter)[1].votes:
             return stake._replace(note="Mal can force a tie, but never a second payout.", tone="good")
-        return stake
-
-
-class _ThreeOfFive(_FiveVoters):
-    """Shows how the honest voters are split, and names the two majorities of three."""
-
-    def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        cat, dan = (newcomer.value for newcomer in world.of(_Newcomer))
-        if self.harm(world):
-            return stake._replace(figures=[("For Ann", "Ann, Cat, Mal"), ("For Bob", "Bob, Dan, Mal")])
-        if cat == dan:
-            return stake._replace(note="Bob can’t reach three votes now. Undo, and try again.", tone="good")
-        if dan and not any(server.decided for server in world.of(Voter)):
-            return stake._replace(note="The honest voters are split 2–2. Mal smiles…", tone="wait")
         return stake
 
 
@@ -264,10 +261,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Compare notes",
             symbol="lens",
-            rule=(
-                "The servers now tell each other how Mal voted. A server pays only when his latest vote matches "
-                "the latest report that it has received."
-            ),
+            rule="The servers swap reports of Mal’s vote, and pay only if his latest vote matches the latest report.",
             hint="Mal must tell both servers the same story. Must he stick to it?",
             why=(
                 "Mal changed his story, and each server paid as soon as it held a matching pair. Telling conflicting "
@@ -281,48 +275,42 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             arguments={"nodes": _with_servers(_ComparingVoter, quorum=2)},
         ),
         Change(
-            title="Require four votes",
+            title="Sign every vote",
             symbol="shield",
-            rule="Winning now takes four votes out of five. Cat and Dan, both honest, back whoever asks first.",
+            rule="Winning takes three votes out of four, and each vote must carry its voter’s signature.",
             why=(
-                "Two winners would need three honest votes each, and there are only four honest voters. Mal can still "
-                "force a tie, which pays nobody, so real protocols then hold another round."
+                "Any two quorums of three share two voters, and at least one of them is honest. In general, "
+                "more than two thirds of the voters must be honest, so surviving f liars takes 3f + 1 voters."
             ),
-            so_far="You’ve split the honest voters 2–2, and Mal has yet to vote.",
-            boast="Same five voters, higher bar. Mal will hate this.",
+            so_far="Ann and Bob have voted for themselves, and Cat backs Ann.",
+            boast="Four voters, four signatures. Mal can be only one of them.",
             last_word="He can stall it, but he can’t rob it. I’m calling that a feature.",
-            display=_FourOfFive(),
-            arguments=_four_of_five(),
+            display=_Signatures(),
+            arguments=_signed_votes(),
             rematch=(
-                Move("lose a>b"),
-                Move("lose b>a"),
-                Move("deliver a>c"),
-                Move("deliver b>d"),
+                Move("deliver a>b"),
+                Move("deliver b>a"),
                 Move("deliver c>a"),
-                Move("deliver d>b"),
-                Move("deliver liar>a Vote(value x", "That makes three votes for Ann, which used to be enough."),
-                Move("deliver liar>b Vote(value y", "Mal votes both ways, as ever. Each side needs a fourth vote."),
-                Move("deliver b>c", "Bob tries Cat, but Cat, unlike Mal, votes only once."),
-                Move("deliver a>d", "Dan won’t vote twice either, so it’s a 3–3 tie."),
+                Move("deliver liar>a Vote(value x", "With Mal’s vote, Ann has three. She gets the coin."),
+                Move("deliver liar>b Vote(value y", "Mal votes both ways, as ever. Bob still needs a third vote."),
+                Move("deliver liar>b _Forgery(voter c", "Nice wig, Mal, but that isn’t Cat’s signature."),
+                Move("deliver c>b", "The real Cat tells both servers the same thing, so Bob is stuck on two."),
             ),
         ),
         Change(
-            title="Grow to five voters",
+            title="Add a fourth voter",
             symbol="hub",
-            rule=(
-                "Cat and Dan, both honest, back whoever asks first. Winning takes three votes out of five, and Mal is "
-                "outnumbered four to one."
-            ),
-            hint="Even with Mal’s vote, Bob needs a third. Whose request should Dan see first?",
+            rule="Cat joins, and winning takes three votes out of four. Only the first vote in each name counts.",
+            hint="Whose votes is each server still missing? Get there before they do.",
             why=(
-                "You split the honest voters 2–2, so the two majorities shared only Mal. Any two groups that are big "
-                "enough to decide (quorums) must share an honest voter, so with five voters a winner needs four votes."
+                "The servers believed the name on each vote, so one liar became three voters. A quorum protects you "
+                "only if each message proves who sent it, which is called authentication."
             ),
-            so_far="Cat has backed Ann, who now leads 2–1. Dan and Mal have yet to vote.",
-            boast="Forget the gossip. It’s now four honest voters to one liar. I almost pity him.",
-            last_word="I hired two more honest people, and Mal still had the casting vote. Twice.",
-            display=_ThreeOfFive(),
-            arguments=_three_of_five(),
+            so_far="Mal has voted for Bob, and can’t take it back. He does excellent impressions, though.",
+            boast="One name, one vote, and three honest voters to one liar. I almost pity him.",
+            last_word="I did wonder why Bob voted against himself.",
+            display=_FourVoters(),
+            arguments=_unsigned_votes(),
         ),
     )
 }

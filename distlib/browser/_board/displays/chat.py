@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
-from typing import Any, ClassVar, Self
+from collections.abc import Sequence
+from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
-from distlib.consistency.broadcast import ordering
+from distlib.consistency.broadcast.ordering import Ack
 from distlib.consistency.broadcast.protocol import Post
-from distlib.node import Send, Step, World
+from distlib.node import World
 
 DISHES = {"bob": "Pizza", "cat": "Sushi"}
 """What each friend suggests."""
@@ -20,26 +19,6 @@ _RESTAURANTS = {"bob": "Pizzeria", "cat": "Sushi bar"}
 _SHADES = {"bob": 1, "cat": 2}
 _PIZZA = "Post(sender bob, text X, vector {ann: 0, bob: 1, cat: 0}, past {}, time 1)"
 _SUSHI = "Post(sender cat, text Y, vector {ann: 0, bob: 0, cat: 1}, past {}, time 1)"
-
-
-@dataclass(frozen=True)
-class Ack(ordering.Ack):
-    """An acknowledgement that records whose post it answers. It prints as the original does, so stored links match."""
-
-    author: str = field(repr=False)
-
-    def __str__(self) -> str:
-        return str(ordering.Ack(self.time))
-
-
-@dataclass(frozen=True)
-class Phone(ordering.LamportMember):
-    """A member that labels its acknowledgements. The board shows the labels, but no handler depends on them."""
-
-    def on_message(self, source: str, message: Any) -> Step[Self]:
-        node, effects = super().on_message(source, message)
-        ack = Ack(node.clock, source)
-        return node, tuple(replace(effect, message=ack) if isinstance(effect, Send) else effect for effect in effects)
 
 
 def _leaves_for(step: Happening) -> str:
@@ -68,8 +47,8 @@ class Chat(Story):
 
     title = "Everyone has acknowledged"
     story = (
-        "Bob texts “Pizza”, Cat texts “Sushi”, and phones answer each idea with “Got it”. Each friend waits for one "
-        "text of any kind from each of the others, then leaves for the best idea so far (pizza beats sushi)."
+        "Bob texts “Pizza”, Cat texts “Sushi”, and phones answer each idea with “Got it”. Friends leave for the best "
+        "idea they’ve seen (pizza beats sushi) once they’ve had any text from both others."
     )
     goal = "Send the friends to different restaurants."
     normal = "Everyone gets “Pizza” before leaving, so all three friends meet at the pizzeria."
@@ -103,9 +82,9 @@ class Chat(Story):
     )
     hint = "Can Ann hear from Bob without hearing about pizza?"
     why = (
-        "Bob’s “Got it” overtook his “Pizza”, so he seemed to have suggested nothing. Now picture the friends as "
-        "servers that must apply the same updates in the same order. That’s total-order broadcast, and this rule "
-        "achieves it only if each sender’s messages arrive in order."
+        "Bob’s “Got it” overtook his “Pizza”, so he seemed to have suggested nothing. Swap “Where do we eat?” for "
+        "“Which update comes next?”, ask it after every update, and you have total-order broadcast. One wrong answer "
+        "leaves two servers with different histories."
     )
     boast = "Once you’ve heard from everyone, you’ve heard everything. Dinner is solved."
     last_word = "But Bob sent “Pizza” first. Does the network have no manners?"
@@ -114,11 +93,6 @@ class Chat(Story):
     symbols: ClassVar = dict.fromkeys(names, "person")
     lonely_dish = ""
     """If the friends split 1–1, the headline says that whoever chose this dish eats alone. Empty by default."""
-
-    def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
-        return {
-            name: Phone(**vars(node)) if type(node) is ordering.LamportMember else node for name, node in nodes.items()
-        }
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -147,11 +121,11 @@ class Chat(Story):
         if isinstance(message, Post):
             dish = DISHES[message.sender]
             return Label(dish, TONES[message.sender], symbol=dish.lower())
-        return Label(f"Got it: {DISHES[message.author]}", symbol="check")
+        return Label("Got it", symbol="check")
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide Ann's second acknowledgement, the only one with a timestamp above 2. Her first does the same job."""
-        return isinstance(message, ordering.Ack) and message.time > 2
+        return isinstance(message, Ack) and message.time > 2
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
@@ -171,8 +145,6 @@ class Chat(Story):
             return f"That’s nothing new. {waiting}"
         if news := overtaking(step):
             return f"{news} {waiting}"
-        if isinstance(step.subject, Ack) and not has_seen(new, step.subject.author):
-            return f"It counts as hearing from {sender}, but not as an idea. {waiting}"
         return f"Hardly poetry, but it counts as hearing from {sender}. {waiting}"
 
     def stake(self, world: World) -> Stake:
@@ -228,8 +200,6 @@ def _explain_leaving(step: Happening) -> str:
     else:
         cause = "That’s a text from each friend."
     if dinner_of(phone) == "Sushi":
-        if isinstance(step.subject, Ack) and step.subject.author == "bob":
-            return f"{cause} “Pizza” itself hasn’t arrived, so {friend} leaves for sushi."
         return f"{cause} {friend} leaves for sushi, suspecting nothing."
     if has_seen(phone, "cat"):
         return f"{cause} Pizza beats sushi, so {friend} spares the fish."

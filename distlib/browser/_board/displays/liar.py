@@ -8,15 +8,15 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
-from distlib.fault_tolerance.byzantine.protocol import Voter, count, same_decision
+from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, count, same_decision
 from distlib.node import Step, World
 
 OWNERS = {"x": "Ann", "y": "Bob"}
 """The payee for each vote value."""
 DEBTS = {"x": "bike", "y": "pizza"}
 """What Mal owes each payee for, which is also the icon on that payee's votes."""
-VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
-"""Everyone who may vote. Cat and Dan join only in later rounds."""
+VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "liar": "Mal"}
+"""Everyone who may vote. Cat joins only in later rounds."""
 _MOODS = (
     Label("shameless"),
     Label("keeps a straight face"),
@@ -63,12 +63,11 @@ class Liar(Story):
 
     title = "A majority with a liar"
     story = (
-        "Mal owes Ann for a bike and Bob for a pizza, so the three of them vote on who gets his only coin. Ann and Bob "
-        "vote for themselves, and you speak for Mal. Ann and Bob each have a server, which pays the first person to "
-        "get two of the three votes."
+        "Mal owes Ann for a bike and Bob for a pizza, so all three vote on who gets his only coin. You speak for Mal. "
+        "Ann and Bob each have a server, which pays the first person to get two votes."
     )
     goal = "Get Mal’s one coin paid to both Ann and Bob."
-    opening = "Cast Mal’s vote, which goes to both servers. Then deliver it."
+    opening = "Ann and Bob have voted for themselves. Cast Mal’s vote, then deliver it."
     experiments = (
         Experiment(
             "Own goal",
@@ -130,8 +129,9 @@ class Liar(Story):
                 slots.append(Entry("✓Both" if node.decided else "Both", tag, 2))
             elif values:
                 tick = "✓" if node.decided == values[0] else ""
+                choice = "Me" if OWNERS[values[0]] == VOTERS[voter] else OWNERS[values[0]]
                 is_firm = node.decided in ("", values[0])
-                slots.append(Entry(tick + OWNERS[values[0]], tag, [*OWNERS].index(values[0]), is_firm))
+                slots.append(Entry(tick + choice, tag, [*OWNERS].index(values[0]), is_firm))
             elif node.decided:  # the polls closed before this vote arrived
                 slots.append(Entry("–", tag, 2, is_firm=False))
             else:
@@ -139,7 +139,10 @@ class Liar(Story):
         return slots
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return f"Announce “{OWNERS[message.value]}”" if source == "liar" else ""
+        """Put the honest votes behind buttons too, so that they don't crowd the board."""
+        if source == "liar":
+            return f"Tell both “{OWNERS[message.value]}”"
+        return f"Send {VOTERS[source]}’s vote" if isinstance(message, Vote) else ""
 
     def message(self, message: Any) -> Label:
         return Label(f"{OWNERS[message.value]}!", detail="a vote", symbol=DEBTS[message.value])
@@ -169,8 +172,7 @@ class Liar(Story):
         figures = [("Real coins", "1"), ("Debts paid", f"{len({*paid})} of 2")]
         coins = [Token("$", group, is_missing=group >= len({*paid})) for group in range(len(OWNERS))]
         if self.harm(world):
-            majorities = [("For Ann", "Ann + Mal"), ("For Bob", "Mal + Bob")]
-            return Stake("Two majorities, and Mal is in both.", "bad", majorities)
+            return Stake("Two majorities, and Mal is in both.", "bad", figures)
         if not paid:
             return Stake("One coin, two debts, and no scruples.", "good", figures, coins)
         if len(paid) > 1:
