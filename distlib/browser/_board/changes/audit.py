@@ -237,10 +237,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Fine, I’ll use locks. You will never see a wrong total again.",
             last_word="I promised you no wrong totals. Do you see a total?",
             symbol="lock",
-            rule=(
-                "Once a bank has answered the auditor, it freezes until the audit is over. A bank that is ready still "
-                "waits for “Commit” before it answers."
-            ),
+            rule="A bank that has answered freezes until the audit ends. Mid-payment, it still makes the auditor wait.",
             why=(
                 "The audit locked one bank and the payment locked the other, so each is waiting for the other to "
                 "finish: a deadlock. Databases that use locks escape by aborting one of the transactions."
@@ -257,14 +254,11 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="This time I freeze nothing. I just change the date. Accountants will love it.",
             last_word="Two banks, one timestamp. I was saving that idea for last.",
             symbol="timer",
-            rule=(
-                "A bank that has already answered the auditor asks the app to stamp the payment “after audit”. Both "
-                "banks then give the auditor their old balances."
-            ),
+            rule="If either bank has already answered, the payment is dated “after audit”, and both leave it out.",
             so_far="Bob’s bank is ready, but Alice’s bank hasn’t heard of the payment and has told the auditor $100.",
             why=(
-                "The payment has one timestamp, so both banks put it on the same side of the audit. "
-                "Each keeps its old balance, so the auditor sees a single moment: a snapshot read."
+                "Think of a bank statement for noon: a payment dated 12:01 isn’t on it, however late you ask. Both "
+                "banks use the same date, so both report their noon balance of $100. That’s a snapshot read."
             ),
             display=_Postdated(),
             arguments={"nodes": runs.shards()},

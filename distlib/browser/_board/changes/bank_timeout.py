@@ -23,14 +23,21 @@ from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
 
 
+@dataclass(frozen=True)
 class _StrikingCoordinator(RequestedCoordinator):
     """A coordinator that lets a bank withdraw a yes that has been counted."""
+
+    crossed_out: frozenset[str] = frozenset()  # the banks whose yes is crossed out, for the display
+
+    def on_vote(self, bank: str, transfer: str, answer: str) -> Any:
+        node, effects = super().on_vote(bank, transfer, answer)
+        return replace(node, crossed_out=self.crossed_out - {bank}), effects
 
     def on_request(self, bank: str, transfer: str) -> Any:
         if bank in self.missing[transfer]:
             return self, ()
-        missing = self.missing | {transfer: self.missing[transfer] | {bank}}
-        return replace(self, missing=missing), (Send(bank, GoAhead(transfer)),)
+        changes: dict[str, Any] = {"missing": self.missing | {transfer: self.missing[transfer] | {bank}}}
+        return replace(self, crossed_out=self.crossed_out | {bank}, **changes), (Send(bank, GoAhead(transfer)),)
 
 
 class _WithdrawingBank(PoliteBank):
@@ -151,6 +158,12 @@ class _Withdrawal(Request):
     bank_timer = "Withdraw yes"
     verdict = "{idle} withdrew its yes, but a duplicate was counted."
     coordinator_timer = ""
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if name != "coordinator" or not node.missing:
+            return super().memory(name, node, changing)
+        marks = dict.fromkeys(node.missing[TRANSFER], "?") | dict.fromkeys(node.crossed_out, "✗")
+        return [("", ", ".join(f"{owner} {marks.get(bank, '✓')}" for bank, owner in OWNERS.items()))]
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name in OWNERS and step.kind is Kind.TIMER:

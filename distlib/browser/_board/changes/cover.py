@@ -12,7 +12,6 @@ from distlib.browser._board.changes.change import Change, Move
 from distlib.browser._board.cover import AMOUNT, CarefulBanks, mistakes, payment
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import (
-    NO_AMOUNT,
     OPENING,
     OWNERS,
     TRANSFER,
@@ -52,7 +51,6 @@ class _HopefulCoordinator(mistakes.HastyCoordinator):  # type: ignore[misc]
 
 class _HopefulBanks(HastyBanks):
     goal = "Make $40 vanish again."
-    commit_detail = NO_AMOUNT
 
     def pauses(self, step: Happening) -> bool:
         return is_decision(step) and step.kind is Kind.DELIVER
@@ -280,8 +278,8 @@ _SABOTAGES = (
         rule="The coordinator still writes “Commit” to disk, but it keeps “Abort” only in memory.",
         so_far="Both banks have voted yes, but neither vote has reached the coordinator.",
         why=(
-            "An empty disk already means “Abort”, a shortcut called presumed abort. It is safe here because nobody "
-            "retries the payment. The puzzle “A short log” shows what a retry can do."
+            "An empty disk already means “Abort”, a shortcut called presumed abort. It is safe here because Alice’s "
+            "request can’t be sent twice. In the puzzle “A short log” it can, and the same shortcut loses $40."
         ),
         boast="Take it out, then. I never enjoyed keeping a list of my failures.",
         last_word="No record means “Abort” anyway. Thanks for speeding up my code.",

@@ -166,7 +166,7 @@ def _every_undo_works(world: World) -> bool:
 
 
 class _Undoing(Shopping):
-    goal = "Make a “Reversal” fail."
+    goal = "Make a “Reversal” arrive, but fail."
     shopper, purchase = "p2", "Buy $120 guitar"
     verdict = "Alice never paid the $40, but Bob has put it towards a guitar."
 
@@ -188,7 +188,7 @@ class _Undoing(Shopping):
             case tpc.Vote(answer="yes") if not before:
                 return "One yes is enough, so it commits. It can always reverse that later."
             case tpc.Vote(answer="no") if before == tpc.COMMITTED:
-                return "A late no? No problem. It sends a “Reversal”."
+                return "A late no? No problem. It sends a “Reversal” to take Bob’s $40 back."
             case tpc.Vote(answer="no") if not before:
                 return "The no arrived first, so it aborts, and there is nothing to reverse."
             case tpc.Decision() if step.name == "p1":
@@ -260,7 +260,7 @@ _ONE_YES = (
     Change(
         title="Reverse it if need be",
         symbol="undo",
-        rule="One yes is still enough. If a no turns up later, a “Reversal” takes the money back.",
+        rule="One yes still commits. After a late no, the coordinator retries a “Reversal” until it arrives.",
         so_far="Today Alice has only $10, so her bank has voted no. Bob’s bank has voted yes.",
         hint="A “Reversal” works as long as the money is still there. When can Bob afford that guitar?",
         why=(

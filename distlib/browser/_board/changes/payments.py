@@ -175,8 +175,8 @@ class Shopping(Payment):
 
     def stake(self, world: World) -> Stake:
         figures = [(f"{OWNERS[self.shopper]} has", self.figure(self.shopper, world))]
-        alice, bob = (self.balance(bank, world) // COIN for bank in OWNERS)
-        coins = [*[Token("$", 0)] * alice, *[Token("$", 0, is_missing=True)] * -alice, *[Token("$", 2)] * bob]
+        held, group = self.balance(self.shopper, world) // COIN, 0 if self.shopper == "p1" else 2
+        coins = [Token("$", group, is_missing=held < 0)] * abs(held)
         if self.harm(world):
             return Stake(self.verdict, "bad", figures, coins)
         warning = self.warning(world)

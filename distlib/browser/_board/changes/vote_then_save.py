@@ -20,7 +20,7 @@ from distlib.browser._board.changes.payments import (
     voting,
 )
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import NO_AMOUNT, OWNERS, state_of, tpc
+from distlib.browser._board.displays.banks import OWNERS, state_of, tpc
 from distlib.browser._board.displays.payments import Payment, has_sent_yes
 from distlib.node import Map, Message, Save, Send, World
 from distlib.puzzles import banks as mistakes
@@ -113,7 +113,6 @@ def _no_overdraft(world: World) -> bool:
 class _Promising(Payment):
     """Shows each bank's memory beside its disk, and pauses when a bank votes."""
 
-    commit_detail = NO_AMOUNT
     shows_bank_memory = True
 
     def pauses(self, step: Happening) -> bool:

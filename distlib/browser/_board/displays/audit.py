@@ -41,7 +41,7 @@ class Audit(Story):
     title = "An audit without locks"
     story = (
         "Alice is paying Bob $10. Her app tells both banks to get ready, and then to commit. Meanwhile, an auditor "
-        "adds up their balances. A bank answers the auditor immediately, unless it is ready and waiting for “Commit”."
+        "adds up their balances. Between “Get ready” and “Commit”, a bank makes the auditor wait for its balance."
     )
     goal = "Make the auditor count a total that isn’t $200."
     normal = "When the payment reaches both banks first, the auditor waits for it, and counts $90 + $110."

@@ -7,7 +7,6 @@ from typing import Any
 
 from distlib.browser._board.display import Display, Experiment, Happening, Label
 from distlib.browser._board.displays.banks import (
-    NO_AMOUNT,
     OPENING,
     OWNERS,
     TRANSFER,
@@ -216,7 +215,6 @@ class _OneYes(Payment):
     asked = OWNERS
     plays_on = True
     story = SETTING + "This coordinator is an optimist: it commits after a single yes."
-    commit_detail = NO_AMOUNT
     boast = "Let’s warm up with a simple one. Why wait for two votes? Nobody ever says no."
     last_word = "I took silence for enthusiasm. Never mind, that was only the warm-up!"
     prelude = (REQUEST,)
@@ -287,8 +285,7 @@ class _VoteThenSave(Payment):
     title = "Vote, then save"
     coordinator_timer = ""
     plays_on = True
-    story = SETTING + "These banks vote yes before saving the amount to disk, and “Commit” doesn’t repeat it."
-    commit_detail = NO_AMOUNT
+    story = SETTING + "These banks vote yes first and save the amount afterwards, and only “Prepare” names the amount."
     boast = "Disks are slow, so my banks vote first and save later. Seen my benchmarks?"
     last_word = "The yes was so fast that it never reached the disk. Lovely benchmarks, though."
     scenery = "harbour"
@@ -457,9 +454,7 @@ class _AgreeingBanks(Payment):
 
 class _ShortLog(PaymentWithApp):
     title = "A short log"
-    story = SETTING + (
-        "This coordinator saves commits to disk but keeps aborts only in memory, and you can resend any old message."
-    )
+    story = SETTING + "This coordinator saves commits to disk, but keeps aborts only in memory."
     verdict = "The coordinator told {idle} “Abort”, forgot, and told {moved} “Commit”."
     boast = "An abort means that nothing happened. I’m not paying to store nothing."
     last_word = "One forgotten abort: $40. But think what I saved on disk space."
@@ -495,6 +490,13 @@ class _ShortLog(PaymentWithApp):
         "second vote, in which an old yes still counted, so this time the coordinator committed."
     )
 
+    def offer(self, source: str, target: str, message: Any) -> str:
+        return "Retry “Pay Bob”" if isinstance(message, tpc.Begin) else ""
+
+    def figure(self, name: str, world: World) -> str:
+        has_button = name == "customer" and not self.harm(world)
+        return "" if has_button else super().figure(name, world)
+
     def message(self, message: Any) -> Label:
         label = super().message(message)
         if isinstance(message, tpc.Vote):
@@ -519,7 +521,7 @@ class _ShortLog(PaymentWithApp):
         if not _has_forgotten_an_abort(step.before) or (step.is_ignored and not isinstance(step.subject, tpc.Vote)):
             return ""
         if step.is_ignored:
-            return "No vote is open, so it ignores this one. You can resend it once “Pay Bob” has arrived."
+            return "No vote is open, so it ignores this one. You can resend it once “Pay Bob” has arrived again."
         match step.subject:
             case tpc.Begin():
                 return "It has no record of this payment, so it takes the duplicate for a new one and calls a vote."

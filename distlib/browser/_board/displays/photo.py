@@ -45,8 +45,8 @@ class Photo(Story):
     title = "Back from the dead"
     story = (
         "Ann is about to take a photo that she’ll regret. Her phone keeps in step with her laptop, and never wastes a "
-        "byte. “Sync” copies the photo across, and deleting it leaves a tombstone, a note that blocks old copies "
-        "until the phone tidies it away."
+        "byte. “Sync” copies the photo across. A deleted photo leaves a tombstone, which blocks old copies until it’s "
+        "tidied away."
     )
     goal = "Bring the deleted photo back to Ann’s phone."
     opening = "Start with “Take a photo”."
@@ -82,7 +82,7 @@ class Photo(Story):
     scenery = "party"
     cause = "The laptop helpfully restored what Ann deleted."
     """What the stake says once the photo is back."""
-    sync_with_tombstone = "Tidy up and sync"
+    sync_with_tombstone = "Tidy away, then sync"
     """The label of the phone's sync button while the phone holds a tombstone."""
     names: ClassVar = {"a": "Phone", "b": "Laptop"}
     symbols: ClassVar = {"a": "phone", "b": "laptop"}
@@ -133,7 +133,7 @@ class Photo(Story):
             case "update":
                 return "A tombstone takes its place. It says “Ann deleted this”, so the phone will refuse old copies."
             case "gossip" if old.data != new.data:
-                return "It tidies up first: who needs a tombstone for a photo that’s gone? Then it has nothing to send."
+                return "Who needs a tombstone for a photo that’s gone? It throws that away, so the sync is empty."
             case "gossip" if new.data.value:
                 return "A copy of the photo is now in flight."
             case "gossip":

@@ -40,7 +40,7 @@ class Seat(Story):
     title = "A promise in memory"
     story = (
         "Ann and Bob both want the last seat. If it’s free, Bob can get a hold slip: a promise that Ann will be "
-        "turned away. The box office saves every booking, and honours a slip without checking the seat again."
+        "turned away. The box office saves every booking, and honours a hold slip without checking the seat again."
     )
     goal = "Sell the seat to both Ann and Bob."
     prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")
@@ -99,7 +99,9 @@ class Seat(Story):
         if node is None:  # the Restart button takes over the row, so the card keeps its height
             return ""
         if name == "a1":
-            return f"{_OWNERS[node.accepted[1]]}’s seat" if node.accepted[0] else "Seat is free"
+            if node.accepted[0]:
+                return f"{_OWNERS[node.accepted[1]]}’s seat"
+            return "Seat on hold" if node.promised > 1 else "Seat is free"
         if _has_ticket(node, world):
             return "Ticket!"
         return "Hold slip" if name == "q" and node.promises and node.value == "y" else "No ticket"

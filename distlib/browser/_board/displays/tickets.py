@@ -27,9 +27,9 @@ class Tickets(Story):
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob have each sold a ticket, and take turns adding 1 to the tally. A lock gives out the turns as "
-        "leases, each with a higher number: its fencing token. Once the tally accepts a write, it refuses writes with "
-        "lower tokens."
+        "Ann and Bob have each sold a ticket, and must add 1 to the tally. A lock lets them take turns. A turn is "
+        "called a lease, and can expire. Each turn gets a numbered fencing token: once token 2 has written to the "
+        "tally, token 1 can’t."
     )
     goal = "Get 2 sales accepted while the tally shows 1."
     prelude = _ANNS_TURN
@@ -97,6 +97,8 @@ class Tickets(Story):
             return Label("wants the lock")
         if _has_expired(name, world):
             return Label(f"token {node.token}, expired", "bad")
+        if not node.asks:
+            return Label(f"token {node.token}, paused", "wait")
         return Label(f"token {node.token}", "wait")
 
     def figure(self, name: str, world: World) -> str:
@@ -104,7 +106,7 @@ class Tickets(Story):
         if name in _OTHER:
             value = self.value_read(name, world)
             if value is not None:
-                return f"Saw {value}"
+                return f"Saw {value} sold"
             if node.done:
                 return "Sale added"
             return "1 sale to add" if node.asks else "Ready"  # short enough to share a row with the button
@@ -243,7 +245,7 @@ def _explain_desk(step: Happening) -> str:
         case office.Granted():
             return f"Armed with token {step.subject.token}, {clerk} asks what the tally shows."
         case office.Count(count=value):
-            return f"{clerk} works out that {value} + 1 = {value + 1}, and will write that whenever you say."
+            return f"{clerk} works out {value} + 1, then pauses, as computers do. Press “Write {value + 1}” to go on."
         case office.Written():
             return f"{clerk} is done, and releases the lock."
         case office.Refused():
