@@ -6,7 +6,6 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 MOST_PRESSES = 150  # A step takes several presses if it has a to-do list or a choice of outcomes.
-MOVES_BEFORE_VERDICT = 4
 SHORTEST = "You found the flaw in the fewest possible moves."
 
 
@@ -45,17 +44,6 @@ def follow_the_hints(board: Locator) -> str:
             return str(board.locator(".db-facts").text_content())
         board.page.keyboard.press("Enter")
     pytest.fail(f"The hints did not lead to a win in {MOST_PRESSES} presses. The board says:\n{board.inner_text()}")
-
-
-def make_an_attempt(board: Locator) -> None:
-    """Make a move and take it back, as often as a puzzle requires before it accepts a verdict."""
-    for _ in range(MOVES_BEFORE_VERDICT):
-        board.locator("button.db-letter, .db-timer").first.press("Enter")
-        board.locator("[aria-busy=false] [data-do=undo]:not([aria-disabled])").wait_for()
-        if board.locator(".db-todo").is_visible():
-            board.locator("[data-do=all]").press("Enter")
-        board.locator("[data-do=reset]").press("Enter")
-        board.locator("[aria-busy=false] [data-do=undo][aria-disabled]").wait_for()
 
 
 def break_the_false_guarantees(board: Locator) -> list[str]:

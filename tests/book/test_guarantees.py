@@ -61,7 +61,7 @@ def test_a_run_goes_on_if_it_can_still_break_the_other_guarantee(page):
     press(board, "timer a b", "timer b", "timer a look", "deliver a>c", "deliver c>b")
     board.get_by_role("button", name="Play on").click()
     press(board, "deliver b>c Money")
-    expect(board.locator(".db-verdict")).to_have_text("$20 missed both tills")
+    expect(board.locator(".db-verdict")).to_have_text("Caught in the mail")
     press(board, "next guarantee")
     expect(board.locator(".db-amounts")).to_contain_text("$300 of $300")  # the audit recovers from both
 
@@ -88,8 +88,9 @@ def test_the_gold_ring_forfeits_the_star_until_both_guarantees_are_broken_again_
 
 def test_the_deaf_banks_recovery_restarts_the_coordinator_and_has_the_bank_ask(page):
     board = open_puzzle(page, "a-deaf-bank")
-    press(board, "deliver coordinator>p1", "crash coordinator", "start coordinator", "timer p1")
-    press(board, "deliver p1>coordinator Ask", "reset")
+    press(board, "deliver coordinator>p1", "timer coordinator", "deliver coordinator>p1 Decision", "resend")
+    board.locator("[data-do^='option coordinator>p1 Prepare']").click()
+    press(board, "deliver coordinator>p1 Prepare", "reset")
     press(board, "timer coordinator", "deliver coordinator>p1 Decision", "crash coordinator")
     press(board, "deliver coordinator>p1 Prepare", "next guarantee")
     expect(board.locator(".db-stamp .db-held")).to_have_text("Every dollar is safe")
@@ -116,3 +117,13 @@ def test_the_guarantees_and_their_endings_fit_a_phone_and_are_accessible(page, t
         check()
         press(board, "next guarantee")
         check()
+
+
+def test_the_covers_tabs_leave_the_guarantees_readable(page):
+    page.set_viewport_size({"width": 1440, "height": 900})
+    page.goto("/book/index.html")
+    page.evaluate("book.store.set('solved cover-hasty', true)")
+    page.reload()
+    page.get_by_role("button", name="Rounds 3–4").click()
+    guarantees, tabs = (page.locator(part).bounding_box() for part in (".db-guarantees", ".board-levels"))
+    assert guarantees["y"] + guarantees["height"] <= tabs["y"]

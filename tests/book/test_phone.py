@@ -174,5 +174,16 @@ def test_a_to_do_list_that_covers_the_commentary_can_be_tapped_and_does_not_hide
     expect(board.locator(".db-todo")).to_have_attribute("data-place", "note")
     press(board, "hint")
     expect(board.locator(".db-note")).to_have_css("opacity", "1")
+    hint, todo = (board.locator(part).bounding_box() for part in (".db-note", ".db-todo"))
+    assert hint["y"] + hint["height"] <= todo["y"]
     press(board, "next", "plug")
     expect(board.get_by_role("group", name="Coordinator", exact=True)).to_contain_text("Crashed")
+
+
+def test_a_photo_does_not_cover_the_button_on_its_card(phone):
+    phone.goto("/book/puzzles.html")
+    board = enter(phone, "back-from-the-dead")
+    for name in ("Take a photo", "Phone: Sync", "Deliver"):
+        board.get_by_role("button", name=name).click()
+    expect(board.get_by_role("group", name="Laptop", exact=True)).to_contain_text("has the photo")
+    assert not board.locator(".db-stage").evaluate(COVERED_BUTTONS)

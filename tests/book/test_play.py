@@ -17,7 +17,6 @@ from tests.book.playing import (
     SHORTEST,
     break_the_false_guarantees,
     copied_link,
-    make_an_attempt,
     press,
     replay_to_the_end,
     win_by_keyboard,
@@ -90,7 +89,7 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
         else:
             headlines = {guarantee.headline for guarantee in DISPLAYS[name].guarantees if guarantee.is_broken_by}
             assert {*break_the_false_guarantees(board)} == headlines
-            board.get_by_role("button", name="Test the last guarantee").press("Enter")
+            board.get_by_role("button", name="Send in the model checker").press("Enter")
             board.locator(".db-held").wait_for()
     assert not [url for url in loaded if "pyodide" in url]
 
@@ -190,7 +189,7 @@ def test_the_liars_vote_goes_to_both_servers_and_one_undo_takes_it_back(page: Pa
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-majority-with-a-liar]")
     board.scroll_into_view_if_needed()
-    board.get_by_role("button", name="Announce “Ann”", exact=True).click()
+    board.get_by_role("button", name="Tell both “Ann”", exact=True).click()
     expect(board.locator("[data-do^='deliver liar'] b")).to_have_text(["Ann!", "Ann!"])
     press(board, "undo")
     expect(board.locator("[data-do^='deliver liar']")).to_have_count(0)
@@ -250,7 +249,7 @@ def test_a_restart_notice_does_not_crowd_the_payment_puzzles(page: Page) -> None
     board.scroll_into_view_if_needed()
     press(board, "crash coordinator", "start coordinator", "resend")
     expect(board.locator(".db-letter b")).to_have_text(["Yes", "Yes"])
-    expect(board.locator(".db-options b")).to_have_text(["Prepare (receive $40?)", "Prepare (pay $40?)", "Pay Bob"])
+    expect(board.locator(".db-options b")).to_have_text(["Prepare (receive $40?)", "Prepare (pay $40?)"])
 
 
 def test_the_essay_is_gone_only_once_the_player_has_lost_its_envelope(page: Page) -> None:
@@ -312,11 +311,11 @@ def test_wrongly_saying_that_nobody_can_break_it_says_so_and_keeps_the_moves(pag
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-file-moves]")
     board.scroll_into_view_if_needed()
-    board.locator("button.db-letter").first.wait_for()
-    assert not board.locator("[data-do=declare]").count()  # a verdict needs an attempt first
-    make_an_attempt(board)
-    board.locator("button.db-letter").first.click()
-    board.locator("[data-do=undo]:not([aria-disabled])").wait_for()
+    press(board, "timer directory", "deliver directory>s1")
+    assert not board.locator("[data-do=declare]").count()  # an attack must fail first
+    press(board, "deliver client>s1", "deliver s1>s2", "deliver s2>directory", "timer client")
+    press(board, "deliver client>directory", "deliver directory>client", "deliver client>s2", "deliver s2>client")
+    board.locator("[data-do=declare]").wait_for()
     stage = board.locator(".db-stage").text_content()
     board.get_by_role("button", name="Nobody can break it").click()
     board.locator(".db-note").get_by_text("Not so").wait_for()
@@ -376,4 +375,4 @@ def test_every_vote_is_in_the_diagram_even_if_sending_it_was_not_a_step(page):
     press(board, "deliver liar>b Vote(value y", "replay")
     board.get_by_role("slider").press("End")
     expect(board.get_by_role("button", name="Back to the result")).to_be_visible()
-    expect(board.locator(".db-arrow")).to_have_count(6)  # Mal's four votes, and the two honest ones
+    expect(board.locator(".db-arrow")).to_have_count(4)  # two of Mal's four votes never arrived

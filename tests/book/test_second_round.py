@@ -102,10 +102,9 @@ def test_the_second_round_stays_hidden_until_the_player_knows_whether_the_protoc
     expect(board.locator("[data-do='round 2']")).to_have_text("Round 2: sabotage it")
 
 
-def break_the_five_voters(board):
-    press(board, "send liar>a Vote(value x", "deliver liar>a Vote(value x")
-    press(board, "send liar>a Vote(value y", "deliver liar>b Vote(value y")
-    press(board, "deliver b>d", "deliver d>b")
+def forge_two_votes(board):
+    press(board, "send liar>a _Forgery(voter b", "deliver liar>a _Forgery(voter b", "deliver c>a")
+    press(board, "send liar>b _Forgery(voter c", "deliver liar>b _Forgery(voter c")
 
 
 def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
@@ -113,9 +112,9 @@ def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
     board = board_of(page, LIAR)
     verdict = win_by_keyboard(board)  # with hints, which doesn't count as solving it
     skip_the_hotfixes(board)
-    board.get_by_role("button", name="Grow to five voters").click()
+    board.get_by_role("button", name="Add a fourth voter").click()
     board.get_by_role("button", name="Break it yourself").click()
-    break_the_five_voters(board)
+    forge_two_votes(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
     assert not page.locator(".solved").count()
     press(board, "onward")
@@ -131,13 +130,13 @@ def test_a_hotfix_earns_a_star_only_if_it_is_broken_unaided_and_that_star_surviv
     win_by_keyboard(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
     press(board, "onward")
-    break_the_five_voters(board)
+    forge_two_votes(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")
     page.reload()
     expect(page.locator("#a-majority-with-a-liar > h2")).to_have_attribute("data-stars", "★★☆")
     press(board_of(page, LIAR), "round 2")
     board.get_by_role("button", name="Skip round").click()  # the next round is left out too, as it has its star
-    expect(board.locator(".db-change:has-text('You broke it') .db-name")).to_have_text("Grow to five voters")
+    expect(board.locator(".db-change:has-text('You broke it') .db-name")).to_have_text("Add a fourth voter")
 
 
 def test_the_engineer_boasts_and_complains(page):

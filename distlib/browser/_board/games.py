@@ -46,7 +46,7 @@ def levels(name: str) -> Iterator[Json]:
 
 
 def _guarantees(display: Display, scenes: Sequence[Json]) -> list[Json]:
-    """Return the texts of the display's guarantees. A guarantee `holds` if nothing in any scene breaks it."""
+    """Return the text of each of the display's guarantees. A guarantee `holds` if nothing in any scene breaks it."""
     broken = {number for scene in scenes for event in events_in(scene) for number in event.get("breaks", ())}
     if any(scene["won"] for scene in scenes):
         broken |= {number for number, guarantee in enumerate(display.guarantees) if not guarantee.is_broken_by}

@@ -17,7 +17,7 @@ from distlib.browser._board.scene import Json, pack
 SCRIPTS = (
     *("words", "dom", "faces", "scenery", "cast", "cards", "trays", "mail", "diagram"),
     *("steady", "todo", "view", "watch"),
-    *("run", "adviser", "experiments", "guarantees", "opponent", "panels", "play"),
+    *("run", "adviser", "experiments", "guarantees", "opponent", "panels", "recovery", "play"),
     *("search", "rematch", "workshop"),
 )
 """The scripts in `static/board`, in the order in which they must run."""

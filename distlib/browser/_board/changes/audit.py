@@ -44,7 +44,7 @@ class _Release(Message):
 
 @dataclass(frozen=True)
 class _FreezingShard(ForgetfulShard):
-    """A shard that takes a read lock when it answers, and holds up the writer until the reader has finished."""
+    """A shard that takes a read lock when it answers, and blocks the writer until the reader has finished."""
 
     is_frozen: bool = False
     held: tuple[str, Message] | None = None  # the writer's message that waits for the lock, with its sender
@@ -242,7 +242,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "The audit locked one bank and the payment locked the other, so each is waiting for the other to "
                 "finish: a deadlock. Databases that use locks escape by aborting one of the transactions."
             ),
-            hint="At each bank, the first request to arrive makes the other wait. Must the same one win at both?",
+            hint="At each bank, the first request to arrive makes the other wait. Must the same one be first at both?",
             display=_Frozen(),
             arguments={
                 "nodes": {**runs.shards(_FreezingShard), "reader": _ReleasingReader(("x", "y"), _AUDIT_TIMESTAMP)},
@@ -254,7 +254,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="This time I freeze nothing. I just change the date. Accountants will love it.",
             last_word="Two banks, one timestamp. I was saving that idea for last.",
             symbol="timer",
-            rule="If either bank has already answered, the payment is dated “after audit”, and both leave it out.",
+            rule="If either bank has already answered, the payment is dated “after audit”, and both answers omit it.",
             so_far="Bob’s bank is ready, but Alice’s bank hasn’t heard of the payment and has told the auditor $100.",
             why=(
                 "Think of a bank statement for noon: a payment dated 12:01 isn’t on it, however late you ask. Both "

@@ -174,7 +174,7 @@ class _Withdrawal(Request):
             if isinstance(step.subject, tpc.Vote) and step.is_ignored:
                 return "It has that bank’s yes already, so the duplicate changes nothing for now."
             if isinstance(step.subject, MayICancel):
-                return "It crosses out the yes, so it needs one from Alice’s bank again."
+                return "It crosses out the yes, so it needs a new one from Alice’s bank."
             if not step.is_ignored and ("coordinator", step.source, GoAhead(TRANSFER)) in step.before.in_flight:
                 return "This yes was withdrawn, but a duplicate looks just like a new vote!"
         return super().twist(step, before, after)
@@ -248,7 +248,7 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Take the yes back first",
         symbol="undo",
-        rule="A bank that wants to leave asks the coordinator to cross out its yes, and cancels only with permission.",
+        rule="To back out, a bank asks the coordinator to cross out its yes, and cancels only with permission.",
         so_far=VOTES_IN_FLIGHT,
         why=(
             "The coordinator crossed out the yes but kept the vote open, so a duplicate of that yes counted again. "

@@ -283,7 +283,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="Ann never lies. But how long does “Not yet” stay true?",
             why=(
                 "“Not yet” was true when Ann sent it, but it wasn’t a promise, so both friends picked. Two leaders "
-                "at the same time are called split brain. A deputy may take over only once the old leader can’t act."
+                "at the same time means split brain. A deputy may take over only once the old leader can’t act."
             ),
             boast="Forget democracy. One boss, and a deputy who always checks with her first.",
             last_word="She said “not yet”. I heard “be my guest”.",
@@ -334,7 +334,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "One friend backed sushi and then switched to pizza, so she counted in both majorities. A majority "
                 "(a quorum) settles a question only if each voter votes once."
             ),
-            boast="No more “Got it”. One suggests, another is in, and that’s two out of three.",
+            boast="No more “Got it”. One friend suggests, one agrees: that’s two out of three.",
             last_word="One friend, two votes. I may have skimmed the chapter on democracy.",
             is_hotfix=True,
             display=_Votes(),

@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Self
+from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change, Move
-from distlib.browser._board.changes.payments import LAST_VOTE_IN_FLIGHT, before_voting, voting
-from distlib.browser._board.display import Happening, Stake
-from distlib.browser._board.displays.banks import OWNERS, TRANSFER, is_settled, state_of, tpc
+from distlib.browser._board.changes.payments import LAST_VOTE_IN_FLIGHT, adds_up, before_voting, voting
+from distlib.browser._board.display import Happening
+from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
 from distlib.browser._board.displays.deaf_bank import DeafPayment
-from distlib.browser._board.displays.payments import Payment, contradiction
-from distlib.node import Save, SetTimer, Step, World
+from distlib.browser._board.displays.payments import Payment, bank_states, contradiction
+from distlib.node import Save, Send, Step, World
 from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
@@ -47,46 +47,47 @@ class _Offhand(Payment):
         return contradiction(world) or super().warning(world)
 
 
-class _PatientBank(mistakes.DeafBank):  # type: ignore[misc]
-    """A deaf bank that waits for the decision without ever asking for it."""
+class _SociableBank(mistakes.DeafBank):  # type: ignore[misc]
+    """A deaf bank that sends its yes to its peer as well, and commits as soon as it has its peer's yes."""
 
-    def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Step[Self]:
+    def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
         node, effects = super().on_prepare(coordinator, transfer, amount)
-        return node, tuple(effect for effect in effects if not isinstance(effect, SetTimer))
+        peers = self.others if transfer in node.in_doubt() else ()
+        return node, (*effects, *(Send(peer, tpc.Vote(transfer, "yes")) for peer in peers))
 
-    def ask(self, transfer: str) -> tuple[()]:
-        return ()
+    def on_vote(self, peer: str, transfer: str, answer: str) -> Any:
+        return self.settle(transfer, tpc.COMMITTED) if transfer in self.in_doubt() else (self, ())
 
 
-class _Patient(Payment):
-    goal = "Leave a bank waiting forever."
+def _after_timeout() -> dict[str, Any]:
+    """Return a game in which the coordinator has aborted, and both its requests and its decision are in flight."""
+    game = before_voting(_SociableBank)
+    counting, (_, *requests, _) = game["start"]["coordinator"]
+    aborted, (_, *effects) = counting.on_timer(TRANSFER)
+    game["start"]["coordinator"] = aborted, (*requests, *effects)
+    return {**game, "always": {"all or nothing": adds_up}, "crashes": 0, "timers": 0}
+
+
+class _Sociable(Payment):
+    verdict = "{idle} obeyed “Abort”, but {moved} had counted two yes votes."
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return target == "coordinator"  # it has decided, so it has no use for votes
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        if (before, after) == ("", tpc.IN_DOUBT) and step.name in _deaf_to_decision(step.before):
-            return "It votes yes, and settles down to wait for a decision that has already come and gone."
-        return DeafPayment().twist(step, before, after) if step.name in OWNERS else ""
-
-    def harm(self, world: World) -> str:
-        waiting = (bank for bank in _deaf_to_decision(world) if state_of(bank, world) == tpc.IN_DOUBT)
-        return next((f"{OWNERS[bank]}’s bank waits forever" for bank in waiting), "")
+        match step.subject:
+            case tpc.Prepare() if after == tpc.IN_DOUBT:
+                return "It votes yes, and tells the other bank."
+            case tpc.Vote() if (before, after) == (tpc.IN_DOUBT, tpc.COMMITTED):
+                return "That makes two yes votes, so who needs a coordinator? It commits."
+            case tpc.Decision() if before == tpc.COMMITTED:
+                return "Too late! It has committed, and a commit can’t be undone."
+        return DeafPayment().twist(step, before, after)
 
     def warning(self, world: World) -> str:
-        warnings = (f"{OWNERS[bank]}’s bank has thrown its “Abort” away." for bank in _deaf_to_decision(world))
-        return next(warnings, "") or super().warning(world)
-
-    def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        if not self.harm(world):
-            return stake
-        note = "The bank is waiting for an “Abort” that it has already thrown away."
-        return stake._replace(note=note, figures=[*stake.figures[:2], ("Wait", "forever")])
-
-
-def _deaf_to_decision(world: World) -> list[str]:
-    """Return the unsettled banks that have missed the decision: it was sent, but is no longer in flight."""
-    told = {target for _, target, message in world.in_flight if isinstance(message, tpc.Decision)}
-    untold = [bank for bank in OWNERS if bank not in told and state_of("coordinator", world)]
-    return [bank for bank in untold if not is_settled(bank, world)]
+        if tpc.COMMITTED in bank_states(world):
+            return "One bank has committed an aborted payment. What will the other do?"
+        return DeafPayment().warning(world)
 
 
 class _ForgetfulBank(mistakes.DeafBank):  # type: ignore[misc]
@@ -102,24 +103,19 @@ class _ForgetfulBank(mistakes.DeafBank):  # type: ignore[misc]
 
 _DEAF_BANK = (
     Change(
-        title="Stop asking for news",
-        symbol="timer",
-        rule="After voting yes, a bank waits quietly for the decision, and never asks for news.",
-        so_far="The coordinator has sent “Prepare” to both banks, and neither has received it.",
-        hint="These banks still ignore a decision that comes before “Prepare”. Who will tell them again?",
+        title="Skip the middleman",
+        symbol="bolt",
+        rule="Banks also send their yes to each other. A bank that has voted commits when it gets the other’s yes.",
+        so_far="The coordinator sent “Prepare”, timed out and sent “Abort”. The banks have heard neither.",
+        hint="Can you get both banks to vote yes, even though the payment is off? Then choose what each hears next.",
         why=(
-            "The bank ignored an early “Abort”, then voted yes and waited for a decision that had already come and "
-            "gone. A deaf bank gets away with it only because it asks again."
+            "Both banks voted yes to a payment that was already aborted, and one took that for a commit. Only the "
+            "coordinator may decide to commit, which is why a deaf bank’s yes was harmless before."
         ),
-        boast="By all means. Every bank is told once, and I do dislike enquiries.",
-        last_word="It missed the notice and may not enquire. It’s a very orderly queue, at least.",
-        display=_Patient(),
-        arguments={
-            **before_voting(_PatientBank),
-            "messages": "multiset",
-            "crashes": 0,
-            "eventually_possible": {"nobody waits forever": tpc.nobody_in_doubt},
-        },
+        boast="Two yes votes mean “Commit”. Why wait for me to say so?",
+        last_word="It seems that I had a vote too.",
+        display=_Sociable(),
+        arguments=_after_timeout(),
     ),
     Change(
         title="Let the banks gossip",

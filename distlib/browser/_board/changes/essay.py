@@ -171,7 +171,7 @@ class _SavingTwice(TrustedSave):
     def outlook(self, world: World) -> tuple[str, str]:
         new_server: Any = world.nodes["s2"]
         if disks_with_essay(world) == ("s2",) and not new_server.copy.move:
-            return "The essay has got there ahead of the moving file.", "wait"
+            return "The essay has arrived before the old server’s file.", "wait"
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
@@ -241,6 +241,9 @@ class _EarlyAddress(Essay):
         if name == "directory":
             return Label("points to new server" if node.has_started else "points to old server")
         return super().status(name, world)
+
+    def figure(self, name: str, world: World) -> str:
+        return "" if name == "directory" else super().figure(name, world)
 
 
 # The changes ----------------------------------------------------------------------------------------------------------

@@ -75,7 +75,7 @@ _CAT = _Sender((Send("a", Vote("x")), Send("b", Vote("x"))))
 
 @dataclass(frozen=True)
 class _TrustingVoter(RememberingVoter):
-    """A voter that counts the first vote in each name, regardless of who sent it."""
+    """A voter that counts the first vote cast under each name, regardless of who sent it."""
 
     has_sent: bool = False
 
@@ -238,7 +238,7 @@ class _FourVoters(Liar):
 
 
 class _Signatures(_FourVoters):
-    """Shows that the liar can keep a server waiting, but can't give the servers two quorums."""
+    """Shows that the liar can keep a server waiting, but can't create two conflicting quorums."""
 
     triumph = "No coin is spent twice"
 
@@ -279,7 +279,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="shield",
             rule="Winning takes three votes out of four, and each vote must carry its voter’s signature.",
             why=(
-                "Any two quorums of three share two voters, and at least one of them is honest. In general, "
+                "Any two quorums of three share at least two voters, so they share an honest one. In general, "
                 "more than two thirds of the voters must be honest, so surviving f liars takes 3f + 1 voters."
             ),
             so_far="Ann and Bob have voted for themselves, and Cat backs Ann.",
@@ -300,8 +300,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Add a fourth voter",
             symbol="hub",
-            rule="Cat joins, and winning takes three votes out of four. Only the first vote in each name counts.",
-            hint="Whose votes is each server still missing? Get there before they do.",
+            rule="Cat joins, and winning takes three votes out of four. Only the first vote under each name counts.",
+            hint="Whose votes is each server still missing? Get there before those votes do.",
             why=(
                 "The servers believed the name on each vote, so one liar became three voters. A quorum protects you "
                 "only if each message proves who sent it, which is called authentication."

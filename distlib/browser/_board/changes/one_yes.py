@@ -40,7 +40,7 @@ def _after_refusal(coordinator: Any, bank: Any, refuser: str) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class _NumberedYes(tpc.Vote):  # type: ignore[misc]
-    """A yes vote with a serial number, by which the coordinator recognizes a duplicate."""
+    """A yes vote with a serial number, which lets the coordinator detect duplicates."""
 
     number: int
 
@@ -62,7 +62,7 @@ class _NumberingBank(tpc.Bank):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class _CountingCoordinator(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator that commits once it has received as many different yes votes as there are banks."""
+    """A coordinator that commits once it has received as many distinct yes votes as there are banks."""
 
     counted: frozenset[tuple[str, int]] = frozenset()  # in memory; supports only one transfer
 
@@ -104,7 +104,7 @@ class _Counting(Payment):
             case _ if step.is_ignored:
                 return "It has seen this number before, so the duplicate doesn’t count. Nice try!"
             case _ if after:
-                return "Two different numbers, so it commits. It never checks who sent them!"
+                return "Two votes, two numbers, so it commits. It never checks who voted!"
         return "That’s one yes, and it needs another. You can resend any message that has arrived."
 
     def warning(self, world: World) -> str:

@@ -234,7 +234,7 @@ _PATCHES = (
         boast="New plan. Hoard all the old syncs you like: the phone now reads the date.",
         last_word="An old photo in a new envelope? That’s laundering.",
         symbol="send",
-        rule="Tombstones go once both copies are deleted. The phone refuses any sync with an old postmark.",
+        rule="Tombstones are dropped once both copies are deleted. The phone refuses any sync with an old postmark.",
         so_far="Both devices have the photo. Each one’s postmark changes from old to new when it deletes its copy.",
         why=(
             "A stale sync gave the laptop the photo again, and the laptop passed it on with a new postmark. "

@@ -23,7 +23,7 @@ _BOBS_BALLOT = 2
 
 @dataclass(frozen=True)
 class _CautiousOffice(UnsavedPromiseAcceptor):
-    """An acceptor that assumes after a crash that it has promised the highest ballot, unless its disk has a value."""
+    """An acceptor that, if it restarts with no saved value, assumes that it has promised the highest ballot."""
 
     refused: frozenset[str] = frozenset()  # the proposers that it has turned away since the restart
     is_guessing: bool = False
@@ -215,9 +215,9 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             symbol="lock",
             rule="If a crash leaves the seat unsold, the box office assumes Bob has a slip, and won’t issue another.",
             so_far="Ann has sent her booking, and Bob is asking for a hold slip.",
-            hint="The assumption keeps Ann out. When would it be wrong about Bob?",
+            hint="Assuming that Bob has a slip keeps Ann out. When would that be wrong?",
             why=(
-                "The box office crashed before Bob asked, so it held the seat for a slip that it had never issued. "
+                "The box office crashed before Bob’s request arrived, so it held the seat for a slip it never issued. "
                 "It kept safety (no double sale) but lost liveness (no sale at all)."
             ),
             display=_CautiousSeat(),

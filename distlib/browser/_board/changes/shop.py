@@ -52,7 +52,7 @@ class _Counting(BikeShop):
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "warehouse":
             return None
-        return [("", "#1 shipped")] if node.shipped else []
+        return [("", "seen #1")] if node.shipped else []
 
     def disk(self, name: str, saved: Any) -> str:
         return f"bikes out: {len(saved)}" if name == "warehouse" and saved else super().disk(name, saved)

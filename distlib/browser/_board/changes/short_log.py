@@ -218,7 +218,7 @@ class _Tidy(_AfterAbort):
             case tpc.Prepare():
                 return "It has cancelled, so this time it votes no."
             case tpc.Vote(answer="yes") if step.is_ignored:
-                return "It isn’t waiting for this yes. You can resend it once a new vote is open."
+                return "It isn’t waiting for this yes. You can resend it once voting reopens."
             case tpc.Vote(answer="yes") if after == tpc.COMMITTED:
                 return "That makes two stale yes votes, so it commits a payment that both banks have cancelled!"
             case tpc.Vote(answer="yes"):

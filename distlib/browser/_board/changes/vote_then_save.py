@@ -279,7 +279,7 @@ _VOTE_THEN_SAVE = (
             "The crash erased the hold, so Alice spent money that her bank had promised to Bob. A yes promises that "
             "the money will still be there, so the hold must be on disk too."
         ),
-        hint="Alice’s bank votes yes only if she has $40, and then guards it. What would make it stop?",
+        hint="Alice’s bank votes yes only if it can put $40 on hold. What could make that hold disappear?",
         boast="New plan: let them forget! “Commit” will remind them, and I keep my lap record.",
         last_word="I remembered the amount. It was the money that I forgot.",
         display=_Holding(),

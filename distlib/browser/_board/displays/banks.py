@@ -17,7 +17,6 @@ tpc: Any = import_module("distlib.transactions.two_phase_commit.protocol")
 OWNERS = {"p1": "Alice", "p2": "Bob"}
 OPENING, COIN = 100, 10
 TRANSFER = "t1"
-NO_AMOUNT = "no amount"
 
 
 class Banks(Display):
@@ -26,8 +25,6 @@ class Banks(Display):
     top: Sequence[str] = ("customer", "coordinator")
     verdict = ""
     """Why a run broke, in which `{moved}` is the bank that did its half of the payment and `{idle}` is the other."""
-    commit_detail = "go ahead"
-    """The small print on “Commit”. Use `NO_AMOUNT` if it can reach a bank that doesn't know the amount."""
 
     def __init__(self, dollars_per_unit: int = 40) -> None:
         self.dollars_per_unit = dollars_per_unit
@@ -109,7 +106,7 @@ class Banks(Display):
         match message:
             case tpc.Decision():
                 if message.state == tpc.COMMITTED:
-                    return Label("Commit", "good", self.commit_detail, "check")
+                    return Label("Commit", "good", "go ahead", "check")
                 return Label("Abort", "bad", "call it off", "ban")
             case tpc.Vote():
                 if message.answer == "yes":

@@ -93,6 +93,7 @@ class Branches(Story):
         "Mail stays in order, and a branch keeps adding late payments until the payer’s “I’ve counted” arrives."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
+    opening = "Leeds starts the count. York and Hull each count as soon as an “I’ve counted” reaches them."
     normal = "Hull counts before York’s $20 arrives, and then adds it to its count."
     experiments = (
         Experiment(
@@ -116,23 +117,23 @@ class Branches(Story):
     )
     guarantees = (
         Guarantee(
-            "York’s $20 can’t slip past both tills.",
-            lambda step: _delivers_hidden_payment(step) and step.source == "b",
-            hint="Can you make both York and Hull count while the $20 is in the mail? Deliver it afterwards.",
-            headline="$20 missed both tills",
+            "No branch ever has to add a late payment.",
+            _delivers_hidden_payment,
+            hint="Can you make two branches count while a payment between them is in the mail? Then deliver it.",
+            headline="Caught in the mail",
             why=(
-                "York counted after the $20 had left, and Hull counted before it arrived. Adding up the tills isn’t "
-                "enough, so Hull kept its count open, and has just added the late $20 to it."
+                "The payer counted after the money had left, and the payee counted before it arrived. Adding up the "
+                "tills would have missed it, which is why a branch keeps its count open for late payments."
             ),
             last_word="It isn’t missing. It’s merely between counts.",
         ),
         Guarantee(
-            "“I’ve counted” can’t beat the $10 to York.",
+            "No letter overtakes Leeds’s earlier payment.",
             _overtakes_leeds_payment,
-            hint="Pay York before the count starts. Leeds’s letter must wait behind the $10, but who else writes to York?",
+            hint="Pay York first. Leeds’s letter must wait behind the $10, but who else writes to York?",
             headline="The news took a detour",
             why=(
-                "Mail stays in order only between one pair of branches, so the news reached York sooner by way of "
+                "Mail stays in order only along each direct route, so the news reached York sooner by way of "
                 "Hull. York has counted without the $10, and must keep its count open until Leeds’s own letter arrives."
             ),
             last_word="Via Hull? Nothing has ever been quicker via Hull.",

@@ -9,7 +9,7 @@ from typing import Any
 
 from distlib.browser._board.display import Display, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
-from distlib.browser._board.displays.payments import REQUEST, SETTING, Payment, bank_states, change_in
+from distlib.browser._board.displays.payments import REQUEST, SETTING, Payment, bank_states, change_in, has_sent_yes
 from distlib.node import World
 from distlib.puzzles import banks as mistakes
 from distlib.runtimes.trace import Kind
@@ -35,6 +35,10 @@ class _TrackedBank(mistakes.DeafBank):  # type: ignore[misc]
 
 def _has_ignored_abort(name: str, world: World) -> bool:
     return getattr(world.nodes[name], "has_ignored_abort", False)
+
+
+def _has_voted_both_ways(bank: str, world: World) -> bool:
+    return has_sent_yes(bank, world) and (bank, "coordinator", tpc.Vote(TRANSFER, "no")) in world.in_flight
 
 
 def _is_idle(world: World) -> bool:
@@ -84,7 +88,7 @@ class DeafPayment(Payment):
     )
     guarantees = (
         Guarantee(
-            "A bank that gets “Abort” never votes yes.",
+            "After an “Abort”, a bank never votes yes.",
             lambda step: _has_ignored_abort(step.name, step.before) and change_in(step) == ("", tpc.IN_DOUBT),
             hint="Make the coordinator give up early. Can its “Abort” overtake its “Prepare”?",
             headline="A yes after an “Abort”",
@@ -94,20 +98,18 @@ class DeafPayment(Payment):
             ),
             last_word="It hadn’t been asked yet. You can’t expect it to listen as well.",
         ),
-        Guarantee(
-            "The coordinator aborts only if it times out.",
-            lambda step: (
-                step.name == "coordinator" and step.kind is Kind.DELIVER and change_in(step) == ("", tpc.ABORTED)
-            ),
-            hint="Suppose the coordinator crashes while it is counting votes. What will it tell a bank that asks?",
-            headline="Aborted by amnesia",
-            why=(
-                "The crash erased the votes. Asked for news, the coordinator found no decision on its disk, so it knew "
-                "that it had never announced a commit, and it aborted. This rule is called presumed abort."
-            ),
-            last_word="If I can’t remember it, it didn’t happen. That’s company policy.",
-        ),
         Guarantee("No money moves once a payment is aborted."),
+        Guarantee(
+            "A bank never votes both yes and no.",
+            lambda step: any(_has_voted_both_ways(bank, step.after) for bank in OWNERS),
+            hint="Get a bank to vote yes and then cancel. What would it say if the same question reached it again?",
+            headline="First yes, then no",
+            why=(
+                "The bank voted yes and was told to abort. When a duplicate “Prepare” arrived, it answered from its "
+                "records, which now say “cancelled”. That does no harm, because the coordinator has already decided."
+            ),
+            last_word="It isn’t contradicting itself. It’s keeping up with events.",
+        ),
     )
     hint = "Two yes votes normally mean “Commit”. Can you collect both, or make the coordinator forget its abort?"
     why = (
@@ -126,7 +128,7 @@ class DeafPayment(Payment):
         if _has_ignored_abort(name, world):
             return Label("ignored “Abort”", "wait")
         is_deaf = name in OWNERS and not state_of(name, world)
-        return Label("not asked yet") if is_deaf else super().status(name, world)
+        return Label("not listening") if is_deaf else super().status(name, world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if _ignores_decision(step):

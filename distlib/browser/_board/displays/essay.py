@@ -92,10 +92,14 @@ class Essay(Story):
     def status(self, name: str, world: World) -> Label:
         """Return which server Ann uses, how far the move has got, or what a server may do with the file."""
         node: Any = world.nodes[name]
+        if name == "client" and _has_heard(world):
+            return Label("gone to bed", "good")
         if name == "client":
             return Label("uses old server" if node.place == "s1" else "uses new server", self.mood(world))
         if name == "directory":
-            return Label("move complete" if node.moved else "moving…" if _has_move_started(world) else "not moved yet")
+            return Label(
+                "move is done" if node.moved else "moving the file" if _has_move_started(world) else "no move yet"
+            )
         texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: "no file"}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
 
@@ -104,10 +108,10 @@ class Essay(Story):
         return "good" if _has_heard(world) else "calm"
 
     def figure(self, name: str, world: World) -> str:
-        """Show the directory's progress, and Ann's screen whenever she has no button."""
+        """Show the address that the directory gives out, and Ann's screen whenever she has no button."""
         node: Any = world.nodes[name]
         if name == "directory":
-            return "Done" if node.moved else "50%" if _has_move_started(world) else "0%"
+            return "→ New" if node.moved else "→ Old"
         if name != "client":
             return ""
         return "“Saved”" if _has_heard(world) else "" if self.can_ann_retry else "Saving…"
@@ -329,7 +333,7 @@ class _SlowMove(Essay):
         Guarantee(
             "Ann can save at any time during the move.",
             lambda step: isinstance(step.subject, sharding.Write) and step.is_ignored,
-            hint="Hold on to “Save essay” for a while. What happens to the old server once it has sent the file?",
+            hint="Delay “Save essay” for a while. What happens to the old server once it has sent the file?",
             headline="Nobody will take it",
             why=(
                 "The old server freezes its copy as it sends the file, because a later save would be left behind. "
@@ -339,7 +343,7 @@ class _SlowMove(Essay):
         ),
         Guarantee(
             "Ann never switches back to the old server.",
-            _is_misdirected,
+            lambda step: _is_misdirected(step) and not _has_heard(step.before),
             hint="Ask the directory once before the move and once after it. Must the answers arrive in that order?",
             headline="Sent to the wrong door",
             why=(

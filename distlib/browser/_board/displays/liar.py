@@ -64,7 +64,7 @@ class Liar(Story):
     title = "A majority with a liar"
     story = (
         "Mal owes Ann for a bike and Bob for a pizza, so all three vote on who gets his only coin. You speak for Mal. "
-        "Ann and Bob each have a server, which pays the first person to get two votes."
+        "Ann and Bob each have a server, which pays whoever gets two votes first."
     )
     goal = "Get Mal’s one coin paid to both Ann and Bob."
     opening = "Ann and Bob have voted for themselves. Cast Mal’s vote, then deliver it."

@@ -521,7 +521,7 @@ class _ShortLog(PaymentWithApp):
         if not _has_forgotten_an_abort(step.before) or (step.is_ignored and not isinstance(step.subject, tpc.Vote)):
             return ""
         if step.is_ignored:
-            return "No vote is open, so it ignores this one. You can resend it once “Pay Bob” has arrived again."
+            return "Voting is closed, so it ignores this vote. You can resend it once “Pay Bob” has arrived again."
         match step.subject:
             case tpc.Begin():
                 return "It has no record of this payment, so it takes the duplicate for a new one and calls a vote."

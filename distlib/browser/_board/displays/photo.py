@@ -133,7 +133,7 @@ class Photo(Story):
             case "update":
                 return "A tombstone takes its place. It says “Ann deleted this”, so the phone will refuse old copies."
             case "gossip" if old.data != new.data:
-                return "Who needs a tombstone for a photo that’s gone? It throws that away, so the sync is empty."
+                return "Who needs a tombstone for a photo that’s gone? Out it goes, so the sync is empty."
             case "gossip" if new.data.value:
                 return "A copy of the photo is now in flight."
             case "gossip":

@@ -417,7 +417,7 @@ class Leased(Scores):
     title = "A page for two, for a while"
     story = _SETTING + (
         "The database answers anyone, but the cache puts one fan in charge with a lease, a lock with a time limit. "
-        "When a lease expires, the next request to reach the cache wins a new one."
+        "When a lease expires, the next request to reach the cache wins a new lease."
     )
     prelude = ("timer r1 come", "timer r2 come")
     opening = "Ann and Bob have both asked for the score. The first request to arrive wins the lease."

@@ -138,7 +138,7 @@ class Seat(Story):
         return isinstance(message, paxos.Accepted)
 
     def pauses(self, step: Happening) -> bool:
-        """Never stop at a to-do list, because no win needs a crash in the middle of a step."""
+        """Never pause at a to-do list, because winning never requires a crash in the middle of a step."""
         return False
 
     def explain(self, step: Happening) -> str:

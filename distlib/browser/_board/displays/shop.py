@@ -73,20 +73,20 @@ class BikeShop(Story):
             hint="The shop works through a to-do list. What if it crashes halfway, and then gets the order again?",
             headline="Paid for, never sent",
             why=(
-                "The shop saved the order and crashed before sending “Ship #1”. When the order came again, it took "
-                "it for finished and just confirmed. A crash can separate any write from the message that follows it."
+                "The shop saved the order and crashed before sending “Ship #1”. When the order came again, it assumed "
+                "the job was done and just confirmed. A crash can separate any write from the message that follows it."
             ),
             last_word="We have her money and her order. Two out of three isn’t bad.",
         ),
         Guarantee("Mia never gets a bike without paying."),
         Guarantee(
-            "The warehouse never gets one order twice.",
+            "No order ever reaches the warehouse twice.",
             lambda step: isinstance(step.subject, outbox.Deliver) and step.before.saved["warehouse"],
-            hint="The shop sends “Ship #1” only once. Does the network have to deliver it only once?",
+            hint="The shop sends “Ship #1” only once. Could the network deliver it more than once?",
             headline="One order, two “Ships”",
             why=(
                 "The shop sent “Ship #1” once, but a network can duplicate any message. The warehouse found #1 on its "
-                "disk and kept the second bike. An operation that is safe to repeat is called idempotent."
+                "disk and sent no second bike. An operation that is safe to repeat is called idempotent."
             ),
             last_word="I only sent one! I can’t be blamed for an echo.",
         ),
@@ -97,7 +97,7 @@ class BikeShop(Story):
         "so no bike leaves unpaid. The shop offers safety (no free bikes), but not liveness (every order ships)."
     )
     triumph = "No free bikes"
-    boast = "We charge first and ship second, so why check at the door?"
+    boast = "Three guarantees, and I stand by every one of them."
     last_word = "We may lose the odd order, but we have never lost a bike."
     scenery = "road"
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}
@@ -105,7 +105,7 @@ class BikeShop(Story):
 
     def timer(self, name: str, timer: Hashable) -> str:
         """Return the label of the phone's timer, which is the only one that does anything."""
-        return "Order again" if name == "customer" else ""
+        return "Retry order #1" if name == "customer" else ""
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Remove the phone's button once it has stopped retrying."""

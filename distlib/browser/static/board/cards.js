@@ -103,7 +103,7 @@
 
   /* Show the display's stake in `element` or, if it has none, whether each claim holds. */
   dsBoard.drawStake = (element, { stake, won, crashes }, claims, isLively) => {
-    const left = Number.isInteger(crashes) && el("span.crashes", { "data-count": crashes, "data-short": text("fewCrashesLeft", { count: crashes }) }, icon("plug"), el("span", {}, text("crashesLeft", { count: crashes })));
+    const left = Number.isInteger(crashes) && el("span.crashes", { "data-count": crashes }, icon("plug"), el("span", {}, text("crashesLeft", { count: crashes })));
     element.hidden = !stake && !claims.length && !left;
     element.dataset.tone = stake?.tone ?? (won ? "bad" : "good");
     const [first, ...others] = stake?.figures.map(figure) ?? [];

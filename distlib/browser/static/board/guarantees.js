@@ -13,7 +13,7 @@
 
     reset() {
       this.broken = new Set();
-      this.latest = null; // the guarantee that was broken last: its number, and the frame that broke it
+      this.latest = null; // the most recently broken guarantee: its number, and the frame that broke it
       this.wereGuided = false; // whether the gold ring has helped to break one
       this.ways = new Map(); // the advice for each run
     }
@@ -29,12 +29,16 @@
       return [...this.list.keys()].filter((number) => !this.broken.has(number));
     }
 
+    get truth() {
+      return this.list.find(({ holds }) => holds);
+    }
+
     /* Whether any false guarantee is still standing. */
     get haveTargets() {
       return this.standing.some((number) => !this.list[number].holds);
     }
 
-    /* Return the way from the end of a run to the nearest standing guarantee that can be broken, as a source's advice. */
+    /* Return, as a source's advice, the shortest path from the end of a run that breaks a standing guarantee. */
     advice(run) {
       const target = ({ breaks }) => breaks?.find((number) => !this.broken.has(number));
       if (!this.ways.has(run)) this.ways.set(run, this.source.wayTo(run, (event) => target(event) !== undefined));

@@ -43,7 +43,7 @@
     const { scene } = run.now;
     if (game.hasEnded) return { mood: won ? "sheepish" : "happy", words: level.lastWord };
     if (game.breach) return { mood: "shocked", words: game.breach.lastWord };
-    if (proof) return remark("smug", "onVerdict");
+    if (proof) return remark("smug", game.showsGuarantees ? "onLastGuarantee" : "onVerdict");
     if (won || scene.flaw) return remark("shocked", "onFlaw");
     if (run.flawedFrame) return remark("sheepish", "onEscape");
     if (game.message && game.isRefuted) return remark("sheepish", "onWrongVerdict");

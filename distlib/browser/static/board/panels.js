@@ -188,7 +188,7 @@
     const { won, level, options, stars } = game;
     const isScored = stars !== undefined && !game.isBorrowed;
     const progress = game.wasGuided && !game.isSolved ? "usedHint" : ["usedHint", "twoStarsLeft", "oneStarLeft", "noStarsLeft"][stars];
-    const truth = game.showsGuarantees && level.guarantees.find(({ holds }) => holds);
+    const { truth } = game.guarantees;
     const remark = game.message ?? (isScored && text(progress));
     return [
       el(".headline", {}, text(truth ? "guaranteeHolds" : !won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && dsBoard.drawStars(stars)),
@@ -215,11 +215,12 @@
   };
 
   /* Explain the buttons whose purpose isn't obvious. */
-  const key = ({ run }) => {
+  const key = ({ run, level }) => {
     const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
     const item = (symbol, word) => el(`span.${word}`, {}, icon(symbol), text(word));
     const mayLose = run.keepsMessages || has("lose");
-    return el(".key", {}, mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), run.keepsMessages && item("send", "keyResend"));
+    const mayDeliver = dsBoard.soFar(level) && run.now.flying.length > 0; // otherwise the prompt says how
+    return el(".key", {}, mayDeliver && el("span", {}, text("begin")), mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), run.keepsMessages && item("send", "keyResend"));
   };
 
   /* Return the step counter. A puzzle has none, because its goal is the harm, which takes more taps than the flaw does. */
@@ -251,7 +252,7 @@
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
     const hasButtons = now.scene.nodes.some((node) => cardButtons(game, node).flat().some(Boolean));
     const crashed = now.scene.nodes.find(({ id }) => run.move(`start ${id}`));
-    const closing = el(".opening", {}, el(".remark", {}, text(game.proof ? "settling" : "aftermath")), skip);
+    const closing = el(".opening", {}, el(".remark", {}, text(!game.proof ? "aftermath" : game.showsGuarantees ? "guaranteeSettling" : "settling")), skip);
     if (game.proof) return closing; // a recovery is too quick for a caption on each step
     return [
       el(".said", {}, step, view.cast.narrate(now, !now.isAftermath)),

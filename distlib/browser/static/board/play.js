@@ -4,10 +4,6 @@
   const { say, text, sleep, isStill, View, Run, Adviser, Experiments, Guarantees, playFrames } = dsBoard;
   const PATIENCE_MILLISECONDS = 900;
   const AFTERMATH_MILLISECONDS = 1700;
-  const SETTLING_MILLISECONDS = 500;
-  const SPEED_UP = 0.8; // each step of a recovery is shorter than the last, so that a long one doesn't drag
-  const MOST_SETTLING_STEPS = 40;
-  const MOVES_BEFORE_VERDICT = 4; // unless a run has been played out
   const STEPS_BEFORE_QUIET_END = 4;
   const STEPS_BEFORE_DEAD_END = 6;
   const STEPS_OF_SUSPENSE = 12;
@@ -30,7 +26,7 @@
       this.advice = null;
       this.proof = null; // the search's result, once the player has rightly said that nobody can break it
       this.isSolved = Boolean(options.isSolved); // whether the player has ever finished without the gold ring
-      this.isGuided = this.wasGuided = this.wasNudged = this.awaitsApplause = this.hasGuessedWrongly = this.hasFailed = false;
+      this.isGuided = this.wasGuided = this.wasNudged = this.awaitsApplause = this.hasGuessedWrongly = false;
       this.isBorrowed = false; // whether the run on the board is somebody else's
       this.isDecided = this.isSolved; // whether the player knows if the protocol can be broken
       this.movesMade = 0; // including those that have been undone
@@ -72,12 +68,12 @@
       return guarantees.haveTargets ? (guarantees.advice(this.steps).distance ?? null) : run.now.scene.distance;
     }
 
-    /* Whether the player may say that nobody can break the protocol. A puzzle wants an attempt first. */
+    /* Whether the player may say that nobody can break the protocol. In a puzzle, an attack must just have failed. */
     get acceptsVerdict() {
       const { options, guarantees } = this;
       if (this.showsGuarantees) return !guarantees.haveTargets;
       if (options.showsDeadEnds || options.par || this.isHuntingMedals) return false;
-      return !options.isPuzzle || this.movesMade >= MOVES_BEFORE_VERDICT || this.hasFailed;
+      return !options.isPuzzle || (this.isPlayedOut && !this.isKnownBreakable);
     }
 
     /* Whether the player knows that the protocol can be broken. */
@@ -167,7 +163,6 @@
         const isHopeless = advice.verdict === "safe" && !this.guarantees.haveTargets && (await this.adviser.search("")).verdict === "safe";
         if (advice.verdict === "cancelled" || this.waiting) return;
         this.advice = { ...advice, isHopeless, ...(advice.step && this.adviser.buttonFor(advice.step)) };
-        this.hasFailed ||= this.isPlayedOut;
         this.tell(before);
       } catch (error) {
         this.tell([error.message]);
@@ -417,6 +412,10 @@
     /* Judge the claim that nobody can break the protocol. The player's moves stay on the board either way. */
     async declare() {
       const { search } = this.level;
+      if (this.showsGuarantees) {
+        this.playOn();
+        this.tell(say("attackingGuarantee", this.guarantees.truth));
+      }
       const [advice] = await Promise.all([this.adviser.search(""), search && this.view.showSearch(search)]);
       this.message = null;
       if (advice.verdict === "breakable") {
@@ -428,58 +427,11 @@
       this.proof = advice;
       this.run.job = null;
       try {
-        if (this.options.isPuzzle) await this.settle();
+        if (this.options.isPuzzle) await dsBoard.playRecovery(this);
       } finally {
         this.report();
       }
       return undefined;
-    }
-
-    /* Return the next move of the recovery and its outcome, or nothing if the recovery is complete. */
-    async nextInRecovery() {
-      const { run } = this;
-      const { scene, flying } = run.now;
-      if (scene.recoveryMove === undefined) {
-        // The messages that are already waiting go first, because a timeout would look like one more fault.
-        const waiting = flying.map(({ id }) => run.move(`deliver ${id}`)).find((move) => move?.outcomes.length);
-        if (waiting && scene.nodes.every(({ isUp }) => isUp)) return { move: waiting, outcome: waiting.outcomes[0] };
-        const { recovery } = await run.source.advice(this.steps);
-        return recovery && run.find(recovery);
-      }
-      const restarts = scene.nodes.map(({ id }) => `start ${id}`);
-      const move = [...restarts, ...flying.map(({ id }) => `deliver ${id}`), scene.recoveryMove].map((key) => run.move(key)).find(Boolean);
-      return move && { move, outcome: move.outcomes[0] ?? { step: "", note: move.note, isIgnored: true } };
-    }
-
-    /* Continue without further faults to a good end, so that the player sees the protocol recover. */
-    async settle() {
-      const { run } = this;
-      let milliseconds = SETTLING_MILLISECONDS;
-      const linger = async () => {
-        if (isStill() || this.waiting > 1) return;
-        this.draw(true);
-        await sleep(milliseconds);
-        milliseconds *= SPEED_UP;
-      };
-      this.isInAftermath = true;
-      try {
-        for (let count = 0; count < MOST_SETTLING_STEPS; count++) {
-          const found = await this.nextInRecovery();
-          if (!found) break;
-          const { step } = found.outcome;
-          const event = run.eventOf(found.move, found.outcome);
-          if (run.now.old.includes(event.envelope?.id)) {
-            run.resend(event.envelope);
-            run.now.isAftermath = true;
-          }
-          const [scene] = await Promise.all([run.source.scene(this.steps + step), linger()]);
-          await this.carry(event);
-          run.push(event, scene, step, { isAftermath: true });
-        }
-        if (run.now.isAftermath) await linger();
-      } finally {
-        this.isInAftermath = false;
-      }
     }
 
     async share() {

@@ -28,7 +28,9 @@
     const centre = card.x - area.x + area.width / 2;
     const wish = centre - width / 2 + (isBeside ? way * ((card.width + width) / 2 + TODO_GAP) : 0);
     const left = Math.max(0, Math.min(area.width - width, wish));
+    view.note.style.translate = "none"; // a message floats above its usual place, and the list mustn't follow it
     const note = mail.box(view.note);
+    view.note.style.translate = "";
     const lengths = {
       left,
       pointer: centre - left,

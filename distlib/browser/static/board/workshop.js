@@ -281,14 +281,15 @@
       const praise = words === PATCHING && chosen.isFirstChoice && [el("b", {}, text("firstTry")), " "];
       const { sequel } = this.game.options;
       const next = sequel && button("sequel", sequel.go, { look: "primary" }, sequel.label);
-      const verdict = say(words.holds, { count: statesIn(search).toLocaleString("en") });
+      const isByElimination = words === SABOTAGING && !this.open.length;
+      const verdict = say(isByElimination ? "lastRule" : words.holds, { count: statesIn(search).toLocaleString("en") });
       return [el(".said", {}, praise, verdict, " ", why), el(".actions", {}, next, begin(!next && this.open.length > 0 && "primary", words.rematch))];
     }
 
     draw() {
       const { words, changes, chosen, game, onward } = this;
       const { aside, round, sequel } = game.options;
-      const goal = el(".goal", {}, el("b", {}, text(words.role)), " ", text(words.goal));
+      const goal = el(".goal", {}, el("b", {}, text(words.role)), " ", text(words.goal, game.level.guarantees.find(({ holds }) => holds)));
       const story = !round && dsBoard.storyOf(game.level);
       if (story) story.prepend(text("originalRule"), " ");
       fill(this.briefPart, el(".title", {}, text(words.title, this)), goal, story);
