@@ -66,6 +66,12 @@ def test_a_run_goes_on_if_it_can_still_break_the_other_guarantee(page):
     expect(board.locator(".db-amounts")).to_contain_text("$300 of $300")  # the audit recovers from both
 
 
+def test_a_late_payment_breaks_its_guarantee_even_if_the_payer_has_yet_to_count(page):
+    board = open_puzzle(page, "money-in-flight")
+    press(board, "timer b", "timer a look", "deliver a>c", "deliver b>c Money")
+    expect(board.locator(".db-verdict")).to_have_text("Caught in the mail")
+
+
 def test_the_board_says_when_a_run_can_break_no_more_guarantees(page):
     board = open_puzzle(page, "money-in-flight")
     press(board, "timer a look", "deliver a>b")
@@ -119,7 +125,7 @@ def test_the_guarantees_and_their_endings_fit_a_phone_and_are_accessible(page, t
         check()
 
 
-def test_the_covers_tabs_leave_the_guarantees_readable(page):
+def test_the_covers_tabs_cover_neither_the_guarantees_nor_a_to_do_list(page):
     page.set_viewport_size({"width": 1440, "height": 900})
     page.goto("/book/index.html")
     page.evaluate("book.store.set('solved cover-hasty', true)")
@@ -127,3 +133,6 @@ def test_the_covers_tabs_leave_the_guarantees_readable(page):
     page.get_by_role("button", name="Rounds 3–4").click()
     guarantees, tabs = (page.locator(part).bounding_box() for part in (".db-guarantees", ".board-levels"))
     assert guarantees["y"] + guarantees["height"] <= tabs["y"]
+    press(page.locator(".board-place"), "timer coordinator")
+    expect(page.locator(".db-todo")).to_be_visible()
+    expect(page.locator(".board-levels")).to_be_hidden()

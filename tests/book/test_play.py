@@ -189,7 +189,7 @@ def test_the_liars_vote_goes_to_both_servers_and_one_undo_takes_it_back(page: Pa
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-majority-with-a-liar]")
     board.scroll_into_view_if_needed()
-    board.get_by_role("button", name="Tell both “Ann”", exact=True).click()
+    board.get_by_role("button", name="Vote for Ann", exact=True).click()
     expect(board.locator("[data-do^='deliver liar'] b")).to_have_text(["Ann!", "Ann!"])
     press(board, "undo")
     expect(board.locator("[data-do^='deliver liar']")).to_have_count(0)

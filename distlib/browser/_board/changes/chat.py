@@ -80,6 +80,12 @@ class _Deputy(_Guest):
         return node, effects if self.has_asked else (*effects, CancelTimer("ask"))
 
 
+def _with_an_organizer() -> dict[str, Any]:
+    """Return the arguments for a game in which Ann is the organizer, and Cat is her deputy."""
+    roles: dict[str, type[_Guest]] = {"ann": _Organizer, "bob": _Guest, "cat": _Deputy}
+    return {"nodes": {name: group(role, RACE)[name] for name, role in roles.items()}}
+
+
 def _once_bob_has_sushi(nodes: dict[str, Any]) -> dict[str, Any]:
     """Return the arguments for a game that starts once Cat's post has reached Bob, who must not answer it."""
     (bob, bobs_effects), (cat, cats_effects) = (nodes[name].on_start(None) for name in DISHES)
@@ -288,12 +294,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Forget democracy. One boss, and a deputy who always checks with her first.",
             last_word="She said “not yet”. I heard “be my guest”.",
             display=_Organizing(),
-            arguments={
-                "nodes": {
-                    name: group(role, RACE)[name]
-                    for name, role in zip(RACE, (_Organizer, _Guest, _Deputy), strict=True)
-                }
-            },
+            arguments=_with_an_organizer(),
             so_far="Bob has sent Ann his idea. Cat is keeping hers in reserve.",
         ),
         Change(

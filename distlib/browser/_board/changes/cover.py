@@ -278,8 +278,8 @@ _SABOTAGES = (
         rule="The coordinator still writes “Commit” to disk, but it keeps “Abort” only in memory.",
         so_far="Both banks have voted yes, but neither vote has reached the coordinator.",
         why=(
-            "An empty disk already means “Abort”, a shortcut called presumed abort. It is safe here because Alice’s "
-            "request can’t be sent twice. In the puzzle “A short log” it can, and the same shortcut loses $40."
+            "An empty disk already means “Abort”, a shortcut called presumed abort. It is safe here because this "
+            "payment can be started only once. In the puzzle “A short log” Alice can retry it, and $40 is lost."
         ),
         boast="Take it out, then. I never enjoyed keeping a list of my failures.",
         last_word="No record means “Abort” anyway. Thanks for speeding up my code.",

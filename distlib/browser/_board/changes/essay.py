@@ -242,9 +242,6 @@ class _EarlyAddress(Essay):
             return Label("points to new server" if node.has_started else "points to old server")
         return super().status(name, world)
 
-    def figure(self, name: str, world: World) -> str:
-        return "" if name == "directory" else super().figure(name, world)
-
 
 # The changes ----------------------------------------------------------------------------------------------------------
 

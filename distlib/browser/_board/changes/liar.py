@@ -308,7 +308,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
             so_far="Mal has voted for Bob, and can’t take it back. He does excellent impressions, though.",
             boast="One name, one vote, and three honest voters to one liar. I almost pity him.",
-            last_word="I did wonder why Bob voted against himself.",
+            last_word="I did wonder why Bob was so keen for Ann to win.",
             display=_FourVoters(),
             arguments=_unsigned_votes(),
         ),

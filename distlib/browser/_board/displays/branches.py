@@ -77,6 +77,11 @@ def _are_both_payments_hidden(world: World) -> bool:
     return not uncounted(world) and snapshot.adds_up(world) == TOTAL - _BOTH_PAYMENTS
 
 
+def _adds_late_payment(step: Happening) -> bool:
+    before, after = (world.nodes[step.name] for world in (step.before, step.after))
+    return getattr(after, "in_flight", 0) > getattr(before, "in_flight", 0)
+
+
 def _overtakes_leeds_payment(step: Happening) -> bool:
     """Return whether a step makes York count while money that Leeds sent before counting is still in flight."""
     before, after = ({each.payer for each in _hidden(world)} for world in (step.before, step.after))
@@ -90,7 +95,7 @@ class Branches(Story):
     story = (
         "Three branches are auditing their $300, but money in the mail is in nobody’s till. "
         "Leeds counts first, and the others count when they get an “I’ve counted” letter. "
-        "Mail stays in order, and a branch keeps adding late payments until the payer’s “I’ve counted” arrives."
+        "Each route keeps its mail in order, and a branch adds late payments until the payer’s letter arrives."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
     opening = "Leeds starts the count. York and Hull each count as soon as an “I’ve counted” reaches them."
@@ -118,11 +123,11 @@ class Branches(Story):
     guarantees = (
         Guarantee(
             "No branch ever has to add a late payment.",
-            _delivers_hidden_payment,
-            hint="Can you make two branches count while a payment between them is in the mail? Then deliver it.",
+            _adds_late_payment,
+            hint="Can you make a branch count while a payment to it is in the mail? Then deliver that payment.",
             headline="Caught in the mail",
             why=(
-                "The payer counted after the money had left, and the payee counted before it arrived. Adding up the "
+                "The money left one till before it was counted, and reached the other afterwards. Adding up the "
                 "tills would have missed it, which is why a branch keeps its count open for late payments."
             ),
             last_word="It isn’t missing. It’s merely between counts.",

@@ -96,10 +96,10 @@ class Essay(Story):
             return Label("gone to bed", "good")
         if name == "client":
             return Label("uses old server" if node.place == "s1" else "uses new server", self.mood(world))
+        if name == "directory" and node.moved:
+            return Label("points to new server")
         if name == "directory":
-            return Label(
-                "move is done" if node.moved else "moving the file" if _has_move_started(world) else "no move yet"
-            )
+            return Label("moving the file" if _has_move_started(world) else "points to old server")
         texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: "no file"}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
 
@@ -108,10 +108,7 @@ class Essay(Story):
         return "good" if _has_heard(world) else "calm"
 
     def figure(self, name: str, world: World) -> str:
-        """Show the address that the directory gives out, and Ann's screen whenever she has no button."""
-        node: Any = world.nodes[name]
-        if name == "directory":
-            return "→ New" if node.moved else "→ Old"
+        """Show Ann's screen whenever she has no button."""
         if name != "client":
             return ""
         return "“Saved”" if _has_heard(world) else "" if self.can_ann_retry else "Saving…"

@@ -129,9 +129,8 @@ class Liar(Story):
                 slots.append(Entry("✓Both" if node.decided else "Both", tag, 2))
             elif values:
                 tick = "✓" if node.decided == values[0] else ""
-                choice = "Me" if OWNERS[values[0]] == VOTERS[voter] else OWNERS[values[0]]
                 is_firm = node.decided in ("", values[0])
-                slots.append(Entry(tick + choice, tag, [*OWNERS].index(values[0]), is_firm))
+                slots.append(Entry(tick + OWNERS[values[0]], tag, [*OWNERS].index(values[0]), is_firm))
             elif node.decided:  # the polls closed before this vote arrived
                 slots.append(Entry("–", tag, 2, is_firm=False))
             else:
@@ -141,7 +140,7 @@ class Liar(Story):
     def offer(self, source: str, target: str, message: Any) -> str:
         """Put the honest votes behind buttons too, so that they don't crowd the board."""
         if source == "liar":
-            return f"Tell both “{OWNERS[message.value]}”"
+            return f"Vote for {OWNERS[message.value]}"
         return f"Send {VOTERS[source]}’s vote" if isinstance(message, Vote) else ""
 
     def message(self, message: Any) -> Label:

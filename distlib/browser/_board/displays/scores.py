@@ -461,7 +461,7 @@ class Leased(Scores):
             headline="The cache is haunted",
             why=(
                 "Ann had left and her lease had expired, but a duplicate of her request looked just like a new one. "
-                "The cache is now waiting for a ghost, and Bob must wait until this lease expires too."
+                "The cache is now waiting for a ghost, and tells anyone who asks to wait as well."
             ),
             last_word="She isn’t even here, and she’s my best customer.",
         ),

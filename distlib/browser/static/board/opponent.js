@@ -16,6 +16,8 @@
     overtake: ["suspicious", "onOvertaking", "onMoreOvertaking"],
   };
 
+  const PLEAS = ["onLastStep", "onAnotherLastStep", "onYetAnotherLastStep"]; // each level always uses the same one
+
   const remark = (mood, key) => ({ mood, words: text(key) });
 
   /* Return the trick that the player used to get from one frame to the next, or undefined. */
@@ -50,7 +52,7 @@
     if (run.job) return remark("worried", "onToDoList");
     const { isKnownBreakable, distance } = game;
     if (isKnownBreakable ? distance === null : game.isPlayedOut) return remark("happy", "onDeadEnd");
-    if (isKnownBreakable && run.length && distance <= CLOSE_CALL_STEPS) return remark("worried", distance === 1 ? "onLastStep" : "onCloseCall");
+    if (isKnownBreakable && run.length && distance <= CLOSE_CALL_STEPS) return remark("worried", distance === 1 ? PLEAS[level.story.length % PLEAS.length] : "onCloseCall");
     return complaint(game) ?? { mood: "smug", words: level.boast };
   };
 

@@ -257,6 +257,7 @@
     return [
       el(".said", {}, step, view.cast.narrate(now, !now.isAftermath)),
       effects.length > 0 && view.cast.list(effects, done ?? Infinity),
+      now.event.kind === "duplicate" && !now.event.isBroadcast && !now.isAftermath && el(".facts", {}, text("tapToDeliver")),
       game.isInAftermath ? closing : guidance(game) || (run.flawedFrame === now && el(".remark", {}, text("exploitIt"))) || (!now.flying.length && el(hasButtons ? ".facts.quiet" : ".remark", {}, say(crashed ? "quietWhileDown" : hasButtons ? "quiet" : "exhausted", { node: crashed?.name }))),
     ];
   };
