@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from functools import cache
 from pathlib import Path
 
-from distlib.browser._board import changes, cover, displays, games
+from distlib.browser._board import changes, cover, designs, displays, games
 from distlib.browser._board.replays import REPLAYS
 from distlib.browser._board.scene import translated
 from distlib.browser.translation import FIELD, Pattern
@@ -46,8 +46,9 @@ def missing(known: Iterable[str], puzzles: Iterable[str]) -> list[str]:
 
 def _in_displays() -> Iterator[str]:
     """Yield the sentences and the templates in the displays' source. Other strings there are mostly keys."""
-    modules = (path for package in (displays, changes) for path in sorted(Path(*package.__path__).glob("*.py")))
+    packages = (displays, changes, designs)
+    modules = (path for package in packages for path in sorted(Path(*package.__path__).glob("*.py")))
     for module in modules:
-        if module.name != "change.py":  # Its messages are for developers.
+        if module.name not in ("change.py", "script.py", "design.py"):  # Their messages are for developers.
             texts = (text for text in hints(module) if not _MOVE_KEY.match(text))
             yield from (text for text in texts if re.match("[A-Z]", text) or FIELD.search(text))

@@ -7,8 +7,9 @@ from typing import Any
 
 from distlib.browser._board import cover
 from distlib.browser._board.board import Board
-from distlib.browser._board.changes.change import Change, search
+from distlib.browser._board.changes.change import search
 from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from distlib.browser._board.display import Display
 from distlib.browser._board.displays.puzzles import for_puzzle
 from distlib.browser._board.displays.reactions import with_reactions
@@ -28,7 +29,7 @@ def board(name: str) -> Board:
 
 
 def levels(name: str) -> Iterator[Json]:
-    """Yield the level of a game's first round, and then that of each change in its later rounds.
+    """Yield the level of a game's first round, then that of each change, and then that of its blueprint if it has one.
 
     Raise a ValueError if a level has too many states to precompute its scenes.
     """
@@ -36,13 +37,16 @@ def levels(name: str) -> Iterator[Json]:
     level = {**first.level(), "scenes": required_scenes(first), "search": search(first)}
     level["guarantees"] = _guarantees(first.display, level["scenes"])
     later = [{**change.level(arguments(name)), "scenery": level["scenery"]} for change in changes]
-    level |= {"changes": [change.card() for change in changes], "hotfixes": _hotfixes(changes, later)}
+    cards = [change.card(position) for position, change in enumerate(changes)]
+    level |= {"changes": cards, "hasBlueprint": name in BLUEPRINTS}
     # A game has three challenges, and each takes the next turn, so that a player doesn't hear the same remark twice.
     turn = 3 * [*CHANGES].index(name) if changes else 0
     yield with_reactions(level, turn)
     for changed in later:
         turn += "scenes" in changed
         yield with_reactions(changed, turn)
+    if name in BLUEPRINTS:
+        yield BLUEPRINTS[name].level(arguments(name))
 
 
 def _guarantees(display: Display, scenes: Sequence[Json]) -> list[Json]:
@@ -55,11 +59,3 @@ def _guarantees(display: Display, scenes: Sequence[Json]) -> list[Json]:
         | {"harm": guarantee.headline, "lastWord": guarantee.last_word, "holds": number not in broken}
         for number, guarantee in enumerate(display.guarantees)
     ]
-
-
-def _hotfixes(changes: Sequence[Change], later: Sequence[Json]) -> list[int]:
-    """Return the positions of the changes that the engineer ships as hotfixes, in the order in which they come."""
-    if not any(change.is_hotfix for change in changes):
-        return []
-    breakable = [place for place, level in enumerate(later) if level["search"]["distance"] is not None]
-    return sorted(breakable, key=lambda place: not changes[place].is_hotfix)

@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.audit import Audit, given_answers
 from distlib.node import Map, Message, Send, Step, World

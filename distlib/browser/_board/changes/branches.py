@@ -6,7 +6,8 @@ from dataclasses import replace
 from importlib import import_module
 from typing import Any
 
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening
 from distlib.browser._board.displays.branches import (
     OPENING,

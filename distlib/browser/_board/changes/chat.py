@@ -6,7 +6,8 @@ from collections.abc import Hashable
 from dataclasses import dataclass, field, replace
 from typing import Any, ClassVar, Self
 
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.chat import DISHES, Chat, diners, dinner_of, has_seen
 from distlib.consistency.broadcast.ordering import LamportMember

@@ -8,7 +8,8 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Any
 
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.cover import AMOUNT, CarefulBanks, mistakes, payment
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import (

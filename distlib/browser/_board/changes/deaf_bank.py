@@ -5,8 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any, Self
 
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import LAST_VOTE_IN_FLIGHT, adds_up, before_voting, voting
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
 from distlib.browser._board.displays.deaf_bank import DeafPayment

@@ -6,7 +6,8 @@ from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar, Self
 
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.essay import Essay, TrustedSave, disks_with_essay, sharding, was_sent
 from distlib.node import CancelTimer, Save, Send, SetTimer, Step, World

@@ -5,8 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import BOTH_VOTE, LAST_VOTE_IN_FLIGHT, VOTES_IN_FLIGHT, voting
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, tpc
 from distlib.browser._board.displays.payments import ALSO_IN_DOUBT, Payment

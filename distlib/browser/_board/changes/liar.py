@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.liar import OWNERS, VOTERS, Liar, RememberingVoter
 from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, count

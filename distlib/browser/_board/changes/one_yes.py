@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import (
     AMOUNTS,
     PURCHASE,
@@ -16,6 +16,7 @@ from distlib.browser._board.changes.payments import (
     has_shopped,
     is_yes,
 )
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import Payment

@@ -6,7 +6,7 @@ from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
-from distlib.browser._board.changes.change import Move
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label, Stake, Token
 from distlib.browser._board.displays.banks import COIN, OPENING, OWNERS, TRANSFER, is_settled, state_of, tpc
 from distlib.browser._board.displays.payments import Payment

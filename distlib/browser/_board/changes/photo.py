@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, Self
 
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.photo import Photo
 from distlib.file_systems.gossip import deletion

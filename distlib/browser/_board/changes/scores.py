@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.changes.change import Move
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.displays.scores import Fan, Scores, site
 from distlib.node import CancelTimer, Send, World
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Any
 
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.scores import (
     ANN_LOCKS,
     BOTH_HAVE_ASKED,
@@ -15,6 +15,7 @@ from distlib.browser._board.changes.scores import (
     runs,
     with_fans,
 )
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.scores import FANS, Fan, Leased, site
 from distlib.node import CancelTimer, Message, Send, World

@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.seat import Seat
 from distlib.consistency.paxos.mistakes import UnsavedPromiseAcceptor

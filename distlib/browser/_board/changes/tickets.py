@@ -10,7 +10,8 @@ from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any
 
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.tickets import Tickets, office
 from distlib.node import CancelTimer, Save, Send, Step, World

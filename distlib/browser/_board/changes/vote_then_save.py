@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from distlib.browser._board.changes.change import Change, Move
+from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import (
     PURCHASE,
     AmountCoordinator,
@@ -19,6 +19,7 @@ from distlib.browser._board.changes.payments import (
     has_shopped,
     voting,
 )
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, state_of, tpc
 from distlib.browser._board.displays.payments import Payment, has_sent_yes

@@ -1,0 +1,113 @@
+"""A blueprint with a few open decisions, and the level that shows what becomes of every way to make them.
+
+Nothing here declares which design is right. The model checker judges each one when the level is built.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from copy import copy
+from dataclasses import dataclass
+from itertools import product
+from typing import Any, NamedTuple
+
+from distlib.browser._board.board import Board
+from distlib.browser._board.changes.change import finished_search, summary
+from distlib.browser._board.changes.script import Move, attack_frames, scripted_frames
+from distlib.browser._board.display import Display
+from distlib.browser._board.scene import Json
+from distlib.node import World
+
+
+class Option(NamedTuple):
+    """One way to make a decision.
+
+    The `text` is a short sentence that makes sense without the question, because the board shows the chosen options as
+    the protocol's rule. `symbol` names an icon in `static/board/dom.js`.
+    """
+
+    key: str
+    text: str
+    symbol: str
+
+
+class Decision(NamedTuple):
+    """A question for the player. Its `name` is the keyword under which `Blueprint.draft` receives the chosen key."""
+
+    name: str
+    question: str
+    options: Sequence[Option]
+
+
+@dataclass(frozen=True, kw_only=True)
+class Draft:
+    """The protocol that results from choosing one option for each decision."""
+
+    display: Display
+    """Draws the protocol. Its `triumph` is used, and its other texts are not."""
+    arguments: Mapping[str, Any]
+    """The arguments for `explore` that differ from the puzzle's, which usually include `nodes`."""
+    why: str
+    """The explanation that follows the attack. If the design fails, it says why without naming the right option."""
+    last_word: str
+    """What the engineer, who has played the network, says after the attack."""
+    so_far: str = ""
+    """What has already happened, if the attack is shown from partway through a run."""
+    script: Sequence[Move] = ()
+    """The engineer's attack, which is shown from the first move that has a note.
+
+    A design that can be broken needs none, because the model checker supplies its shortest counterexample.
+    """
+
+
+@dataclass(frozen=True, kw_only=True)
+class Blueprint:
+    """The decisions that the player makes in order to fix a protocol."""
+
+    goal: str
+    """What a design must achieve: both the harm that it has to prevent, and the job that it still has to do."""
+    decisions: Sequence[Decision]
+    draft: Callable[..., Draft]
+    """Takes the key of one option for each decision, and returns the resulting protocol."""
+    is_done: Callable[[World], object]
+    """Whether the protocol has done its job. A design that can never do it fails, however safe it is."""
+    standstill: str = ""
+    """The headline for such a design, such as "Safe, but Bob never gets paid"."""
+
+    def drafts(self) -> Iterator[tuple[tuple[str, ...], Draft]]:
+        """Yield every combination of the options' keys, with its protocol."""
+        names = [decision.name for decision in self.decisions]
+        for keys in product(*([option.key for option in decision.options] for decision in self.decisions)):
+            yield keys, self.draft(**dict(zip(names, keys, strict=True)))
+
+    def level(self, original: Mapping[str, Any]) -> Json:
+        """Return the decisions and the fate of every design, given the puzzle's arguments for `explore`."""
+        decisions = [
+            {"title": decision.question, "options": [option._asdict() for option in decision.options]}
+            for decision in self.decisions
+        ]
+        designs = [{"keys": keys, **self._judged(draft, original)} for keys, draft in self.drafts()]
+        return {"goal": self.goal, "decisions": decisions, "designs": designs}
+
+    def _judged(self, draft: Draft, original: Mapping[str, Any]) -> Json:
+        """Return a design's level. Its `verdict` is "broken", "idle" or "holds", and its `harm` is the headline."""
+        board = Board(display=_bare(draft), **{**original, **draft.arguments})
+        ahead = finished_search(board)
+        search = summary(ahead)
+        if search["distance"] is not None:
+            verdict = "broken"
+            frames, headline = attack_frames(board, draft.script)
+        else:
+            frames = [*scripted_frames(board, draft.script)]
+            is_useful = any(self.is_done(board.space.world(state)) for state in ahead.states)
+            verdict, headline = ("holds", draft.display.triumph) if is_useful else ("idle", self.standstill)
+        return {**board.level(), "search": search, "verdict": verdict, "harm": headline, "attack": frames}
+
+
+def _bare(draft: Draft) -> Display:
+    """Return a draft's display without the texts and the extras of the first round."""
+    display = copy(draft.display)
+    display.title = display.story = display.goal = display.hint = display.boast = display.normal = ""
+    display.why, display.last_word, display.opening = draft.why, draft.last_word, draft.so_far
+    display.prelude, display.experiments, display.guarantees, display.plays_on = (), (), (), False
+    return display

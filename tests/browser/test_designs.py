@@ -1,0 +1,90 @@
+"""The model checker judges every design that a player can ship, and the board shows a real attack on it."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+
+import pytest
+
+from distlib import explore
+from distlib.browser._board import games, standalone
+from distlib.browser._board.designs.puzzles import BLUEPRINTS
+
+LONGEST = {"goal": 100, "question": 48, "option": 48, "last word": 80, "why": 230, "so far": 110, "note": 110}
+MOST_STEPS = 9
+every_blueprint = pytest.mark.parametrize("name", BLUEPRINTS)
+
+
+@cache
+def designs(name):
+    return BLUEPRINTS[name].level(games.arguments(name))["designs"]
+
+
+def shown(design):
+    return [frame for frame in design["attack"] if frame["isShown"]]
+
+
+@every_blueprint
+def test_the_verdict_on_a_design_is_the_one_that_explore_gives(name):
+    blueprint = BLUEPRINTS[name]
+    for (keys, draft), design in zip(blueprint.drafts(), designs(name), strict=True):
+        arguments = {**games.arguments(name), **draft.arguments, "sometimes": {"done": blueprint.is_done}}
+        found = explore(**arguments, stop_at_violation=True)
+        expected = "broken" if found.violations or found.stuck else "holds" if "done" in found.witnesses else "idle"
+        assert design["verdict"] == expected, keys
+
+
+@every_blueprint
+def test_a_guess_usually_fails_but_some_design_holds(name):
+    verdicts = [design["verdict"] for design in designs(name)]
+    assert 0 < verdicts.count("holds") <= len(verdicts) / 3
+
+
+@every_blueprint
+def test_every_decision_matters(name):
+    holding = [design["keys"] for design in designs(name) if design["verdict"] == "holds"]
+    failing = [design["keys"] for design in designs(name) if design["verdict"] != "holds"]
+    for place, decision in enumerate(BLUEPRINTS[name].decisions):
+        others = [{(*keys[:place], *keys[place + 1 :]) for keys in group} for group in (holding, failing)]
+        assert others[0] & others[1], decision.question
+
+
+@every_blueprint
+def test_a_design_that_survives_has_faced_all_of_the_puzzles_faults_and_claims(name):
+    original = games.arguments(name)
+    for (keys, draft), design in zip(BLUEPRINTS[name].drafts(), designs(name), strict=True):
+        if design["verdict"] != "broken":
+            for claims in ("always", "eventually_possible"):
+                assert {**original, **draft.arguments}.get(claims, {}).keys() >= original.get(claims, {}).keys(), keys
+            assert not draft.arguments.keys() & {"crashes", "timers", "within"}, keys
+
+
+@every_blueprint
+def test_the_attack_on_a_design_is_short_and_ends_as_its_verdict_says(name):
+    for design in designs(name):
+        frames = shown(design)
+        assert 1 < len(frames) <= MOST_STEPS, design["keys"]
+        assert design["harm"], design["keys"]
+        tone = frames[-1]["scene"]["stake"]["tone"]
+        assert (tone == "good") == (design["verdict"] == "holds"), design["keys"]
+        assert tone == "bad" or design["verdict"] != "broken", design["keys"]
+
+
+@every_blueprint
+def test_a_blueprints_texts_fit_a_phone(name):
+    blueprint = BLUEPRINTS[name]
+    options = [option for decision in blueprint.decisions for option in decision.options]
+    texts = {
+        "goal": [blueprint.goal],
+        "question": [decision.question for decision in blueprint.decisions],
+        "option": [option.text for option in options],
+        "last word": [design["lastWord"] for design in designs(name)],
+        "why": [design["why"] for design in designs(name)],
+        "so far": [design["prompt"] for design in designs(name)],
+        "note": [frame["event"]["note"] for design in designs(name) for frame in shown(design)],
+    }
+    assert len(options) <= 6
+    assert [text for kind, own in texts.items() for text in own if len(text) > LONGEST[kind]] == []
+    assert all(texts["last word"] + texts["why"] + texts["so far"])
+    assert {option.symbol for option in options} <= {*re.findall(r'(?m)^    (\w+): "M', standalone.script())}
