@@ -1,4 +1,4 @@
-"""Patches for the coordinator that commits after a single yes."""
+"""The two hotfixes for the coordinator that commits after a single yes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,6 @@ from distlib.browser._board.changes.payments import (
     has_shopped,
     is_yes,
 )
-from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import Payment
@@ -217,48 +216,6 @@ class _Undoing(Shopping):
 
 _ONE_YES = (
     Change(
-        title="Count to two",
-        symbol="ticket",
-        rule="The coordinator commits once it has two yes votes. Each vote is numbered, so a duplicate never counts.",
-        so_far="Today Bob’s account is frozen, so his bank has voted no. Alice’s bank has yet to vote.",
-        hint="A duplicate yes doesn’t count. What else could you resend, to get a new one?",
-        why=(
-            "Alice’s bank was asked twice and answered twice, so the coordinator counted two yes votes before it "
-            "heard the no. Count voters, not votes."
-        ),
-        boast="Fine, two yes votes it is. I have a good feeling about this: I can count to two.",
-        last_word="Two yes votes! It seemed rude to ask who they were from.",
-        display=_Counting(),
-        arguments={
-            **_after_refusal(_CountingCoordinator, _NumberingBank, "p2"),
-            "always": {"all or nothing": adds_up},
-            "crashes": 0,
-        },
-    ),
-    Change(
-        title="Wait for the other bank",
-        symbol="timer",
-        rule="After one yes, the coordinator waits for the other bank’s vote. If that takes too long, it aborts.",
-        so_far="The coordinator has sent “Prepare” to both banks.",
-        why=(
-            "A bank votes yes only after saving the amount, and then it can’t back out. With a yes from each bank, "
-            "“Commit” can’t take either of them by surprise."
-        ),
-        boast="All right: one yes from each bank, by name. How gloomy of me.",
-        last_word="It holds! I always said that things would turn out fine.",
-        display=Payment(),
-        arguments={"nodes": chapter.banks(2)},
-        rematch=(
-            Move("deliver customer"),
-            Move("deliver coordinator>p1 Prepare", "It votes yes. As in round 1, Bob’s bank hears nothing."),
-            Move("deliver p1>coordinator Vote", "One yes used to be enough. Now the coordinator waits for Bob’s bank."),
-            Move("lose coordinator>p2 Prepare", "Bob’s bank never learns the amount, so it never votes."),
-            Move("timer coordinator", "The second vote never came, so it aborts."),
-            Move("deliver coordinator>p2 Decision", "It doesn’t need to know the amount to cancel."),
-            Move("deliver coordinator>p1 Decision", "Alice keeps her $40. The payment failed, but nothing vanished."),
-        ),
-    ),
-    Change(
         title="Reverse it if need be",
         symbol="undo",
         rule="One yes still commits. After a late no, the coordinator retries a “Reversal” until it arrives.",
@@ -270,9 +227,29 @@ _ONE_YES = (
         ),
         boast="Warm-up over! If a bank ever does say no, I’ll just take the money back.",
         last_word="I asked for my $40 back. He offered to play me something.",
-        is_hotfix=True,
+        star=2,
         display=_Undoing(),
         arguments={**_yes_and_no(), "always": {"every undo works": _every_undo_works}, "crashes": 0},
+    ),
+    Change(
+        title="Count to two",
+        symbol="ticket",
+        rule="The coordinator commits once it has two yes votes. Each vote is numbered, so a duplicate never counts.",
+        so_far="Today Bob’s account is frozen, so his bank has voted no. Alice’s bank has yet to vote.",
+        hint="A duplicate yes doesn’t count. What else could you resend, to get a new one?",
+        why=(
+            "Alice’s bank was asked twice and answered twice, so the coordinator counted two yes votes before it "
+            "heard the no. Count voters, not votes."
+        ),
+        boast="Fine, two yes votes it is. I have a good feeling about this: I can count to two.",
+        last_word="Two yes votes! It seemed rude to ask who they were from.",
+        star=0,
+        display=_Counting(),
+        arguments={
+            **_after_refusal(_CountingCoordinator, _NumberingBank, "p2"),
+            "always": {"all or nothing": adds_up},
+            "crashes": 0,
+        },
     ),
 )
 

@@ -1,4 +1,4 @@
-"""Patches for the banks that send their yes before saving it."""
+"""The two hotfixes for the banks that send their yes before saving it."""
 
 from __future__ import annotations
 
@@ -19,13 +19,11 @@ from distlib.browser._board.changes.payments import (
     has_shopped,
     voting,
 )
-from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, state_of, tpc
 from distlib.browser._board.displays.payments import Payment, has_sent_yes
 from distlib.node import Map, Message, Save, Send, World
 from distlib.puzzles import banks as mistakes
-from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
 
 _BOB_HAS_VOTED = "The coordinator has a yes from Bob’s bank. The “Prepare” for Alice’s bank is still in flight."
@@ -107,27 +105,19 @@ class _HoldingBank(ShoppingBank):
         return node, tuple(effect for effect in effects if isinstance(effect, Send))
 
 
-def _no_overdraft(world: World) -> bool:
+def no_overdraft(world: World) -> bool:
+    """Check that neither balance is below zero."""
     return all(dollars(world.saved[bank]) >= 0 for bank in OWNERS)
 
 
-class _Promising(Payment):
-    """Shows each bank's memory beside its disk, and pauses when a bank votes."""
+class Forgetful(Payment):
+    """Shows banks that send their yes before saving it, with each bank's memory beside its disk."""
 
     shows_bank_memory = True
+    coordinator_timer = ""
 
     def pauses(self, step: Happening) -> bool:
         return isinstance(step.subject, tpc.Prepare)
-
-
-class _SaveFirst(_Promising):
-    triumph = "Save, then send"
-
-
-class _Forgetful(_Promising):
-    """Shows banks that send their yes before saving it."""
-
-    coordinator_timer = ""
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         is_blank = step.name in OWNERS and step.kind is Kind.START and not after
@@ -143,7 +133,7 @@ class _Forgetful(_Promising):
         return super().warning(world)
 
 
-class _HealthCheck(_Forgetful):
+class _HealthCheck(Forgetful):
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name == "coordinator" and node.missing:
             if "p1" in node.voted:
@@ -175,7 +165,9 @@ class _HealthCheck(_Forgetful):
         return super().twist(step, before, after)
 
 
-class _Holding(Shopping, WithAmount):
+class Holding(Shopping, WithAmount):
+    """Shows the hold on Alice's money, and the boots that she would like to spend it on."""
+
     goal = "Push Alice’s balance below zero."
     shopper, purchase = "p1", "Buy $80 boots"
     shows_bank_memory = True
@@ -219,34 +211,10 @@ class _Holding(Shopping, WithAmount):
         return "$40 is on hold for Bob." if state_of("p1", world) == tpc.IN_DOUBT else ""
 
     def harm(self, world: World) -> str:
-        return "" if _no_overdraft(world) else "Alice is overdrawn"
+        return "" if no_overdraft(world) else "Alice is overdrawn"
 
 
 _VOTE_THEN_SAVE = (
-    Change(
-        title="Save, then vote",
-        symbol="timer",
-        rule="A bank writes its promise and the amount to disk, and only then sends its yes.",
-        so_far="The coordinator has a yes from Alice’s bank. The “Prepare” for Bob’s bank is still in flight.",
-        why=(
-            "A yes is now sent only after the promise and the amount are on disk. A crash can stop a bank from voting, "
-            "but can’t make it forget a vote that it has sent."
-        ),
-        boast="I give in: disk first. That’s five whole milliseconds, and I can’t watch.",
-        last_word="It never forgets a yes. It’s slow, it’s right, and I hate it.",
-        display=_SaveFirst(),
-        arguments={"nodes": chapter.banks(2)},
-        rematch=(
-            Move("deliver customer"),
-            Move("deliver coordinator>p1 Prepare"),
-            Move("deliver p1>coordinator Vote"),
-            Move("deliver coordinator>p2 Prepare", "The old trick! But this bank saved before it sent its yes.", 2),
-            Move("deliver p2>coordinator Vote", "It commits, trusting a yes from a bank that is down."),
-            Move("deliver coordinator>p1 Decision", "Alice pays $40. Will Bob’s bank remember what it promised?"),
-            Move("start p2", "Its disk used to be empty at this point. Now the promise is there."),
-            Move("deliver coordinator>p2 Decision", "Bob’s bank saved before it voted, so Bob gets his full $40."),
-        ),
-    ),
     Change(
         title="Add a health check",
         symbol="bolt",
@@ -262,7 +230,7 @@ _VOTE_THEN_SAVE = (
         hint="The health check is sent after “Prepare”. Does it have to arrive after it?",
         boast="Crash all you like. Now I ask about crashes, and it costs me no time at all.",
         last_word="The bank was fine when it answered. I may have asked a little too fast.",
-        is_hotfix=True,
+        star=1,
         display=_HealthCheck(),
         arguments={
             **voting(_CheckingCoordinator, _CheckedBank, counted=["p2"]),
@@ -283,11 +251,12 @@ _VOTE_THEN_SAVE = (
         hint="Alice’s bank votes yes only if it can put $40 on hold. What could make that hold disappear?",
         boast="New plan: let them forget! “Commit” will remind them, and I keep my lap record.",
         last_word="I remembered the amount. It was the money that I forgot.",
-        display=_Holding(),
+        star=2,
+        display=Holding(),
         arguments={
             **voting(AmountCoordinator, _HoldingBank, counted=["p2"]),
             "crashes": {"p1": 1},
-            "always": {"no overdraft": _no_overdraft},
+            "always": {"no overdraft": no_overdraft},
         },
     ),
 )
