@@ -92,7 +92,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Mia", "I never knew that shopping could be so affordable."),
     ],
     "Paid for, never sent": [("Mia", "It says “Confirmed”. I’ll just wait here by the door.")],
-    "One order, two “Ships”": [("Mia", "They had the second bike in their hands!")],
+    "“Failed”, but delivered": [("Mia", "It said “Failed”, so I bought one somewhere else!")],
     "No free bikes": [("Mia", "I was told there’d be a free bike.")],
     "Still no free bikes": [("Mia", "I really thought that one would work.")],
     "Deadlock at the bank": [("Auditor", "I can wait. I charge by the hour.")],
@@ -126,8 +126,8 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     ],
     "Nobody eats alone": [("Cat", "Same restaurant! Now for the bill.")],
     "Every dollar counted once": [("Head office", "$300 again. Why do we even ask?")],
-    "Caught in the mail": [("Head office", "So that’s where it was. Somebody call off the police.")],
-    "The news took a detour": [("Head office", "Gossip always travels faster than money.")],
+    "Money off the books": [("Head office", "You took the money and wrote down nothing?")],
+    "Every till missed the $10": [("Head office", "Gossip always travels faster than money.")],
     "$10 vanished": [("Head office", "Has anyone looked behind the sofa?")],
     "$10 out of thin air": [("Head office", "A record quarter, and we didn’t sell a thing.")],
     "$20 out of thin air": [("Head office", "Count it again. We may make even more.")],
@@ -136,7 +136,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
 
 _WINDFALLS = {"$40 out of thin air", "Bob was paid twice", "$10 out of thin air", "$20 out of thin air"}
 _SCHEMERS = {"Mal", "Mia"}
-_SETBACKS = {"Paid for, never sent", "One order, two “Ships”"}
+_SETBACKS = {"Paid for, never sent", "“Failed”, but delivered"}
 
 
 def _mood(speaker: str, headline: str, *, is_broken: bool) -> str:
