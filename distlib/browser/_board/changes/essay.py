@@ -1,4 +1,4 @@
-"""Three patches for the server that deletes a file as it sends it, and three ways to sabotage the careful move."""
+"""Two hotfixes for the server that deletes a file as it sends it, and three ways to sabotage the careful move."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _NO_CLIENT_RETRIES = {"client": 0}
 # The changed protocols ------------------------------------------------------------------------------------------------
 
 
-class _QuietDirectory(sharding.Directory):  # type: ignore[misc]
+class QuietDirectory(sharding.Directory):  # type: ignore[misc]
     """A directory that leaves it to the old server to decide when to delete its copy."""
 
     def on_taken(self, server: str, move: int) -> Step[Self]:
@@ -30,8 +30,8 @@ class _QuietDirectory(sharding.Directory):  # type: ignore[misc]
         return node, tuple(effect for effect in effects if isinstance(effect, Save))
 
 
-class _AcknowledgingServer(sharding.Server):  # type: ignore[misc]
-    """A server that also acknowledges a chunk to its sender, and keeps a chunk it has sent until it gets that ack."""
+class _ImpatientServer(sharding.Server):  # type: ignore[misc]
+    """A server that keeps a chunk it has sent until it gets an ack, and resumes serving it if the ack is slow."""
 
     def on_take(self, server: str, move: int, text: Any) -> Step[Self]:
         node, effects = super().on_take(server, move, text)
@@ -40,16 +40,6 @@ class _AcknowledgingServer(sharding.Server):  # type: ignore[misc]
     def on_give(self, directory: str, move: int, target: str) -> Any:
         if self.copy.state == sharding.NONE:  # the chunk has been handed over, but the directory hasn't heard
             return self, (Send(directory, sharding.Taken(move)),)
-        return super().on_give(directory, move, target)
-
-    def on_taken(self, server: str, move: int) -> Any:
-        return self.on_drop(server, move)
-
-
-class _ImpatientServer(_AcknowledgingServer):
-    """A server that resumes serving a chunk it has sent if the acknowledgement is slow to arrive."""
-
-    def on_give(self, directory: str, move: int, target: str) -> Any:
         node, effects = super().on_give(directory, move, target)
         return node, effects if node == self else (*effects, SetTimer("unfreeze", _PATIENCE))
 
@@ -57,7 +47,7 @@ class _ImpatientServer(_AcknowledgingServer):
         return self.save(self.copy._replace(state=sharding.SERVES))
 
     def on_taken(self, server: str, move: int) -> Any:
-        node, effects = super().on_taken(server, move)
+        node, effects = self.on_drop(server, move)
         return node, (*effects, CancelTimer("unfreeze")) if effects else ()
 
 
@@ -114,10 +104,10 @@ def _blank_file_in_flight(server: Any) -> dict[str, Any]:
 # Their displays -------------------------------------------------------------------------------------------------------
 
 
-class _AcknowledgedMove(TrustedSave):
-    """A move in which the old server deletes its copy when it gets the new server's receipt."""
-
-    triumph = "The essay survives"
+class _ImpatientMove(TrustedSave):
+    cause = "The receipt was for the blank file, but the old server wiped the essay."
+    can_ann_retry = False
+    timers: ClassVar = {**Essay.timers, "unfreeze": "Stop waiting"}
 
     def message(self, message: Any) -> Label:
         return Label("Receipt") if isinstance(message, sharding.Taken) else super().message(message)
@@ -126,12 +116,6 @@ class _AcknowledgedMove(TrustedSave):
         if disks_with_essay(world) == ("s1",):
             return "The essay is on the old disk, for now.", "wait"
         return super().outlook(world)
-
-
-class _ImpatientMove(_AcknowledgedMove):
-    cause = "The receipt was for the blank file, but the old server wiped the essay."
-    can_ann_retry = False
-    timers: ClassVar = {**Essay.timers, "unfreeze": "Stop waiting"}
 
     def explain(self, step: Happening) -> str:
         holders = disks_with_essay(step.before)
@@ -246,40 +230,12 @@ class _EarlyAddress(Essay):
 
 # The changes ----------------------------------------------------------------------------------------------------------
 
-_PATCHES = (
-    Change(
-        title="Freeze until the receipt",
-        boast="No receipt, no wipe. If Ann has to wait, Ann has to wait.",
-        last_word="Always get a receipt. My accountant has been saying so for years.",
-        symbol="ticket",
-        rule=(
-            "The old server sends the file, refuses all saves for however long the new server’s receipt takes to "
-            "arrive, and then wipes its copy."
-        ),
-        so_far="The old server has the essay, Ann has seen “Saved”, and the directory has started the move.",
-        why=(
-            "The receipt proves that the file is on the new disk, and a frozen copy can’t change in the meantime. "
-            "If either message is lost, the old server keeps its copy. A refused save only costs Ann a retry."
-        ),
-        display=_AcknowledgedMove(),
-        arguments={"nodes": runs.chunk(server=_AcknowledgingServer) | {"directory": _QuietDirectory()}},
-        rematch=(
-            Move("deliver client>s1 Write"),
-            Move("timer directory"),
-            Move("deliver s1>client"),
-            Move("deliver directory>s1", "The essay goes into an envelope, but this time a frozen copy stays on disk."),
-            Move("lose s1>s2", "With no receipt, the old server wipes nothing."),
-            Move("deliver directory>s1", "The request arrives again, and the old server can resend the file."),
-            Move("deliver s1>s2", "The new server saves the essay first, and then sends its receipts."),
-            Move("deliver s2>directory", "The directory records the file’s new address."),
-            Move("deliver s2>s1", "The old server waited for its receipt, so the essay was always on a disk."),
-        ),
-    ),
+_HOTFIXES = (
     Change(
         title="Save on both servers",
         boast="Go on, lose the file. The new server already has the essay from Ann.",
         last_word="I was so afraid of the file getting lost, I forgot it might arrive.",
-        is_hotfix=True,
+        star=1,
         symbol="server",
         rule=(
             "Ann saves to both servers, and sees “Saved” once the new one has her essay. "
@@ -298,6 +254,7 @@ _PATCHES = (
         title="Freeze, with a timeout",
         boast="Take two: no receipt, no wipe, and Ann never waits long. Safe and polite.",
         last_word="I did have a receipt. It just didn’t say what for.",
+        star=2,
         symbol="timer",
         rule=(
             "The old server wipes its copy only when the new server’s receipt arrives, and refuses saves until then, "
@@ -310,7 +267,7 @@ _PATCHES = (
         hint="A receipt proves that a file has arrived. Does it prove that Ann’s essay was in it?",
         display=_ImpatientMove(),
         arguments={
-            "nodes": runs.chunk(server=_ImpatientServer) | {"directory": _QuietDirectory()},
+            "nodes": runs.chunk(server=_ImpatientServer) | {"directory": QuietDirectory()},
             "timers": _NO_CLIENT_RETRIES,
         },
     ),
@@ -373,4 +330,4 @@ _SABOTAGES = (
     ),
 )
 
-CHANGES: dict[str, tuple[Change, ...]] = {"a file moves": _PATCHES, "a file moves slowly": _SABOTAGES}
+CHANGES: dict[str, tuple[Change, ...]] = {"a file moves": _HOTFIXES, "a file moves slowly": _SABOTAGES}

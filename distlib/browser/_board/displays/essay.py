@@ -16,12 +16,13 @@ _SETTING = (
     "Ann is saving her essay into a blank file. Meanwhile a directory, which tracks where files live, is moving that "
     "file to a new server. "
 )
+_SERVERS = ("s1", "s2")
 _PLACES = {(): "neither disk", ("s1",): "old disk", ("s2",): "new disk", ("s1", "s2"): "both disks"}
 
 
 def disks_with_essay(world: World) -> tuple[str, ...]:
     """Return the servers whose disks hold the essay."""
-    return tuple(name for name in ("s1", "s2") if getattr(world.saved[name], "text", ()))
+    return tuple(name for name in _SERVERS if getattr(world.saved[name], "text", ()))
 
 
 def was_sent(world: World, kind: type) -> bool:
@@ -78,7 +79,7 @@ class Essay(Story):
     """What the stake says once the essay is gone."""
     can_ann_retry = True
     """Whether Ann's card has a button while she waits."""
-    top = ("client", "directory")
+    top: Sequence[str] = ("client", "directory")
     names: ClassVar = {"client": "Ann", "directory": "Directory", "s1": "Old server", "s2": "New server"}
     timers: ClassVar = {"again": "Ask the directory", "move": "Move the file"}
     normal_timers = (("directory", "move"),)
@@ -119,7 +120,7 @@ class Essay(Story):
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Return a picture of what is on a server's disk."""
-        if name in self.top:
+        if name not in _SERVERS:
             return None
         if name in disks_with_essay(world):
             return [Entry("Ann’s essay", symbol="page")]
@@ -137,7 +138,7 @@ class Essay(Story):
 
     def beside_log(self, name: str, saved: Any) -> str | None:
         """Let a server's picture stand for its whole disk."""
-        return None if name in self.top else ""
+        return "" if name in _SERVERS else None
 
     def message(self, message: Any) -> Label:
         """Return the label of an envelope."""
