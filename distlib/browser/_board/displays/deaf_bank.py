@@ -55,10 +55,7 @@ class DeafPayment(Payment):
     """The story of the banks that ignore a decision that arrives before `Prepare`."""
 
     title = "A deaf bank"
-    story = SETTING + (
-        "The coordinator saves each decision before announcing it. "
-        "These banks are deaf until “Prepare” arrives, and ignore any decision that comes sooner."
-    )
+    story = SETTING + "These banks love paperwork: “Prepare” opens a file, and only payments on file get attention."
     goal = "Get a bank to ignore “Abort”, and then to move the money."
     boast = "No “Prepare”, no file. No file, nothing to abort. We have procedures here."
     last_word = "Vote all you like. No money moves without a “Commit”, properly stamped."
@@ -93,7 +90,7 @@ class DeafPayment(Payment):
             hint="Make the coordinator give up early. Can its “Abort” overtake its “Prepare”?",
             headline="A yes after an “Abort”",
             why=(
-                "“Abort” overtook “Prepare”, so the bank threw it away and then voted yes to a dead payment. It is "
+                "“Abort” overtook “Prepare” and found no file, so the bank binned it and then voted yes. It is "
                 "now in doubt, and it will stay that way until it asks the coordinator for news."
             ),
             last_word="It hadn’t been asked yet. You can’t expect it to listen as well.",
@@ -105,16 +102,16 @@ class DeafPayment(Payment):
             hint="Get a bank to vote yes and then cancel. What would it say if the same question reached it again?",
             headline="First yes, then no",
             why=(
-                "The bank voted yes and was told to abort. When a duplicate “Prepare” arrived, it answered from its "
-                "records, which now say “cancelled”. That does no harm, because the coordinator has already decided."
+                "The bank voted yes and was told to abort. When a duplicate “Prepare” arrived, it checked its file, "
+                "found “cancelled” and sent “No”. That does no harm, because the coordinator has already decided."
             ),
             last_word="It isn’t contradicting itself. It’s keeping up with events.",
         ),
     )
     hint = "Two yes votes normally mean “Commit”. Can you collect both, or make the coordinator forget its abort?"
     why = (
-        "A yes moves no money: only the coordinator’s “Commit” does. Its abort is on disk, where no late vote "
-        "or crash can change it, so a deaf bank just hears “Abort” again when it asks."
+        "A deaf bank can miss “Abort” and vote yes, but a yes moves no money. Only “Commit” does, and an abort is "
+        "final, so the bank just hears “Abort” again when it asks."
     )
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -127,12 +124,14 @@ class DeafPayment(Payment):
     def status(self, name: str, world: World) -> Label:
         if _has_ignored_abort(name, world):
             return Label("ignored “Abort”", "wait")
+        if _has_voted_both_ways(name, world):  # the headline covers the envelopes, so the card has to show this
+            return Label("said yes, then no", "bad")
         is_deaf = name in OWNERS and not state_of(name, world)
-        return Label("not listening") if is_deaf else super().status(name, world)
+        return Label("no file yet") if is_deaf else super().status(name, world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if _ignores_decision(step):
-            return "It hasn’t been asked to vote yet, so the decision goes straight in the bin."
+            return "It has no file on this payment, so the decision goes straight in the bin."
         if state_of("coordinator", step.before) != tpc.ABORTED:
             return ""
         if step.name not in OWNERS:
@@ -141,7 +140,7 @@ class DeafPayment(Payment):
             if bank_states(step.after) == {tpc.IN_DOUBT}:
                 return "It votes yes too. Two yes votes normally mean “Commit”…"
             return "It solemnly votes yes to an aborted payment."
-        return "Now that it has voted, it listens, and cancels its half." if before != after == tpc.ABORTED else ""
+        return "Now that it has a file, it listens, and cancels its half." if before != after == tpc.ABORTED else ""
 
     def _coordinator_twist(self, step: Happening) -> str:
         has_restarted = any(isinstance(message, tpc.Recover) for *_, message in step.before.in_flight)
