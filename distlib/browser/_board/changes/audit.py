@@ -1,4 +1,4 @@
-"""Three patches for the audit that can see half a payment."""
+"""Two hotfixes for the audit that can see half a payment."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.audit import Audit, given_answers
 from distlib.node import Map, Message, Send, Step, World
@@ -15,8 +14,6 @@ from distlib.transactions.isolation import runs
 from distlib.transactions.isolation.mistakes import ForgetfulShard
 from distlib.transactions.isolation.protocol import OPENING, Ok
 from distlib.transactions.isolation.sharded import (
-    CommitAt,
-    PreparedAt,
     ReadAt,
     Reader,
     Shard,
@@ -33,6 +30,78 @@ def _bobs_bank_is_ready(nodes: dict[str, Any]) -> dict[str, Any]:
     bank, (vote,) = nodes["y"].on_prepare("writer", nodes["writer"].writes["y"])
     writer, _ = nodes["writer"].on_message("y", vote.message)
     return {**nodes, "y": bank, "writer": writer}
+
+
+# Double-check ---------------------------------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class _RecheckingReader(Reader):
+    """A reader that waits for both answers, and then rereads the shard whose answer arrived first."""
+
+    doubted: Map = Map()  # the first answer, by shard, once the shard has been asked again
+
+    def on_ok(self, shard: str, value: int) -> Step[Self]:
+        if self.doubted or not self.values:
+            return super().on_ok(shard, value)
+        (first,) = self.values
+        return replace(self, values=Map({shard: value}), doubted=self.values), (Send(first, ReadAt(self.timestamp)),)
+
+
+def _with_an_answer_in_flight() -> dict[str, Any]:
+    """Return a game that starts with Alice's answer and both commits in flight, while Bob's bank delays its read."""
+    nodes = {**_NODES, "reader": _RecheckingReader(("x", "y"), _AUDIT_TIMESTAMP)}
+    later = _bobs_bank_is_ready(nodes)
+    bank, answer = later["x"].on_read_at("reader", _AUDIT_TIMESTAMP)
+    bank, (vote,) = bank.on_prepare("writer", later["writer"].writes["x"])
+    start = {
+        "x": (bank, answer),
+        "y": later["y"].on_read_at("reader", _AUDIT_TIMESTAMP),
+        "writer": later["writer"].on_message("x", vote.message),
+        "reader": (later["reader"], ()),
+    }
+    return {"nodes": nodes, "start": start}
+
+
+class _Rechecked(Audit):
+    """Shows an auditor that asks one bank twice."""
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "reader" and node.doubted and not read_finished(world):
+            return Label("double-checking", "wait")
+        return super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        entries = super().entries(name, world)
+        (auditor,) = world.of(_RecheckingReader)
+        node: Any = world.nodes[name]
+        if entries and name in auditor.doubted and not entries[0].is_firm and not node.delayed:
+            return [entries[0]._replace(text=f"${auditor.doubted[name]}")]
+        return entries
+
+    def explain(self, step: Happening) -> str:
+        (auditor,) = step.before.of(_RecheckingReader)
+        if isinstance(step.subject, Ok) and not auditor.values:
+            return "This answer arrived first, so it is the one that will be double-checked."
+        if isinstance(step.subject, Ok) and not auditor.doubted:
+            return "The auditor trusts this answer because it arrived last, and asks the other bank again."
+        return super().explain(step)
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        (auditor,) = world.of(_RecheckingReader)
+        if not auditor.values:
+            answers = given_answers(world)
+            is_mixed = OPENING in answers.values() and len({*answers.values()}) > 1
+            return (
+                stake._replace(note="The answers don’t total $200. Which should arrive first?") if is_mixed else stake
+            )
+        if not auditor.doubted:
+            return stake._replace(note="The double-check starts once both answers are in.", tone="wait")
+        if read_finished(world):
+            return stake
+        return stake._replace(note="The audit ends when the double-check comes back.", tone="wait")
 
 
 # Freeze after answering -----------------------------------------------------------------------------------------------
@@ -131,112 +200,29 @@ class _Frozen(Audit):
         return super().harm(world) if _no_deadlock(world) else "Deadlock at the bank"
 
 
-# Postdate the payment -------------------------------------------------------------------------------------------------
-
-
-class _Postdated(Audit):
-    """Shows banks that advance their clocks when they answer, so that timestamps matter."""
-
-    triumph = "The books balance"
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return the old balance that a bank keeps after a postdated payment. A phone has room for only one box."""
-        node = world.nodes[name]
-        if isinstance(node, Shard) and max(node.versions) > _AUDIT_TIMESTAMP:
-            return [Entry(f"${OPENING}", "before audit", [*world.nodes].index(name))]
-        return super().entries(name, world)
-
-    def message(self, message: Any) -> Label:
-        label = super().message(message)
-        if isinstance(message, PreparedAt | CommitAt) and message.timestamp > _AUDIT_TIMESTAMP:
-            return label._replace(detail="after audit")
-        return label
-
-    def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        if stake.tone != "good" or not any(bank.clock > _AUDIT_TIMESTAMP for bank in world.of(Shard)):
-            return stake
-        return stake._replace(note="Both answers leave the payment out, and add up to $200.")
-
-
-# Double-check ---------------------------------------------------------------------------------------------------------
-
-
-@dataclass(frozen=True)
-class _RecheckingReader(Reader):
-    """A reader that waits for both answers, and then rereads the shard whose answer arrived first."""
-
-    doubted: Map = Map()  # the first answer, by shard, once the shard has been asked again
-
-    def on_ok(self, shard: str, value: int) -> Step[Self]:
-        if self.doubted or not self.values:
-            return super().on_ok(shard, value)
-        (first,) = self.values
-        return replace(self, values=Map({shard: value}), doubted=self.values), (Send(first, ReadAt(self.timestamp)),)
-
-
-def _with_an_answer_in_flight() -> dict[str, Any]:
-    """Return a game that starts with Alice's answer and both commits in flight, while Bob's bank delays its read."""
-    nodes = {**_NODES, "reader": _RecheckingReader(("x", "y"), _AUDIT_TIMESTAMP)}
-    later = _bobs_bank_is_ready(nodes)
-    bank, answer = later["x"].on_read_at("reader", _AUDIT_TIMESTAMP)
-    bank, (vote,) = bank.on_prepare("writer", later["writer"].writes["x"])
-    start = {
-        "x": (bank, answer),
-        "y": later["y"].on_read_at("reader", _AUDIT_TIMESTAMP),
-        "writer": later["writer"].on_message("x", vote.message),
-        "reader": (later["reader"], ()),
-    }
-    return {"nodes": nodes, "start": start}
-
-
-class _Rechecked(Audit):
-    """Shows an auditor that asks one bank twice."""
-
-    def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
-        if name == "reader" and node.doubted and not read_finished(world):
-            return Label("double-checking", "wait")
-        return super().status(name, world)
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        entries = super().entries(name, world)
-        (auditor,) = world.of(_RecheckingReader)
-        node: Any = world.nodes[name]
-        if entries and name in auditor.doubted and not entries[0].is_firm and not node.delayed:
-            return [entries[0]._replace(text=f"${auditor.doubted[name]}")]
-        return entries
-
-    def explain(self, step: Happening) -> str:
-        (auditor,) = step.before.of(_RecheckingReader)
-        if isinstance(step.subject, Ok) and not auditor.values:
-            return "This answer arrived first, so it is the one that will be double-checked."
-        if isinstance(step.subject, Ok) and not auditor.doubted:
-            return "The auditor trusts this answer because it arrived last, and asks the other bank again."
-        return super().explain(step)
-
-    def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        (auditor,) = world.of(_RecheckingReader)
-        if not auditor.values:
-            answers = given_answers(world)
-            is_mixed = OPENING in answers.values() and len({*answers.values()}) > 1
-            return (
-                stake._replace(note="The answers don’t total $200. Which should arrive first?") if is_mixed else stake
-            )
-        if not auditor.doubted:
-            return stake._replace(note="The double-check starts once both answers are in.", tone="wait")
-        if read_finished(world):
-            return stake
-        return stake._replace(note="The audit ends when the double-check comes back.", tone="wait")
-
-
 CHANGES: dict[str, tuple[Change, ...]] = {
     "an audit without locks": (
+        Change(
+            title="Double-check an answer",
+            boast="So the first answer went stale. Now we ask that bank again. Solved!",
+            last_word="I double-checked the one answer that was up to date.",
+            star=2,
+            symbol="lens",
+            rule="Once both answers are in, the auditor double-checks with the bank whose answer arrived first.",
+            so_far="Alice’s bank sent $100 before it got ready. Bob’s bank will answer as soon as it commits.",
+            why=(
+                "You delayed Alice’s stale $100, so the auditor trusted it, double-checked Bob’s $110 instead, and "
+                "counted the $10 twice. The last answer to arrive can still be a stale read."
+            ),
+            hint="The auditor trusts the answer that arrives last. Who decides which one that is?",
+            display=_Rechecked(),
+            arguments=_with_an_answer_in_flight(),
+        ),
         Change(
             title="Freeze after answering",
             boast="Fine, I’ll use locks. You will never see a wrong total again.",
             last_word="I promised you no wrong totals. Do you see a total?",
+            star=0,
             symbol="lock",
             rule="A bank that has answered freezes until the audit ends. Mid-payment, it still makes the auditor wait.",
             why=(
@@ -249,54 +235,6 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "nodes": {**runs.shards(_FreezingShard), "reader": _ReleasingReader(("x", "y"), _AUDIT_TIMESTAMP)},
                 "always": {"whole transfer": consistent_snapshot, "no deadlock": _no_deadlock},
             },
-        ),
-        Change(
-            title="Postdate the payment",
-            boast="This time I freeze nothing. I just change the date. Accountants will love it.",
-            last_word="Two banks, one timestamp. I was saving that idea for last.",
-            symbol="timer",
-            rule="If either bank has already answered, the payment is dated “after audit”, and both answers omit it.",
-            so_far="Bob’s bank is ready, but Alice’s bank hasn’t heard of the payment and has told the auditor $100.",
-            why=(
-                "Think of a bank statement for noon: a payment dated 12:01 isn’t on it, however late you ask. Both "
-                "banks use the same date, so both report their noon balance of $100. That’s a snapshot read."
-            ),
-            display=_Postdated(),
-            arguments={"nodes": runs.shards()},
-            rematch=(
-                Move("deliver writer>y Prepare"),
-                Move("deliver y>writer"),
-                Move("deliver reader>x"),
-                Move("deliver x>reader"),
-                Move(
-                    "deliver writer>x Prepare", "It has already answered $100, so it asks for an “after audit” stamp."
-                ),
-                Move("deliver x>writer", "The app stamps both “Commit” messages “after audit”."),
-                Move("deliver writer>x Commit", "Alice is down to $90, so the auditor’s $100 is stale."),
-                Move("deliver writer>y Commit", "Bob now has $110. Will the auditor count the $10 twice?"),
-                Move(
-                    "deliver reader>y", "The $10 is stamped “after audit”, so it answers with the $100 it had before."
-                ),
-                Move(
-                    "deliver y>reader", "The payment went through mid-audit, and the auditor still counts exactly $200."
-                ),
-            ),
-        ),
-        Change(
-            title="Double-check an answer",
-            boast="So the first answer went stale. Now we ask that bank again. Solved!",
-            last_word="I double-checked the one answer that was up to date.",
-            is_hotfix=True,
-            symbol="lens",
-            rule="Once both answers are in, the auditor double-checks with the bank whose answer arrived first.",
-            so_far="Alice’s bank sent $100 before it got ready. Bob’s bank will answer as soon as it commits.",
-            why=(
-                "You delayed Alice’s stale $100, so the auditor trusted it, double-checked Bob’s $110 instead, and "
-                "counted the $10 twice. The last answer to arrive can still be a stale read."
-            ),
-            hint="The auditor trusts the answer that arrives last. Who decides which one that is?",
-            display=_Rechecked(),
-            arguments=_with_an_answer_in_flight(),
         ),
     )
 }

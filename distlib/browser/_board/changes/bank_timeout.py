@@ -1,4 +1,4 @@
-"""Patches for the banks that cancel when the decision is late."""
+"""Two hotfixes for the banks that cancel when the decision is late."""
 
 from __future__ import annotations
 
@@ -8,19 +8,11 @@ from typing import Any
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.payments import (
-    ALICE_HAS_VOTED,
-    BOTH_VOTE,
-    LAST_VOTE_IN_FLIGHT,
-    VOTES_IN_FLIGHT,
-    voting,
-)
-from distlib.browser._board.changes.script import Move
+from distlib.browser._board.changes.payments import LAST_VOTE_IN_FLIGHT, VOTES_IN_FLIGHT, voting
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import Payment
 from distlib.node import Message, Send, SetTimer, World
-from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
 
 
@@ -190,15 +182,6 @@ class _Withdrawal(Request):
         return super().warning(world)
 
 
-class _AskAround(Payment):
-    asked = OWNERS
-    triumph = "Not a dollar lost"
-
-    def warning(self, world: World) -> str:
-        is_refused = any(state_of(bank, world) == tpc.ABORTED for bank in OWNERS) and not state_of("coordinator", world)
-        return "The payment is off, but the coordinator is still counting." if is_refused else super().warning(world)
-
-
 _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the banks first",
@@ -215,36 +198,9 @@ _A_BANK_TIMES_OUT = (
         hint="Suppose only one bank hears “Get ready”. What will each bank do when it times out?",
         boast="Fixed it in the lift. A bank that’s at lunch can’t say “Ready”, so no commit.",
         last_word="Now they guess “Commit” too soon. I’ve only moved the problem, and I’m late.",
-        is_hotfix=True,
+        star=0,
         display=_ThreePhases(),
         arguments={**voting(_ThreePhaseCoordinator, _ThreePhaseBank, voted=["p1"], counted=["p2"]), "crashes": 0},
-    ),
-    Change(
-        title="Ask the other bank",
-        symbol="bank",
-        rule=(
-            "A bank that times out asks the other for news. If the other hasn’t voted, both cancel. If both have "
-            "voted yes, they wait for the decision."
-        ),
-        so_far=ALICE_HAS_VOTED,
-        why=(
-            "A bank that hasn’t voted cancels when asked, so a commit becomes impossible. If both have voted, "
-            "they wait for the decision. Simply waiting is safe too, but asking around (cooperative termination) can "
-            "end the wait sooner."
-        ),
-        boast="Fine, they wait. They can pester each other while they do. Are we done?",
-        last_word="Nobody guesses, and nothing breaks. Sometimes they just wait. How ghastly.",
-        display=_AskAround(),
-        arguments={"nodes": chapter.banks(2)},
-        rematch=(
-            *BOTH_VOTE[:2],
-            Move("timer p1", "Your old trick! It used to cancel here, but now it only asks for news."),
-            Move("deliver p1>p2 Ask", "It hasn’t voted, so it cancels and will never vote yes."),
-            Move("deliver p2>p1 Decision", "Now it can cancel too, although its yes is still in flight."),
-            Move("deliver p1>coordinator Vote", "It counts the stale yes. One more and it commits…"),
-            Move("deliver coordinator>p2 Prepare", "Too late! It has cancelled, so it votes no."),
-            Move("deliver p2>coordinator Vote", "Both banks have cancelled, and the coordinator is the last to know."),
-        ),
     ),
     Change(
         title="Take the yes back first",
@@ -258,6 +214,7 @@ _A_BANK_TIMES_OUT = (
         hint="You can resend any message that has arrived. Can the coordinator tell a duplicate from a new yes?",
         boast="Take two: a bank takes its yes back, I cross it out, and we all go to lunch.",
         last_word="I crossed that yes out! Who has time to check whether it came back?",
+        star=2,
         display=_Withdrawal(),
         arguments={
             **voting(_StrikingCoordinator, _WithdrawingBank),

@@ -1,0 +1,199 @@
+"""The audit's blueprint: which halves of a payment are postdated, and what a bank tells the auditor, and when."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Any, Self
+
+from distlib.browser._board.changes.script import Move
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.display import Entry, Label, Stake
+from distlib.browser._board.displays.audit import Audit, given_answers
+from distlib.node import Map, Send, Step, World
+from distlib.transactions.isolation import runs
+from distlib.transactions.isolation.protocol import OPENING, Ok
+from distlib.transactions.isolation.sharded import CommitAt, PreparedAt, Shard, Writer, read_finished
+
+_NODES: dict[str, Any] = runs.shards()
+_AUDIT_TIMESTAMP = _NODES["reader"].timestamp
+
+
+@dataclass(frozen=True)
+class _Bank(Shard):
+    """A shard that may answer a read while it is prepared, and may ignore the read's timestamp."""
+
+    waits: bool = True
+    reports_latest: bool = False
+
+    def on_read_at(self, reader: str, timestamp: int) -> Step[Self]:
+        node, effects = super().on_read_at(reader, timestamp)
+        return (node, effects) if self.waits else (replace(node, delayed=Map()), (node.answer(reader, timestamp),))
+
+    def answer(self, reader: str, timestamp: int) -> Send:
+        return super().answer(reader, max(self.versions) if self.reports_latest else timestamp)
+
+
+class _SplittingWriter(Writer):
+    """A coordinator that lets each shard commit at the timestamp that it proposed."""
+
+    def on_prepared_at(self, shard: str, timestamp: int) -> Step[Self]:
+        node, commits = super().on_prepared_at(shard, timestamp)
+        return node, tuple(Send(voter, CommitAt(own)) for voter, own in node.votes.items() if commits)
+
+
+class _Postdated(Audit):
+    """Shows which messages are postdated, and the old balance that a bank keeps for the auditor."""
+
+    triumph = "The books balance"
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        node = world.nodes[name]
+        is_postdated = isinstance(node, _Bank) and not node.reports_latest and max(node.versions) > _AUDIT_TIMESTAMP
+        if is_postdated and name not in given_answers(world):
+            return [Entry(f"${OPENING}", "old balance", [*world.nodes].index(name))]
+        return super().entries(name, world)
+
+    def message(self, message: Any) -> Label:
+        label = super().message(message)
+        if isinstance(message, PreparedAt | CommitAt) and message.timestamp > _AUDIT_TIMESTAMP:
+            return label._replace(detail="postdated")
+        return label._replace(detail="") if isinstance(message, Ok) else label
+
+    def stake(self, world: World) -> Stake:
+        stake, answers = super().stake(world), given_answers(world)
+        if self.harm(world) or len(answers) < len(world.of(Shard)):
+            return stake
+        if stake.tone == "good":
+            return stake._replace(note="Both answers leave the payment out, and add up to $200.")
+        return stake._replace(note="Only one of the answers includes the payment.")
+
+
+def _is_done(world: World) -> bool:
+    """The audit has finished, and both banks have committed the payment."""
+    return read_finished(world) and all(len(bank.versions) > 1 for bank in world.of(Shard))
+
+
+_BOB_IS_READY = (Move("deliver writer>y Prepare"), Move("deliver y>writer"))
+_EARLY_ANSWER = "Bob’s bank is ready. Alice’s bank hasn’t heard of the payment, and has told the auditor $100."
+_BOTH_HALVES = "The app postdates both halves of the payment."
+
+
+def _old_trick(dating: str, answer: str, ending: str = "") -> tuple[Move, ...]:
+    """Return the attack in which Alice's bank answers before the payment, and Bob's bank after it."""
+    return (
+        *_BOB_IS_READY,
+        Move("deliver reader>x"),
+        Move("deliver x>reader"),
+        Move("deliver writer>x Prepare", "Your old trick! It has already answered, so it asks for a later date."),
+        Move("deliver x>writer", dating),
+        Move("deliver writer>x Commit", "Alice is down to $90, but the auditor has her at $100."),
+        Move("deliver writer>y Commit", "Bob now has $110. Will the auditor count the $10 twice?"),
+        Move("deliver reader>y", answer),
+        Move("deliver y>reader", ending),
+    )
+
+
+_MID_PAYMENT = (
+    *_BOB_IS_READY,
+    Move("deliver writer>x Prepare"),
+    Move("deliver x>writer", "Neither bank answered early, so the app postdates nothing."),
+    Move("deliver reader>y", "No money has moved here yet, so it answers right away: $100."),
+    Move("deliver writer>y Commit", "Bob gets $10 that belongs in the audit, but his bank has already answered."),
+    Move("deliver writer>x Commit", "Alice is down to $90."),
+    Move("deliver reader>x", "The payment isn’t postdated, so it answers $90."),
+    Move("deliver y>reader"),
+    Move("deliver x>reader"),
+)
+
+
+def _draft(postdated: str, midway: str, balance: str) -> Draft:
+    banks = {
+        name: _Bank(clock=_NODES[name].clock, waits=midway == "wait", reports_latest=balance == "latest")
+        for name in _NODES["reader"].shards
+    }
+    writer = _NODES["writer"] if postdated == "both" else _SplittingWriter(_NODES["writer"].writes)
+    protocol: dict[str, Any] = {"display": _Postdated(), "arguments": {"nodes": {**_NODES, **banks, "writer": writer}}}
+    if postdated == "own":
+        return Draft(
+            so_far=_EARLY_ANSWER,
+            script=_old_trick("The app postdates only Alice’s half.", "Its half isn’t postdated, so it answers $110."),
+            why=(
+                "One payment got two dates. On paper, the $10 reached Bob before the audit and left Alice after it, so "
+                "the auditor counted it twice."
+            ),
+            last_word="The money arrived before it left. I’m calling it Express Delivery.",
+            **protocol,
+        )
+    if balance == "latest":
+        return Draft(
+            so_far=_EARLY_ANSWER,
+            script=_old_trick(_BOTH_HALVES, "The $10 is postdated, but it reports its freshest balance anyway: $110."),
+            why=(
+                "Both halves were dated after the audit, but Bob’s answer included the $10 anyway. Each balance was "
+                "fresh when it was sent, and they described different moments."
+            ),
+            last_word="Such lovely dates. I do hope somebody reads them one day.",
+            **protocol,
+        )
+    if midway == "answer":
+        return Draft(
+            so_far="Both banks are ready, and neither has heard from the auditor. Alice’s “Ready” is in flight.",
+            script=_MID_PAYMENT,
+            why=(
+                "Bob’s bank answered after sending “Ready”, when it was too late to ask for a later date. The payment "
+                "belonged in the audit, but only Alice’s answer included it."
+            ),
+            last_word="Even my first version got that bit right. I’m framing this.",
+            **protocol,
+        )
+    return Draft(
+        so_far=_EARLY_ANSWER,
+        script=_old_trick(
+            _BOTH_HALVES,
+            "The $10 is postdated, so it answers with its old balance: $100.",
+            "The payment went through mid-audit, and the auditor still counts exactly $200.",
+        ),
+        why=(
+            "That’s a snapshot read: one timestamp per payment, and both answers describe the same moment. Payments "
+            "never wait for the audit, so there’s no deadlock. But banks must keep old balances, and the auditor may "
+            "have to wait."
+        ),
+        last_word="We fixed an audit by changing the dates. Let me be the one to tell Legal.",
+        **protocol,
+    )
+
+
+BLUEPRINTS = {
+    "an audit without locks": Blueprint(
+        goal="You can now postdate a payment to after the audit. Bob must get paid, and the audit must find $200.",
+        decisions=(
+            Decision(
+                "postdated",
+                "What if a bank answers before “Get ready”?",
+                (
+                    Option("own", "A bank that answered early postdates its half.", "bank"),
+                    Option("both", "If one bank answered early, both postdate.", "link"),
+                ),
+            ),
+            Decision(
+                "midway",
+                "What if the auditor asks a bank that’s ready?",
+                (
+                    Option("wait", "Mid-payment, make the auditor wait for “Commit”.", "pause"),
+                    Option("answer", "Mid-payment, report the old balance right away.", "bolt"),
+                ),
+            ),
+            Decision(
+                "balance",
+                "What does a bank report after “Commit”?",
+                (
+                    Option("dated", "Report the old balance if the $10 is postdated.", "undo"),
+                    Option("latest", "Report the freshest balance, never a stale one.", "check"),
+                ),
+            ),
+        ),
+        draft=_draft,
+        is_done=_is_done,
+    )
+}
