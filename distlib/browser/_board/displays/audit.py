@@ -45,6 +45,8 @@ class Audit(Story):
     )
     goal = "Make the auditor count a total that isn’t $200."
     normal = "When the payment reaches both banks first, the auditor waits for it, and counts $90 + $110."
+    prelude = ("deliver writer>y Prepare", "deliver y>writer", "deliver reader>y")
+    opening = "Bob’s bank is ready, so it is making the auditor wait. Alice’s bank has heard nothing yet."
     experiments = (
         Experiment(
             "Please hold",
@@ -65,7 +67,7 @@ class Audit(Story):
             lambda step: _is_right_but_stale(step.after) and not _is_right_but_stale(step.before),
         ),
     )
-    hint = "A bank that hasn’t heard of the payment answers immediately. Must both banks be asked at the same time?"
+    hint = "Bob’s answer will include the payment. What does a bank answer if it hasn’t heard of the payment yet?"
     why = (
         "One bank answered before it heard of the payment, and the other after committing, so the auditor saw half a "
         "payment: an error called read skew. The banks end up with $200 between them, but the audit stays wrong."

@@ -99,10 +99,6 @@
   const pendant = (x, y) => at(x, y, 1, line("near", 2, "M0-16V-600"), fill("beam", disc(0, 4, 36)), fill("sun", disc(0, 2, 8)), fill("deep", "M-24 0a24 20 0 0 1 48 0z"));
   const plant = (x) => at(x, 10, 1, fill("green", "M0-28q-38-14-34-52q28 14 34 52q-18-44 2-76q16 36-2 76q8-38 36-46q0 36-36 46"), fill("red", "M-17-30h34l-5 30h-24z"));
   const stack = (x, y, count) => motley(times(count, (i) => box(x + 9 * noise(x + i), y - i * 10, 46, 9)));
-  const cabinet = (x, drawers) => [
-    fill("near", box(x, 6, 62, drawers * 42 + 6)), fill("mid", times(drawers, (i) => box(x + 5, -i * 42, 52, 37))),
-    line("pale", 3, times(drawers, (i) => `M${x + 23} ${-22 - i * 42}h16`)),
-  ];
   const balloons = (x, y) => at(x, y, 1,
     line("near", 1.2, `M-26 20L0 ${-y}L0-20M28 14L0 ${-y}`), motley([disc(0, -34, 22, 27), disc(-27, 0, 21, 26), disc(28, -6, 21, 26)]),
     line("pale", 3, "M-12-42q1-7 7-10M-39-7q1-7 7-10M16-13q1-7 7-10"));
@@ -209,10 +205,13 @@
       line("pale", 2.5, "M-520-12H520M-190-12l-50 74h480l-50-74M-70 62q70 40 140 0"), fill("pale", disc(130, 18, 13)), fill("deep", disc(130, 18, 4), times(5, (i) => disc(130 + spoke(i / 5, 10)[0], 18 + spoke(i / 5, 10)[1], 2.6))),
     ],
     office: () => [
-      room(), cabinet(-236, 4), cabinet(-170, 3), cabinet(172, 4), cabinet(238, 4), cabinet(-302, 4), stack(-166, -126, 3), stack(178, -168, 2),
-      line("near", 5, "M-80-150h216"), motley(times(11, (i) => box(i * 18 - 70, -153, 16, 48))), fill("pale", times(11, (i) => [disc(i * 18 - 62, -163, 3), box(i * 18 - 66, -176, 8, 17)])),
-      fill("glow", disc(-140, -228, 26)), line("deep", 3, disc(-140, -228, 26), "M-140-244v16l11 7"),
-      desk(32, 240), lamp(-50, 0.75), stack(84, -65, 5), plant(340), plant(-345), pendant(190, -256),
+      room(), [-350, 0, 350].map((x) => casement(x, -84, 150, 180,
+        fill("blue", times(6, (i) => box(x - 72 + i * 24, -84, 24, 30 + 60 * noise(x + i)))))),
+      fill("sun", disc(34, -214, 14)), at(-168, -84, 1, fill("blue", box(-76, 92, 152, 176)), fill("gold", disc(0, 0, 64)), line("pale", 4, disc(0, 0, 52)),
+        line("deep", 5, disc(0, 0, 22), times(6, (i) => `M0 0L${spoke(i / 6, 36)}`)), fill("red", disc(0, 0, 9))),
+      bookcase(172, 4), fill("red", disc(0, 44, 210, 30)), line("gold", 3, disc(0, 44, 190, 22)), desk(0, 170), lamp(-52, 0.7),
+      fill("lit", [3, 6, 4].map((coins, pile) => times(coins, (i) => box(22 + pile * 21, -66 - i * 7, 19, 5.5)))),
+      plant(275), plant(-280), pendant(-168, -236), pendant(172, -256),
     ],
     fairground: () => [
       sky(190, -225, 24), fill("far", hills(50, 80, 40, 70, 40)),
