@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Any, NamedTuple
+from typing import Any, ClassVar, NamedTuple
 
 from distlib.browser._board.changes.essay import QuietDirectory
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Label
 from distlib.browser._board.displays.essay import Essay, disks_with_essay, sharding
-from distlib.node import Message, Send, World
+from distlib.node import Message, Send, SetTimer, World
 
 _MOVE = 1
 """The number of the only migration."""
+_RETRANSMIT = SetTimer("retransmit", (10.0, 10.0))
 
 
 @dataclass(frozen=True)
@@ -33,7 +34,7 @@ class Forwarded(Message):
 
 @dataclass(frozen=True)
 class _OldServer(sharding.Server):  # type: ignore[misc]
-    """A server that deletes its copy when it gets a receipt for the last version that it sent."""
+    """A server that retransmits the last version it sent until it gets a receipt for it, and then deletes its copy."""
 
     late_save: str = "refuse"
     sent: Any = None
@@ -43,8 +44,14 @@ class _OldServer(sharding.Server):  # type: ignore[misc]
             return self, (Send(directory, sharding.Taken(move)),)
         node = replace(self, sent=self.copy.text)
         if self.late_save == "refuse":
-            return sharding.Server.on_give(node, directory, move, target)
-        return node, (Send(target, sharding.Take(move, self.copy.text)),)
+            node, effects = sharding.Server.on_give(node, directory, move, target)
+            return node, (*effects, _RETRANSMIT)
+        return node.on_timer(_RETRANSMIT.name)
+
+    def on_timer(self, retransmit: Any) -> Any:
+        if self.copy.state == sharding.NONE:
+            return self, ()
+        return self, (Send("s2", sharding.Take(_MOVE, self.sent)), _RETRANSMIT)
 
     def on_write(self, client: str, word: str) -> Any:
         if self.copy.state != sharding.SERVES:
@@ -85,6 +92,7 @@ class _Handover(Essay):
     can_ann_retry = False
     top = ("client",)
     offstage = ("directory",)
+    timers: ClassVar = {**Essay.timers, _RETRANSMIT.name: ""}
 
     def __init__(self, cause: str) -> None:
         self.cause = cause
