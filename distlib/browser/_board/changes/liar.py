@@ -1,4 +1,4 @@
-"""Three patches for the vote in which one voter lies: comparing notes, signatures, and a fourth voter."""
+"""Two hotfixes for the vote in which one voter lies: comparing notes, and a fourth voter."""
 
 from __future__ import annotations
 
@@ -7,9 +7,8 @@ from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.liar import OWNERS, VOTERS, Liar, RememberingVoter
+from distlib.browser._board.displays.liar import OWNERS, VOTERS, Liar, RememberingVoter, picture
 from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, count
 from distlib.node import Message, Node, Send, Step, World
 from distlib.puzzles import puzzle
@@ -62,7 +61,7 @@ _FORGERIES = (Send("b", _Forgery("a", "y")), Send("a", _Forgery("b", "x")), Send
 
 
 @dataclass(frozen=True)
-class _Sender(Node[Any, None]):
+class Sender(Node[Any, None]):
     """A voter that runs no server, and sends a fixed list of messages."""
 
     sends: tuple[Send, ...]
@@ -71,11 +70,11 @@ class _Sender(Node[Any, None]):
         return self, self.sends
 
 
-_CAT = _Sender((Send("a", Vote("x")), Send("b", Vote("x"))))
+CAT = Sender((Send("a", Vote("x")), Send("b", Vote("x"))))
 
 
 @dataclass(frozen=True)
-class _TrustingVoter(RememberingVoter):
+class TrustingVoter(RememberingVoter):
     """A voter that counts the first vote cast under each name, regardless of who sent it."""
 
     has_sent: bool = False
@@ -87,13 +86,6 @@ class _TrustingVoter(RememberingVoter):
     def on_message(self, source: str, message: Any) -> Step[Self]:
         voter = _name_on(source, message)
         return (self, ()) if voter in dict(self.votes) else self.on_vote(voter, message.value)
-
-
-class _CheckingVoter(_TrustingVoter):
-    """A voter that checks signatures. A vote's signature is valid only if its sender is the voter that it names."""
-
-    def on_message(self, source: str, message: Any) -> Step[Self]:
-        return super().on_message(source, message) if _name_on(source, message) == source else (self, ())
 
 
 def _name_on(source: str, vote: Any) -> str:
@@ -109,21 +101,13 @@ def _with_servers(kind: type[Voter], **settings: Any) -> dict[str, Any]:
 def _unsigned_votes() -> dict[str, Any]:
     """Return the arguments for a game that starts once both servers have counted Ann's vote and Mal's."""
     counted = frozenset({("a", "x"), ("liar", "y")})
-    servers = _with_servers(_TrustingVoter, quorum=3, votes=counted)
-    return {"nodes": {**servers, "a": replace(servers["a"], has_sent=True), "c": _CAT, "liar": _Sender(_FORGERIES)}}
+    servers = _with_servers(TrustingVoter, quorum=3, votes=counted)
+    return {"nodes": {**servers, "a": replace(servers["a"], has_sent=True), "c": CAT, "liar": Sender(_FORGERIES)}}
 
 
-def _signed_votes() -> dict[str, Any]:
-    """Return the arguments for a game from the very start, in which the liar may both forge and vote both ways."""
-    own_votes = (Send(server, Vote(value)) for server in "ab" for value in OWNERS)
-    return {"nodes": {**_with_servers(_CheckingVoter, quorum=3), "c": _CAT, "liar": _Sender((*own_votes, *_FORGERIES))}}
-
-
-def _slot(caption: str, value: str, wording: str = "{}") -> Entry:
-    """Return a box that shows a vote, or a question mark if the vote is missing."""
-    if not value:
-        return Entry("?", caption, 2, is_firm=False)
-    return Entry(wording.format(OWNERS[value]), caption, [*OWNERS].index(value))
+def _story(caption: str, value: str) -> Entry:
+    """Return a picture of a vote, or of a question mark if the vote is missing."""
+    return picture(value, caption) if value else Entry(caption, shade=2, is_firm=False, symbol="question")
 
 
 class _Comparing(Liar):
@@ -139,10 +123,10 @@ class _Comparing(Liar):
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         node = world.nodes[name]
-        if not isinstance(node, _ComparingVoter):
-            return None
+        if not isinstance(node, _ComparingVoter) or node.decided:
+            return super().entries(name, world)
         stories = {"Mal’s vote": node.heard, f"{VOTERS[node.peers[0]]}’s report": node.reported}
-        return [_slot(caption, node.decided or value, "for {}") for caption, value in stories.items()]
+        return [_story(caption, value) for caption, value in stories.items()]
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Report):
@@ -187,27 +171,29 @@ class _Comparing(Liar):
         return stake
 
 
-class _FourVoters(Liar):
+class Electorate(Liar):
+    """Shows the voters that run no server, and whose votes each server is still missing."""
+
+    names: ClassVar = {**VOTERS, **Liar.names}
+    symbols: ClassVar = {"c": "person", "d": "person"}
+
+    def status(self, name: str, world: World) -> Label:
+        node = world.nodes[name]
+        if name in ("c", "d"):
+            return Label("backs Ann" if name == "c" else "backs Bob")
+        if not isinstance(node, Voter) or node.decided:
+            return super().status(name, world)
+        missing = [VOTERS[voter] for voter in sorted(world.nodes) if voter not in dict(node.votes)]
+        return Label(f"awaits {', '.join(missing)}" if missing else "has every vote", "wait")
+
+
+class _FourVoters(Electorate):
     """Shows Cat beside the liar, and the votes that he casts in other people's names."""
 
     top = ("liar", "c")
-    names: ClassVar = {**VOTERS, **Liar.names}
-    symbols: ClassVar = {"c": "person"}
-
-    def status(self, name: str, world: World) -> Label:
-        if name == "c":
-            return Label("backs Ann")
-        return super().status(name, world)
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Caption each slot with a bare name, because four slots leave no room for more."""
-        slots = super().entries(name, world)
-        return slots and [slot._replace(tag=slot.tag.removesuffix(" says")) for slot in slots]
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        if isinstance(message, _Forgery):
-            return f"Pose as {VOTERS[message.voter]}"
-        return super().offer(source, target, message) if source == "liar" else ""
+        return f"Pose as {VOTERS[message.voter]}" if isinstance(message, _Forgery) else ""
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Forgery):
@@ -225,7 +211,7 @@ class _FourVoters(Liar):
         result = f"That’s three votes, so it pays {owner}." if after.decided else "Nobody has three votes here yet."
         if not isinstance(step.subject, _Forgery):
             return f"It counts {voter}’s real vote. {result}"
-        return f"{voter} {'has a deep voice today' if voter == 'Cat' else 'is being oddly generous'}. {result}"
+        return f"It’s a forgery, but the server counts it as {voter}’s vote. {result}"
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
@@ -234,26 +220,7 @@ class _FourVoters(Liar):
             return stake._replace(note="Mal was most of the electorate.", figures=figures)
         a, b = world.of(Voter)
         if ("b", "y") in a.votes or ("c", "x") in b.votes:
-            return stake._replace(note="A real vote has taken a slot that Mal needs. Undo!", tone="good")
-        return stake
-
-
-class _Signatures(_FourVoters):
-    """Shows that the liar can keep a server waiting, but can't create two conflicting quorums."""
-
-    triumph = "No coin is spent twice"
-
-    def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the forgeries that play no part in the rematch."""
-        return isinstance(message, _Forgery) and message.voter != "c"
-
-    def offer(self, source: str, target: str, message: Any) -> str:
-        return "" if self.is_redundant(target, message) else super().offer(source, target, message)
-
-    def stake(self, world: World) -> Stake:
-        stake = Liar.stake(self, world)
-        if ("c", "x") in world.of(Voter)[1].votes:
-            return stake._replace(note="Mal can force a tie, but never a second payout.", tone="good")
+            return stake._replace(note="A real vote got there before Mal’s forgery. Undo!", tone="good")
         return stake
 
 
@@ -271,32 +238,9 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             so_far="Ann and Bob have voted for themselves, so Mal’s vote decides. You cast it.",
             boast="Now the servers gossip. If Mal tells them different things, he gets nowhere.",
             last_word="I checked that his stories matched. I never asked how many he had.",
-            is_hotfix=True,
+            star=0,
             display=_Comparing(),
             arguments={"nodes": _with_servers(_ComparingVoter, quorum=2)},
-        ),
-        Change(
-            title="Sign every vote",
-            symbol="shield",
-            rule="Winning takes three votes out of four, and each vote must carry its voter’s signature.",
-            why=(
-                "Any two quorums of three share at least two voters, so they share an honest one. In general, "
-                "more than two thirds of the voters must be honest, so surviving f liars takes 3f + 1 voters."
-            ),
-            so_far="Ann and Bob have voted for themselves, and Cat backs Ann.",
-            boast="Four voters, four signatures. Mal can be only one of them.",
-            last_word="He can stall it, but he can’t rob it. I’m calling that a feature.",
-            display=_Signatures(),
-            arguments=_signed_votes(),
-            rematch=(
-                Move("deliver a>b"),
-                Move("deliver b>a"),
-                Move("deliver c>a"),
-                Move("deliver liar>a Vote(value x", "With Mal’s vote, Ann has three. She gets the coin."),
-                Move("deliver liar>b Vote(value y", "Mal votes both ways, as ever. Bob still needs a third vote."),
-                Move("deliver liar>b _Forgery(voter c", "Nice wig, Mal, but that isn’t Cat’s signature."),
-                Move("deliver c>b", "The real Cat tells both servers the same thing, so Bob is stuck on two."),
-            ),
         ),
         Change(
             title="Add a fourth voter",
@@ -310,6 +254,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             so_far="Mal has voted for Bob, and can’t take it back. He does excellent impressions, though.",
             boast="One name, one vote, and three honest voters to one liar. I almost pity him.",
             last_word="I did wonder why Bob was so keen for Ann to win.",
+            star=2,
             display=_FourVoters(),
             arguments=_unsigned_votes(),
         ),

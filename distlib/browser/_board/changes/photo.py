@@ -1,14 +1,12 @@
-"""Three patches for the phone that drops its tombstone too soon."""
+"""Two hotfixes for the phone that drops its tombstone too soon."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.script import Move
-from distlib.browser._board.display import Entry, Happening, Label
+from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.photo import Photo
 from distlib.file_systems.gossip import deletion
 from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
@@ -26,19 +24,6 @@ def _is_new(seen: Map) -> bool:
 
 
 # The changed protocols ------------------------------------------------------------------------------------------------
-
-
-class _VersionedReplica(Replica):
-    """A replica that keeps no tombstone, but orders states by their version vectors.
-
-    Only one replica makes updates in this puzzle, so no two states are concurrent.
-    """
-
-    def on_state(self, peer: str, data: Crdt, seen: Map) -> Step[Self]:
-        return (self, ()) if self.covers(seen) else self.store(data, seen)
-
-    def store(self, data: Crdt, seen: Any) -> Step[Self]:
-        return super().store(LwwRegister() if _is_tombstone(data) else data, seen)
 
 
 class _AcknowledgedReplica(Replica):
@@ -73,35 +58,6 @@ def _photo_on_both(phone: type[Replica], laptop: type[Replica] = Replica) -> dic
 
 
 # Their displays -------------------------------------------------------------------------------------------------------
-
-
-class _Versions(Photo):
-    triumph = "Deleted for good"
-
-    def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
-        return Label("refuses older versions", "good") if node.covers(Map(a=2)) else super().status(name, world)
-
-    def entries(self, name: str, world: World) -> Sequence[Entry]:
-        node: Any = world.nodes[name]
-        (picture,) = super().entries(name, world)
-        version = node.seen.get("a", 0)
-        text = f"Photo, version {version}" if node.data.value else f"No photo, version {version}"
-        return [picture._replace(text=text)]
-
-    def message(self, message: Any) -> Label:
-        return super().message(message)._replace(detail=f"version {message.seen.get('a', 0)}")
-
-    def outlook(self, world: World) -> tuple[str, str]:
-        phone: Any = world.nodes["a"]
-        laptop: Any = world.nodes["b"]
-        if phone.data.value and laptop.data.value:
-            return "Ann wants the photo gone.", "good"
-        if not phone.covers(Map(a=2)):
-            return super().outlook(world)
-        if laptop.data.value:
-            return "The laptop still has its old copy.", "wait"
-        return "The photo is gone from both devices.", "good"
 
 
 class _SharedTombstone(Photo):
@@ -197,43 +153,28 @@ class _Postmarks(_SharedTombstone):
 
 # The changes ----------------------------------------------------------------------------------------------------------
 
-_SYNCED = "Ann has taken the photo and synced it, so her phone and her laptop each have a copy."
-
-_PATCHES = (
+_HOTFIXES = (
     Change(
-        title="Keep a version number",
-        boast="Who needs a tombstone? I can remember the whole affair in one digit.",
-        last_word="Two is bigger than one. I’m thinking of publishing.",
-        symbol="ticket",
-        rule=(
-            "Neither device keeps a tombstone, but each counts Ann’s changes, and refuses any sync with a lower "
-            "version number."
-        ),
-        so_far=_SYNCED,
+        title="Wait for the laptop",
+        boast="Fixed. The tombstone stays until the laptop’s copy is gone. No copy, no zombie.",
+        last_word="I checked both devices. Nobody said to look between them.",
+        star=2,
+        symbol="laptop",
+        rule="The phone now syncs its tombstone to the laptop, and tidies it away only when the laptop syncs it back.",
+        so_far="Ann has taken the photo and synced it, so her phone and her laptop each have a copy.",
         why=(
-            "A version number never goes down, so it outlasts every old copy, however many photos Ann deletes. "
-            "One number is enough because only the phone makes changes."
+            "A stale sync was still in flight after both devices had seen the tombstone, and it brought the photo "
+            "back. The network holds copies too, and it never acknowledges anything."
         ),
-        display=_Versions(),
-        arguments={"nodes": deletion(_VersionedReplica)},
-        rematch=(
-            Move("timer a update"),
-            Move("timer a gossip"),
-            Move("deliver a>b"),
-            Move("timer a update", "Taking the photo was version 1, so deleting it is version 2."),
-            Move("timer a gossip", "The phone syncs. It has no tombstone, but it keeps its number."),
-            Move("timer b gossip", "Here comes the laptop’s old copy, as helpful as ever."),
-            Move("deliver b>a", "Version 1 is no match for version 2."),
-            Move(
-                "deliver a>b State(data LwwRegister(value nothing", "The laptop sees version 2, and deletes its copy."
-            ),
-            Move("deliver b>a", "Resend the old copy next year, and it’s still version 1. The party never happened."),
-        ),
+        hint="The laptop will have to delete its copy. Where else could you keep one until later?",
+        display=_Acknowledgement(),
+        arguments={"nodes": _photo_on_both(_AcknowledgedReplica)},
     ),
     Change(
         title="Check the postmark",
         boast="New plan. Hoard all the old syncs you like: the phone now reads the date.",
         last_word="An old photo in a new envelope? That’s laundering.",
+        star=1,
         symbol="send",
         rule="Tombstones are dropped once both copies are deleted. The phone refuses any sync with an old postmark.",
         so_far="Both devices have the photo. Each one’s postmark changes from old to new when it deletes its copy.",
@@ -245,22 +186,6 @@ _PATCHES = (
         display=_Postmarks(),
         arguments={"nodes": _photo_on_both(_PostmarkReplica, _TidyReplica)},
     ),
-    Change(
-        title="Wait for the laptop",
-        boast="Fixed. The tombstone stays until the laptop’s copy is gone. No copy, no zombie.",
-        last_word="I checked both devices. Nobody said to look between them.",
-        is_hotfix=True,
-        symbol="laptop",
-        rule="The phone now syncs its tombstone to the laptop, and tidies it away only when the laptop syncs it back.",
-        so_far=_SYNCED,
-        why=(
-            "A stale sync was still in flight after both devices had seen the tombstone, and it brought the photo "
-            "back. The network holds copies too, and it never acknowledges anything."
-        ),
-        hint="The laptop will have to delete its copy. Where else could you keep one until later?",
-        display=_Acknowledgement(),
-        arguments={"nodes": _photo_on_both(_AcknowledgedReplica)},
-    ),
 )
 
-CHANGES: dict[str, tuple[Change, ...]] = {"back from the dead": _PATCHES}
+CHANGES: dict[str, tuple[Change, ...]] = {"back from the dead": _HOTFIXES}

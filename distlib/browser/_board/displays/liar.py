@@ -8,15 +8,15 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
-from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, count, same_decision
+from distlib.fault_tolerance.byzantine.protocol import Voter, count, same_decision
 from distlib.node import Step, World
 
 OWNERS = {"x": "Ann", "y": "Bob"}
 """The payee for each vote value."""
 DEBTS = {"x": "bike", "y": "pizza"}
 """What Mal owes each payee for, which is also the icon on that payee's votes."""
-VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "liar": "Mal"}
-"""Everyone who may vote. Cat joins only in later rounds."""
+VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
+"""Everyone who may vote. Cat and Dan join only in later rounds."""
 _MOODS = (
     Label("shameless"),
     Label("keeps a straight face"),
@@ -37,9 +37,14 @@ class RememberingVoter(Voter):
         return node, effects
 
 
-def _payees(world: World) -> list[str]:
+def payees(world: World) -> list[str]:
     """Return each server's payee, omitting undecided servers."""
     return [OWNERS[server.decided] for server in world.of(Voter) if server.decided]
+
+
+def picture(value: str, text: str, *, is_firm: bool = True) -> Entry:
+    """Return a large picture of the debt that a vote would pay."""
+    return Entry(text, shade=[*OWNERS].index(value), is_firm=is_firm, symbol=DEBTS[value])
 
 
 def _pays_the_rival(step: Happening) -> bool:
@@ -67,7 +72,7 @@ class Liar(Story):
         "Ann and Bob each have a server, which pays whoever gets two votes first."
     )
     goal = "Get Mal’s one coin paid to both Ann and Bob."
-    opening = "Ann and Bob have voted for themselves. Cast Mal’s vote, then deliver it."
+    opening = "Ann and Bob have voted for themselves. You cast Mal’s vote, and choose which votes arrive."
     experiments = (
         Experiment(
             "Own goal",
@@ -105,43 +110,25 @@ class Liar(Story):
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
         if not isinstance(node, Voter):
-            return _MOODS[len(_payees(world)) + bool(self.harm(world))]
+            return _MOODS[len(payees(world)) + bool(self.harm(world))]
         if node.decided:
-            return Label("has a majority", "good")
+            backers = (VOTERS[voter] for voter in sorted(world.nodes) if (voter, node.decided) in node.votes)
+            return Label(" + ".join(backers), "good")
         missing = node.quorum - max(count(node.votes, value) for value in OWNERS)
         return Label("needs 1 more vote" if missing == 1 else f"needs {missing} more votes", "wait")
 
-    def figure(self, name: str, world: World) -> str:
-        node = world.nodes[name]
-        if not isinstance(node, Voter):
-            return ""
-        return f"Pays {OWNERS[node.decided]}" if node.decided else "Pays …"
-
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a slot for each voter, with ticks on the votes that have made a majority and the others dimmed."""
+        """Return a picture of each debt with its number of votes, or only of the debt that the server has paid."""
         node = world.nodes[name]
         if not isinstance(node, Voter):
             return None
-        slots = []
-        for voter in sorted(world.nodes):
-            values, tag = [str(value) for each, value in node.votes if each == voter], f"{VOTERS[voter]} says"
-            if len(values) > 1:
-                slots.append(Entry("✓Both" if node.decided else "Both", tag, 2))
-            elif values:
-                tick = "✓" if node.decided == values[0] else ""
-                is_firm = node.decided in ("", values[0])
-                slots.append(Entry(tick + OWNERS[values[0]], tag, [*OWNERS].index(values[0]), is_firm))
-            elif node.decided:  # the polls closed before this vote arrived
-                slots.append(Entry("–", tag, 2, is_firm=False))
-            else:
-                slots.append(Entry("?", tag, 2, is_firm=False))
-        return slots
+        if node.decided:
+            return [picture(node.decided, f"Pays {OWNERS[node.decided]}")]
+        tally = {value: count(node.votes, value) for value in OWNERS}
+        return [picture(value, f"{OWNERS[value]} {votes}", is_firm=votes > 0) for value, votes in tally.items()]
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        """Put the honest votes behind buttons too, so that they don't crowd the board."""
-        if source == "liar":
-            return f"Vote for {OWNERS[message.value]}"
-        return f"Send {VOTERS[source]}’s vote" if isinstance(message, Vote) else ""
+        return f"Vote for {OWNERS[message.value]}" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
         return Label(f"{OWNERS[message.value]}!", detail="a vote", symbol=DEBTS[message.value])
@@ -158,7 +145,7 @@ class Liar(Story):
             return "Ann and Bob now have one vote each here, so the next vote takes the coin."
         if self.harm(step.after):
             return f"It also has a majority, so it pays {owner} a coin that has already been spent."
-        if len(_payees(step.after)) > 1:
+        if len(payees(step.after)) > 1:
             return f"It pays {owner} too. A fair election! Mal will never live it down."
         if _counts_mal_twice(step):
             return f"Mal has now voted both ways, and the server doesn’t blink. It pays {owner}."
@@ -167,11 +154,12 @@ class Liar(Story):
         return f"Outvoted on its own turf, it dutifully pays {owner}."
 
     def stake(self, world: World) -> Stake:
-        paid = _payees(world)
-        figures = [("Real coins", "1"), ("Debts paid", f"{len({*paid})} of 2")]
+        paid = payees(world)
+        figures = [("Real coins", "1"), ("Debts paid", str(len({*paid})))]
         coins = [Token("$", group, is_missing=group >= len({*paid})) for group in range(len(OWNERS))]
         if self.harm(world):
-            return Stake("Two majorities, and Mal is in both.", "bad", figures)
+            coins[1] = coins[1]._replace(is_extra=True)
+            return Stake("Two majorities, and Mal is in both.", "bad", figures, coins)
         if not paid:
             return Stake("One coin, two debts, and no scruples.", "good", figures, coins)
         if len(paid) > 1:
