@@ -1,4 +1,4 @@
-"""Patches for the coordinator that keeps its aborts only in memory."""
+"""Two hotfixes for the coordinator that keeps its aborts only in memory."""
 
 from __future__ import annotations
 
@@ -7,19 +7,13 @@ from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.payments import (
-    AMOUNTS,
-    ticks,
-)
-from distlib.browser._board.changes.script import Move
+from distlib.browser._board.changes.payments import AMOUNTS, ticks
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, HastyBanks, state_of, tpc
-from distlib.browser._board.displays.payments import PaymentWithApp, contradiction
+from distlib.browser._board.displays.payments import OLD_YES, PaymentWithApp, contradiction
 from distlib.node import Map, Message, Save, Send, SetTimer, Step, World
 from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
-
-_STARTED = "started"
 
 
 @dataclass(frozen=True)
@@ -199,7 +193,7 @@ class _Tidy(_AfterAbort):
     def message(self, message: Any) -> Label:
         if isinstance(message, _Acknowledgement):
             return Label("I’ve cancelled")
-        return Label("Late yes") if message == tpc.Vote(TRANSFER, "yes") else super().message(message)
+        return OLD_YES if message == tpc.Vote(TRANSFER, "yes") else super().message(message)
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name == "coordinator" and node.acknowledged:
@@ -232,41 +226,7 @@ class _Tidy(_AfterAbort):
         return super().warning(world) or "The abort is on disk, for now."
 
 
-class _JournalCoordinator(mistakes.ThriftyCoordinator):  # type: ignore[misc]
-    """A coordinator that logs the start of a transfer, and counts it as aborted if a restart finds no commit."""
-
-    def on_start(self, saved: Map | None) -> Any:
-        if saved:
-            saved = Map({transfer: tpc.ABORTED if state == _STARTED else state for transfer, state in saved.items()})
-        return super().on_start(saved)
-
-    def on_begin(self, customer: str, transfer: str, amounts: Map) -> Step[Self]:
-        node, effects = super().on_begin(customer, transfer, amounts)
-        if not effects:
-            return node, ()
-        log = self.log | {transfer: _STARTED}
-        return replace(node, log=log), (Save(log), *effects)
-
-
 _SHORT_LOG = (
-    Change(
-        title="Count only fresh votes",
-        symbol="ticket",
-        rule="Aborts still aren’t saved, but after a restart the coordinator counts only fresh yes votes.",
-        so_far="The coordinator has aborted, crashed and forgotten. Neither bank has heard yet.",
-        hint="The old yes votes are harmless now. What else is left over from before the crash?",
-        why=(
-            "The votes were fresh, but the old “Abort” was still in flight, and a bank obeyed it after voting yes "
-            "again. The coordinator can’t take back a decision by forgetting it."
-        ),
-        boast="Here’s a cheaper idea: I stamp the votes, so an old yes is worthless.",
-        last_word="I stamped the votes, but not the “Abort”. Stamps don’t grow on trees.",
-        display=_Numbered(),
-        arguments={
-            **_after_abort(_NumberingCoordinator, _NumberingBank, Map(attempt=1)),
-            "crashes": 0,
-        },
-    ),
     Change(
         title="Save aborts, then tidy up",
         symbol="reset",
@@ -279,35 +239,28 @@ _SHORT_LOG = (
         ),
         boast="Fine, I save aborts now. Once both banks know, I get my bytes back.",
         last_word="I erased the only proof that we’d aborted. It was taking up five bytes.",
-        is_hotfix=True,
+        star=1,
         display=_Tidy(),
         arguments={**_awaiting_one_acknowledgement(), "crashes": 0},
     ),
     Change(
-        title="Save the request instead",
-        symbol="disk",
-        rule="Aborts still stay in memory, but the coordinator writes “started” to disk before it calls a vote.",
-        so_far="Both yes votes were late, so the coordinator aborted. Its disk just says “started”.",
+        title="Count only fresh votes",
+        symbol="ticket",
+        rule="Aborts still aren’t saved, but after a restart the coordinator counts only fresh yes votes.",
+        so_far="The coordinator has aborted, crashed and forgotten. Neither bank has heard yet.",
+        hint="The old yes votes are harmless now. What else is left over from before the crash?",
         why=(
-            "After a crash, “started” without “commit” can only mean abort, so the coordinator never calls a second "
-            "vote. Saving every abort, and never erasing it, would work too."
+            "The votes were fresh, but the old “Abort” was still in flight, and a bank obeyed it after voting yes "
+            "again. The coordinator can’t take back a decision by forgetting it."
         ),
-        boast="All right, I’ll pay for one word on disk, up front. But still not for aborts.",
-        last_word="It holds. It also costs me a write for every payment. I need to sit down.",
-        display=PaymentWithApp(),
-        arguments={"nodes": chapter.banks(2, coordinator=_JournalCoordinator)},
-        rematch=(
-            Move("deliver customer"),
-            Move("deliver coordinator>p1 Prepare"),
-            Move("deliver coordinator>p2 Prepare"),
-            Move("timer coordinator"),
-            Move("crash coordinator", "Your old trick: the crash erases the abort."),
-            Move("start coordinator", "It finds “started” but no “commit”, so it counts the payment as aborted."),
-            Move("deliver customer", "This time it recognizes the duplicate."),
-            Move("deliver p1>coordinator Vote", "There’s no second vote, so this stale yes counts for nothing."),
-            Move("deliver coordinator>p1 Decision", "It cancels its half."),
-            Move("deliver coordinator>p2 Decision", "Both banks have cancelled, and the abort never touched the disk."),
-        ),
+        boast="Here’s a cheaper idea: I stamp the votes, so an old yes is worthless.",
+        last_word="I stamped the votes, but not the “Abort”. Stamps don’t grow on trees.",
+        star=0,
+        display=_Numbered(),
+        arguments={
+            **_after_abort(_NumberingCoordinator, _NumberingBank, Map(attempt=1)),
+            "crashes": 0,
+        },
     ),
 )
 

@@ -30,8 +30,8 @@ _ALICE_SAYS = {
     tpc.ABORTED: Label("“Oh, come on”", "wait"),
 }
 """Alice's remark for each state of the payment at her own bank."""
-ALSO_IN_DOUBT = Label("I’m in doubt", detail="are you?")
-"""A bank's request for the decision, worded for games in which asking reveals that it is in doubt."""
+OLD_YES = Label("Old yes", symbol="thumb")
+"""A yes that was sent before the game began."""
 
 
 def has_sent_yes(bank: str, world: World) -> bool:
@@ -396,20 +396,34 @@ class _ImpatientBank(Payment):
         return super().warning(world)
 
 
-class _AgreeingBanks(Payment):
+class ComparingNotes(Payment):
+    """Shows banks whose request for the decision reveals that they are in doubt, and may get no reply."""
+
+    asked: Collection[str] = OWNERS
+    question = Label("I’m in doubt")
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return (self.bank_timer or "Compare notes") if name in OWNERS else super().timer(name, timer)
+
+    def explain(self, step: Happening) -> str:
+        if step.name in OWNERS and step.kind is Kind.TIMER and not self.bank_timer:
+            return "It is tired of waiting, so it tells the other bank that it is in doubt."
+        return super().explain(step)
+
+
+class _AgreeingBanks(ComparingNotes):
     title = "Everybody in doubt"
     plays_on = True
     story = SETTING + (
         "After voting yes, a bank is “in doubt” until it hears the decision. "
         "These banks play it safe: they compare notes, and cancel if both are in doubt."
     )
-    asked = OWNERS
+    coordinator_timer = ""
     boast = "I believe in teamwork. If neither bank has heard a decision, there isn’t one."
     last_word = "It was such a good meeting. Perhaps we should have invited the coordinator."
     scenery = "mountains"
     prelude = (REQUEST, _ALICE_VOTES, "deliver p1>coordinator Vote")
     opening = "The coordinator has counted a yes from Alice’s bank, which is now in doubt."
-    question = ALSO_IN_DOUBT
     verdict = "{idle} guessed “Abort”, but {moved} heard “Commit”."
     experiments = (
         Experiment(
@@ -460,7 +474,7 @@ class _ShortLog(PaymentWithApp):
     last_word = "One forgotten abort: $40. But think what I saved on disk space."
     scenery = "city"
     prelude = (REQUEST, _ALICE_VOTES, _BOB_VOTES)
-    opening = "Both banks have voted yes, but the votes are slow, and the coordinator is about to time out."
+    opening = "Both banks voted yes long ago, but the votes are still in flight. The coordinator is about to time out."
     goal = HastyBanks.goal
     experiments = (
         Experiment(
@@ -498,10 +512,12 @@ class _ShortLog(PaymentWithApp):
         return "" if has_button else super().figure(name, world)
 
     def message(self, message: Any) -> Label:
-        label = super().message(message)
-        if isinstance(message, tpc.Vote):
-            return label._replace(detail="")  # this stage is crowded enough without the small print
+        label = OLD_YES if message == tpc.Vote(TRANSFER, "yes") else super().message(message)
         return label._replace(detail="never saved") if message == tpc.Decision(TRANSFER, tpc.ABORTED) else label
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        # Both banks have voted, so another "Prepare" could only produce a no, or a yes that the player already has.
+        return isinstance(message, tpc.Prepare) or super().is_redundant(target, message)
 
     def status(self, name: str, world: World) -> Label:
         is_recounting = getattr(world.nodes[name], "missing", None) and _has_forgotten_an_abort(world)
@@ -524,7 +540,7 @@ class _ShortLog(PaymentWithApp):
             return "Voting is closed, so it ignores this vote. You can resend it once “Pay Bob” has arrived again."
         match step.subject:
             case tpc.Begin():
-                return "It has no record of this payment, so it takes the duplicate for a new one and calls a vote."
+                return "It has no record of this payment, so it takes the duplicate for a new one and reopens voting."
             case tpc.Vote(answer="yes") if after == tpc.COMMITTED:
                 return "That makes two yes votes, so it commits a payment that it has already aborted!"
             case tpc.Vote(answer="yes") if state_of(str(step.source), step.before) == tpc.ABORTED:
@@ -535,7 +551,7 @@ class _ShortLog(PaymentWithApp):
 
     def warning(self, world: World) -> str:
         if getattr(world.nodes["coordinator"], "missing", None) and _has_forgotten_an_abort(world):
-            return "A second vote! Its “Prepare” is new, but the “Abort” is left over from the first."
+            return "Voting is open again, for a payment that was aborted!"
         return contradiction(world) or super().warning(world)
 
 

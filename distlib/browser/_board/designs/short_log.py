@@ -1,0 +1,265 @@
+"""The blueprint for a coordinator that saves no aborts: what it stamps on messages, and what the banks do about it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import Any, cast
+
+from distlib.browser._board.changes.script import Move
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.display import Label
+from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
+from distlib.browser._board.displays.payments import PaymentWithApp, bank_states
+from distlib.node import Map, Message, Save, Send, World
+from distlib.puzzles import banks as mistakes
+from distlib.puzzles import tpc as chapter
+
+_STAMP = "stamp"
+
+
+@dataclass(frozen=True)
+class _Stamped(Message):
+    """A message of two-phase commit, with the coordinator's stamp."""
+
+    stamp: int
+    message: Any
+
+
+def _stamped(effects: Sequence[Any], stamp: int, saved_stamp: int) -> tuple[Any, ...]:
+    """Return effects that put `stamp` on every message, and save `saved_stamp`, if there is one, beside the log."""
+
+    def marked(effect: Any) -> Any:
+        if isinstance(effect, Send) and not isinstance(effect.message, tpc.Ask):
+            return Send(effect.target, _Stamped(stamp, effect.message))
+        if isinstance(effect, Save) and saved_stamp:
+            return Save(cast(Map, effect.value) | {_STAMP: saved_stamp})
+        return effect
+
+    return tuple(map(marked, effects))
+
+
+@dataclass(frozen=True)
+class _Coordinator(mistakes.ThriftyCoordinator):  # type: ignore[misc]
+    """A coordinator that stamps its messages, and counts only the votes that echo its current stamp."""
+
+    counts: str = "restarts"
+    stamp: int = 0
+
+    def on_start(self, saved: Map | None) -> Any:
+        node, effects = super().on_start(saved and saved - {_STAMP})
+        stamps = {"request": 1, "log": len(node.log) + 1, "restarts": (saved or Map()).get(_STAMP, 0) + 1}
+        sends = [effect for effect in effects if isinstance(effect, Send)]
+        return self._step(replace(node, stamp=stamps[self.counts]), (Save(node.log), *sends))
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if isinstance(message, _Stamped):
+            if message.stamp != self.stamp:
+                return self, ()
+            message = message.message
+        return self._step(*super().on_message(source, message))
+
+    def on_timer(self, transfer: str) -> Any:
+        return self._step(*super().on_timer(transfer))
+
+    def _step(self, node: Any, effects: Sequence[Any]) -> Any:
+        return node, _stamped(effects, node.stamp, node.stamp if self.counts == "restarts" else 0)
+
+
+@dataclass(frozen=True)
+class _Bank(tpc.Bank):  # type: ignore[misc]
+    """A bank that echoes the stamp in its vote, and has one `guard` against old messages."""
+
+    guard: str = "yes"
+    oldest: int = 0  # on disk: the oldest stamp that the bank still accepts
+
+    def on_start(self, saved: Map | None) -> Any:
+        node, effects = super().on_start(saved and saved - {_STAMP})
+        return replace(node, oldest=(saved or Map()).get(_STAMP, 0)), effects
+
+    def on_message(self, source: str, stamped: _Stamped) -> Any:
+        is_prepare = isinstance(stamped.message, tpc.Prepare)
+        if stamped.stamp < self.oldest or (self.guard == "once" and is_prepare and self.log):
+            return self, ()
+        node, effects = super().on_message(source, stamped.message)
+        is_news = {"yes": is_prepare and node.in_doubt(), "told": isinstance(stamped.message, tpc.Recover)}
+        if is_news.get(self.guard) and stamped.stamp > self.oldest:
+            node = replace(node, oldest=stamped.stamp)
+            effects = (Save(node.log), *(effect for effect in effects if not isinstance(effect, Save)))
+        return node, _stamped(effects, stamped.stamp, node.oldest)
+
+
+class _Stamps(PaymentWithApp):
+    """Shows any of the designs."""
+
+    triumph = "Saved by the stamp"
+    verdict = "{idle} obeyed an old “Abort”, and {moved} obeyed the new “Commit”."
+    shows_restart = False
+
+    def message(self, message: Any) -> Label:
+        if not isinstance(message, _Stamped):
+            return super().message(message)
+        label = super().message(message.message)
+        return label._replace(text=f"{label.text} #{message.stamp}", detail="")
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        plain = message.message if isinstance(message, _Stamped) else message
+        return not self.shows_restart if isinstance(plain, tpc.Recover) else super().is_redundant(target, plain)
+
+    def figure(self, name: str, world: World) -> str:
+        stamp = getattr(world.nodes[name], "stamp", 0)
+        return f"Stamp #{stamp}" if stamp else super().figure(name, world)
+
+    def disk(self, name: str, saved: Any) -> str:
+        stamp = f"#{saved[_STAMP]}" if _STAMP in (saved or {}) else ""
+        return ", ".join(filter(None, (super().disk(name, saved), stamp)))
+
+    def warning(self, world: World) -> str:
+        if tpc.ABORTED in bank_states(world) and not state_of("coordinator", world):
+            return "Bob’s bank has cancelled, and the coordinator has no idea!"
+        return super().warning(world)
+
+
+def _move(verb: str, bank: str, kind: str, stamp: int, note: str = "") -> Move:
+    """Return the move that delivers or loses a stamped message between a bank and the coordinator."""
+    route = f"{bank}>coordinator" if kind == "Vote" else f"coordinator>{bank}"
+    return Move(f"{verb} {route} _Stamped(stamp {stamp}, message {kind}", note)
+
+
+_deliver, _lose = partial(_move, "deliver"), partial(_move, "lose")
+_REQUEST = Move("deliver customer")
+_BOTH_VOTE = (_REQUEST, *(_deliver(bank, "Prepare", 1) for bank in OWNERS))
+_ABORT = (Move("timer coordinator"), _lose("p1", "Decision", 1))
+_RESTART = (Move("crash coordinator"), Move("start coordinator"))
+_ALICE_VOTES_AGAIN = (_REQUEST, _deliver("p1", "Prepare", 2), _deliver("p1", "Vote", 2))
+_COMMIT = _deliver("p2", "Vote", 2, "That makes two yes votes with the current stamp, so it commits.")
+_REUSED = {
+    "request": (
+        "It stamps messages with the request’s number, and Alice’s request is still #1.",
+        "A duplicate has the same number as the original request, so the second vote reused the stamp. A yes from "
+        "before the crash passed for a fresh one.",
+        "I sent the same request twice. You kindly gave it the same stamp twice.",
+    ),
+    "log": (
+        "The abort was never saved, so the log hasn’t grown, and the stamp is #1 again.",
+        "An abort adds nothing to this log, so the stamp was the same before and after the crash. A yes from the first "
+        "vote passed for a fresh one.",
+        "You measured my log? I’ve spent my whole career keeping it empty.",
+    ),
+}
+"""For each stamp that a crash doesn't change: the note on the restart, the explanation and the last word."""
+
+
+def _draft(counts: str, guard: str) -> Draft:
+    nodes = chapter.banks(2, coordinator=partial(_Coordinator, counts=counts), bank=partial(_Bank, guard=guard))
+    nodes |= {bank: replace(nodes[bank], others=()) for bank in OWNERS}  # they ask only the coordinator
+    display = _Stamps()
+    display.shows_restart = (counts, guard) == ("restarts", "told")
+    draft = partial(Draft, display=display, arguments={"nodes": nodes})
+    if counts in _REUSED:
+        restart, why, last_word = _REUSED[counts]
+        display.verdict = "{idle} had cancelled, but its old yes made {moved} commit."
+        return draft(
+            so_far="Both yes votes got stuck in flight, so the coordinator aborted. Only Bob’s bank has heard.",
+            script=(
+                *_BOTH_VOTE,
+                *_ABORT,
+                _deliver("p2", "Decision", 1),
+                Move("crash coordinator", "The engineer copies your trick, and the crash erases the abort."),
+                Move("start coordinator", restart),
+                _REQUEST._replace(note="A duplicate of Alice’s request starts a second vote, also stamped #1."),
+                _deliver("p1", "Vote", 1, "This yes is old, but its stamp matches, so it counts."),
+                _deliver("p2", "Vote", 1, "So does this one, although Bob’s bank has cancelled. It commits."),
+            ),
+            why=why,
+            last_word=last_word,
+        )
+    if guard == "once":
+        return draft(
+            so_far="Both “Prepare” messages were lost, so the coordinator aborted. Then it crashed and forgot.",
+            script=(
+                _REQUEST,
+                *(_lose(bank, "Prepare", 1) for bank in OWNERS),
+                *_ABORT,
+                *_RESTART,
+                _REQUEST._replace(note="A duplicate of Alice’s request starts a second vote, stamped #2."),
+                _deliver("p1", "Prepare", 2, "It has never voted on this payment, so it votes yes."),
+                _deliver("p2", "Prepare", 2, "This is the first vote for Bob’s bank too."),
+                _deliver("p1", "Vote", 2, "The stamp is current, so this yes counts."),
+                _COMMIT,
+                _deliver("p2", "Decision", 1, "The old “Abort” finally arrives. No rule says to ignore it."),
+            ),
+            why=(
+                "No bank voted twice, because both had missed the first vote. But that vote’s “Abort” was still in "
+                "flight, and Bob’s bank obeyed it after promising to commit."
+            ),
+            last_word="One bank, one vote. Very democratic. I only delayed the post.",
+        )
+    forgotten = (*_BOTH_VOTE, *_ABORT, _lose("p1", "Vote", 1), *_RESTART)
+    if guard == "told":
+        return draft(
+            so_far="The coordinator aborted, crashed and forgot. It is now holding a second vote, and has Alice’s yes.",
+            script=(
+                *forgotten,
+                _lose("p2", "Vote", 1),
+                _deliver("p1", "Recover", 2),
+                *_ALICE_VOTES_AGAIN,
+                _lose("p2", "Recover", 2, "The engineer loses the announcement, so Bob’s bank still accepts #1."),
+                _deliver("p2", "Prepare", 2, "It is still in doubt, so it votes yes again."),
+                _COMMIT,
+                _deliver("p2", "Decision", 1, "It never got the announcement, so it obeys the old “Abort”."),
+            ),
+            why=(
+                "The announcement was lost, but the second vote went ahead without it. Bob’s bank made a new promise "
+                "while it was still willing to obey an old “Abort”."
+            ),
+            last_word="You sent a memo. I’ve been losing memos since my first day here.",
+        )
+    return draft(
+        so_far="The coordinator aborted, crashed and forgot. It is now holding a second vote, and has Alice’s yes.",
+        script=(
+            *forgotten,
+            *_ALICE_VOTES_AGAIN,
+            _deliver("p2", "Vote", 1, "The engineer tries your old yes, but its stamp is out of date."),
+            _deliver("p2", "Prepare", 2, "It saves the stamp #2, and votes yes again."),
+            _deliver("p2", "Decision", 1, "Now your old “Abort”. It predates the bank’s last yes, so it’s ignored."),
+            _COMMIT,
+            _deliver("p1", "Decision", 2, "Alice pays $40."),
+            _deliver("p2", "Decision", 2, "Bob gets his $40, and the abort never touched the disk."),
+        ),
+        why=(
+            "Your stamp is an epoch number. Every restart raises it, and a new yes fences off all older messages. It "
+            "costs one write per restart and none per abort, but the banks must save it too."
+        ),
+        last_word="So I was right all along: no need to save aborts. You may quote me.",
+    )
+
+
+BLUEPRINTS = {
+    "a short log": Blueprint(
+        goal="Pay Bob and lose no money, without saving aborts. Messages get a stamp, and a yes must match it.",
+        decisions=(
+            Decision(
+                "counts",
+                "What number does the coordinator use as a stamp?",
+                (
+                    Option("request", "Stamp messages with Alice’s request number.", "ticket"),
+                    Option("restarts", "Stamp messages with a saved count of restarts.", "power"),
+                    Option("log", "Stamp messages with the saved log’s length.", "disk"),
+                ),
+            ),
+            Decision(
+                "guard",
+                "What protects a bank from an old “Abort”?",
+                (
+                    Option("yes", "Banks ignore stamps older than their last yes.", "thumb"),
+                    Option("told", "Announce restarts, so banks ignore older stamps.", "send"),
+                    Option("once", "Banks refuse to vote twice on one payment.", "ban"),
+                ),
+            ),
+        ),
+        draft=_draft,
+        is_done=lambda world: tpc.all_committed(world, TRANSFER),
+    )
+}
