@@ -1,19 +1,18 @@
-"""Three patches for the group chat in which an acknowledgement overtakes a suggestion."""
+"""Two hotfixes for the group chat in which an acknowledgement overtakes a suggestion."""
 
 from __future__ import annotations
 
-from collections.abc import Hashable
-from dataclasses import dataclass, field, replace
+from collections.abc import Hashable, Sequence
+from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.script import Move
-from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.chat import DISHES, Chat, diners, dinner_of, has_seen
 from distlib.consistency.broadcast.ordering import LamportMember
 from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
-from distlib.node import CancelTimer, Effects, Map, Message, Send, SetTimer, Step, World
+from distlib.node import CancelTimer, Message, Send, SetTimer, Step, World
 
 
 @dataclass(frozen=True)
@@ -97,47 +96,21 @@ def _once_bob_has_sushi(nodes: dict[str, Any]) -> dict[str, Any]:
 
 
 @dataclass(frozen=True)
-class _Numbered(Message):
-    """A message with its sender's sequence number."""
-
-    number: int
-    content: Any
-
-
-@dataclass(frozen=True)
-class _NumberingMember(LamportMember):
-    """A member that numbers its messages, and handles each sender's messages in sequence (FIFO) order."""
-
-    handled: Map = field(default_factory=Map)  # the last sequence number handled, by sender
-    early: frozenset[tuple[str, _Numbered]] = frozenset()
-
-    def to_others(self, message: Message) -> Effects:
-        already_sent = len(self.held) + len(self.delivered)  # one message for each post: the post itself, or an ack
-        return super().to_others(_Numbered(already_sent + 1, message))
-
-    def on_message(self, source: str, message: Any) -> Step[Self]:
-        if message.number <= self.handled.get(source, 0):  # a duplicate
-            return self, ()
-        if message.number > self.handled.get(source, 0) + 1:
-            return replace(self, early=self.early | {(source, message)}), ()
-        node, effects = super().on_message(source, message.content)
-        node = replace(node, handled=node.handled | {source: message.number}, early=node.early - {(source, message)})
-        for sender, waiting in node.early:
-            if (sender, waiting.number) == (source, message.number + 1):
-                node, more = node.on_message(sender, waiting)
-                return node, (*effects, *more)
-        return node, effects
-
-
-@dataclass(frozen=True)
 class _Seconded(Message):
     """A vote for a post. The voter and the post's author form a majority: two of three."""
 
     post: Post
 
 
+@dataclass(frozen=True)
 class _VotingMember(LamportMember):
     """A member that votes for the best post so far, and delivers the post in the first vote it receives."""
+
+    votes: tuple[str, ...] = ()  # the authors of the posts that it has backed, which only the display reads
+
+    def broadcast(self, post: Post) -> Step[Self]:
+        node, effects = super().broadcast(post)
+        return replace(node, votes=(self.name,)), effects
 
     def is_ready(self, post: Post) -> bool:
         return False  # only a vote delivers a post
@@ -147,7 +120,9 @@ class _VotingMember(LamportMember):
             return (self, ()) if self.delivered else self.deliver(message.post)
         node = self if message in self.delivered else self.hold(message)
         favourite = (*node.delivered, *node.held)[0]
-        return node, self.to_others(_Seconded(message)) if message == favourite else ()
+        if message != favourite:
+            return node, ()
+        return replace(node, votes=(*self.votes, message.sender)), self.to_others(_Seconded(message))
 
 
 class _Organizing(Chat):
@@ -205,38 +180,22 @@ class _Organizing(Chat):
         return stake._replace(note=note, tone="good")
 
 
-class _Numbers(Chat):
-    """Shows each text's number, and the texts that a phone has set aside."""
-
-    triumph = "Nobody eats alone"
-
-    def status(self, name: str, world: World) -> Label:
-        phone: Any = world.nodes[name]
-        if phone.early and not dinner_of(phone):
-            return Label(f"needs {min(sender for sender, _ in phone.early).title()}’s text #1", "wait")
-        return super().status(name, world)
-
-    def message(self, message: Any) -> Label:
-        label = super().message(message.content)
-        return label._replace(text=f"#{message.number} {label.text}")
-
-    def is_redundant(self, target: str, message: Any) -> bool:
-        return super().is_redundant(target, message.content)
-
-    def explain(self, step: Happening) -> str:
-        phone: Any = step.after.nodes[step.name]
-        if (step.source, step.subject) in phone.early:
-            return "This text has arrived early, so the phone sets it aside."
-        return super().explain(step._replace(subject=step.subject.content))
-
-
 class _Votes(Chat):
-    """Shows votes in place of acknowledgements."""
+    """Shows votes in place of acknowledgements, and how each friend has voted."""
 
     lonely_dish = "Pizza"
 
     def status(self, name: str, world: World) -> Label:
         return super().status(name, world) if dinner_of(world.nodes[name]) else Label("needs an “I’m in”")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        phone: Any = world.nodes[name]
+        (entry,) = super().entries(name, world)
+        if dinner_of(phone):
+            return [entry]
+        if not phone.votes:
+            return [entry._replace(text="No vote yet")]
+        return [entry._replace(text="Voted twice" if len(phone.votes) > 1 else f"Voted {entry.symbol}")]
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Seconded):
@@ -284,50 +243,6 @@ class _Votes(Chat):
 CHANGES: dict[str, tuple[Change, ...]] = {
     "everyone has acknowledged": (
         Change(
-            title="Appoint an organizer",
-            symbol="crown",
-            rule="Ann picks the first idea she gets. Her deputy, Cat, picks only if Ann says that she hasn’t yet.",
-            hint="Ann never lies. But how long does “Not yet” stay true?",
-            why=(
-                "“Not yet” was true when Ann sent it, but it wasn’t a promise, so both friends picked. Two leaders "
-                "at the same time means split brain. A deputy may take over only once the old leader can’t act."
-            ),
-            boast="Forget democracy. One boss, and a deputy who always checks with her first.",
-            last_word="She said “not yet”. I heard “be my guest”.",
-            display=_Organizing(),
-            arguments=_with_an_organizer(),
-            so_far="Bob has sent Ann his idea. Cat is keeping hers in reserve.",
-        ),
-        Change(
-            title="Number the texts",
-            symbol="page",
-            rule="Each phone numbers its own texts, and reads each friend’s texts in that order.",
-            why=(
-                "The numbers put each friend’s texts back in order (first in, first out, or FIFO), so Bob’s “Got it” "
-                "can’t count before his “Pizza”. A lost text keeps a friend waiting, but never misleads anyone."
-            ),
-            boast="Every text gets a number. These people can count, at least as far as two.",
-            last_word="Counting to two. And it took me only three tries.",
-            display=_Numbers(),
-            arguments={"nodes": group(_NumberingMember, RACE)},
-            so_far="Ann has “Sushi”, so she only needs to hear from Bob.",
-            rematch=(
-                Move("deliver cat>ann"),
-                Move("deliver cat>bob", "Bob answers “Got it”. It’s his text #2, because “Pizza” was #1."),
-                Move(
-                    "deliver bob>ann _Numbered(number 2",
-                    "“Got it” overtakes “Pizza” again! But where’s #1? Ann stays put.",
-                ),
-                Move("deliver ann>bob", "Bob has heard from both friends, and leaves for pizza."),
-                Move("deliver bob>ann", "Here’s #1 at last. Ann reads “Pizza”, then “Got it”, and follows Bob."),
-                Move("deliver ann>cat _Numbered(number 1", "Cat has heard from Ann, and is waiting for Bob."),
-                Move(
-                    "deliver bob>cat _Numbered(number 1",
-                    "Bob’s #1 is “Pizza” on every phone. A table for three, please!",
-                ),
-            ),
-        ),
-        Change(
             title="Let the majority decide",
             symbol="person",
             rule="Friends text “I’m in” for the best idea so far. Anyone who gets an “I’m in” leaves for that place.",
@@ -338,10 +253,26 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
             boast="No more “Got it”. One friend suggests, one agrees: that’s two out of three.",
             last_word="One friend, two votes. I may have skimmed the chapter on democracy.",
-            is_hotfix=True,
+            star=2,
             display=_Votes(),
             arguments=_once_bob_has_sushi(group(_VotingMember, RACE)),
             so_far="Bob has seen “Sushi”, but pizza still beats sushi.",
+        ),
+        Change(
+            title="Appoint an organizer",
+            symbol="crown",
+            rule="Ann picks the first idea she gets. Her deputy, Cat, picks only if Ann says that she hasn’t yet.",
+            hint="Ann never lies. But how long does “Not yet” stay true?",
+            why=(
+                "“Not yet” was true when Ann sent it, but it wasn’t a promise, so both friends picked. Two leaders "
+                "at the same time means split brain. A deputy may take over only once the old leader can’t act."
+            ),
+            boast="Forget democracy. One boss, and a deputy who always checks with her first.",
+            last_word="She said “not yet”. I heard “be my guest”.",
+            star=0,
+            display=_Organizing(),
+            arguments=_with_an_organizer(),
+            so_far="Bob has sent Ann his idea. Cat is keeping hers in reserve.",
         ),
     )
 }

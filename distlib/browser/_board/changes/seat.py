@@ -1,4 +1,4 @@
-"""Three patches for the box office that forgets its promises in a crash."""
+"""Two hotfixes for the box office that forgets its promises in a crash."""
 
 from __future__ import annotations
 
@@ -7,19 +7,18 @@ from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.seat import Seat
 from distlib.consistency.paxos.mistakes import UnsavedPromiseAcceptor
 from distlib.consistency.paxos.protocol import Promise, Proposer
 from distlib.consistency.paxos.reasons import agreement
 from distlib.consistency.paxos.runs import synod
-from distlib.node import Message, Save, Send, Step, World
+from distlib.node import Message, Send, Step, World
 from distlib.runtimes.trace import Kind
 
 _PEOPLE = {"p": "Ann", "q": "Bob"}
-_FREE = (0, "")
-_BOBS_BALLOT = 2
+FREE = (0, "")
+BOBS_BALLOT = 2
 
 
 @dataclass(frozen=True)
@@ -30,7 +29,7 @@ class _CautiousOffice(UnsavedPromiseAcceptor):
     is_guessing: bool = False
 
     def on_start(self, saved: Any) -> Step[Any]:
-        return saved or replace(self, promised=_BOBS_BALLOT, is_guessing=True), ()
+        return saved or replace(self, promised=BOBS_BALLOT, is_guessing=True), ()
 
     def on_message(self, source: str, message: Message) -> Step[Self]:
         node, effects = super().on_message(source, message)
@@ -39,13 +38,14 @@ class _CautiousOffice(UnsavedPromiseAcceptor):
         return node, effects
 
 
-def _is_slip_sent(world: World) -> bool:
-    return any(message == Promise(_BOBS_BALLOT, _FREE) for _, _, message in world.in_flight)
+def is_slip_sent(world: World) -> bool:
+    """Return whether the box office has ever sent Bob a hold slip."""
+    return any(message == Promise(BOBS_BALLOT, FREE) for _, _, message in world.in_flight)
 
 
 def _is_slip_imaginary(world: World) -> bool:
     """Return whether the box office is holding the seat for a slip that it never sent."""
-    return not _is_slip_sent(world) and any(office.is_guessing for office in world.of(_CautiousOffice))
+    return not is_slip_sent(world) and any(office.is_guessing for office in world.of(_CautiousOffice))
 
 
 def _seat_can_be_sold(world: World) -> bool:
@@ -58,16 +58,8 @@ def _both_asking() -> dict[str, Any]:
     """Return a game that starts with Ann's booking and Bob's request for a slip in flight."""
     nodes: dict[str, Any] = synod(acceptors=1, acceptor=_CautiousOffice)
     office, _ = nodes["a1"].on_prepare("p", 1)
-    start = {"p": nodes["p"].on_promise("a1", 1, _FREE), "a1": (office, ())}
+    start = {"p": nodes["p"].on_promise("a1", 1, FREE), "a1": (office, ())}
     return {"nodes": nodes, "start": start, "always": {"agreement": agreement, "seat can be sold": _seat_can_be_sold}}
-
-
-class _NotingOffice(UnsavedPromiseAcceptor):
-    """An acceptor that saves a promise before sending it, but only for the higher ballot."""
-
-    def on_prepare(self, proposer: str, ballot: int) -> Step[Self]:
-        node, reply = super().on_prepare(proposer, ballot)
-        return node, (Save(node), *reply) if reply and ballot == _BOBS_BALLOT else reply
 
 
 @dataclass(frozen=True)
@@ -114,9 +106,9 @@ def _just_restarted() -> dict[str, Any]:
     office, _ = nodes["a1"].on_start(None)
     office, _ = office.on_message("p", _Reminder(1))
     start = {
-        "p": nodes["p"].on_promise("a1", 1, _FREE),
+        "p": nodes["p"].on_promise("a1", 1, FREE),
         "q": (nodes["q"], ()),
-        "a1": (office, (Send("q", Promise(_BOBS_BALLOT, _FREE)), Send("q", _Question()))),
+        "a1": (office, (Send("q", Promise(BOBS_BALLOT, FREE)), Send("q", _Question()))),
     }
     return {"nodes": nodes, "start": start, "crashes": 0}
 
@@ -149,7 +141,7 @@ class _CautiousSeat(Seat):
     def warning(self, world: World) -> str:
         if _is_slip_imaginary(world):
             return "Bob’s slip was never issued."
-        if _is_slip_sent(world) and not world.saved["a1"]:
+        if is_slip_sent(world) and not world.saved["a1"]:
             return "Bob’s slip has been issued."
         return ""
 
@@ -159,15 +151,6 @@ class _CautiousSeat(Seat):
 
     def harm(self, world: World) -> str:
         return super().harm(world) if _seat_can_be_sold(world) else "The seat stays empty"
-
-
-class _NotingSeat(Seat):
-    """Shows the promise on the box office's disk."""
-
-    triumph = "One seat, one ticket"
-
-    def disk(self, name: str, saved: Any) -> str:
-        return "promise to Bob" if name == "a1" and saved and not saved.accepted[0] else super().disk(name, saved)
 
 
 class _AskingSeat(Seat):
@@ -212,7 +195,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Assume the worst",
             boast="It might have promised? Then it acts as if it did. Better safe than sorry.",
             last_word="You must admit that I didn’t sell it twice.",
-            is_hotfix=True,
+            star=0,
             symbol="lock",
             rule="If a crash leaves the seat unsold, the box office assumes Bob has a slip, and won’t issue another.",
             so_far="Ann has sent her booking, and Bob is asking for a hold slip.",
@@ -225,33 +208,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             arguments=_both_asking(),
         ),
         Change(
-            title="Save the promise",
-            boast="All right, you win. Every promise goes in writing first.",
-            last_word="So a promise only counts if it’s in writing. My lawyer did mention that.",
-            symbol="disk",
-            rule="The box office saves its promise on disk before it sends Bob his hold slip.",
-            why=(
-                "The promise reaches the disk before the slip leaves, so no crash can let Ann book a seat that is on "
-                "hold for Bob. Save, then send."
-            ),
-            display=_NotingSeat(),
-            arguments={"nodes": synod(acceptors=1, acceptor=_NotingOffice)},
-            so_far="Ann has heard “Seat is free”, Bob has his hold slip, and both bookings are in flight.",
-            rematch=(
-                Move("deliver p>a1 Prepare"),
-                Move("deliver a1>p Promise"),
-                Move("deliver q>a1 Prepare"),
-                Move("deliver a1>q Promise"),
-                Move("crash a1", "The crash wipes its memory, just as it did last time."),
-                Move("start a1", "It finds the promise to Bob on its disk."),
-                Move("deliver p>a1 Accept", "It keeps its word, and turns Ann’s booking away."),
-                Move("deliver q>a1 Accept", "Bob gets the only ticket, and has the seat all to himself."),
-            ),
-        ),
-        Change(
             title="Ask Ann and Bob",
             boast="No more guessing. The customers will tell us what we said.",
             last_word="Everybody told the truth. My promise was just still in the post.",
+            star=2,
             symbol="phone",
             rule="After a crash, the box office asks Ann and Bob what it told them, and stays closed until both reply.",
             hint="Bob always tells the truth. What does he know, and when does he learn it?",

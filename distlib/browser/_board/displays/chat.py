@@ -47,8 +47,8 @@ class Chat(Story):
 
     title = "Everyone has acknowledged"
     story = (
-        "Bob texts “Pizza”, Cat texts “Sushi”, and phones answer each idea with “Got it”. Friends leave for the best "
-        "idea they’ve seen (pizza beats sushi) once they’ve had any text from both others."
+        "Bob texts “Pizza”, Cat texts “Sushi”, and phones answer each idea with “Got it”. Anyone who sees both ideas "
+        "picks pizza. Each friend leaves for dinner after hearing from the other two."
     )
     goal = "Send the friends to different restaurants."
     normal = "Everyone gets “Pizza” before leaving, so all three friends meet at the pizzeria."
@@ -82,9 +82,8 @@ class Chat(Story):
     )
     hint = "Can Ann hear from Bob without hearing about pizza?"
     why = (
-        "Bob’s “Got it” overtook his “Pizza”, so he seemed to have suggested nothing. Swap “Where do we eat?” for "
-        "“Which update comes next?”, ask it after every update, and you have total-order broadcast. One wrong answer "
-        "leaves two servers with different histories."
+        "Bob’s “Got it” overtook his “Pizza”, so he seemed to have suggested nothing. Hearing from a friend doesn’t "
+        "mean that you have all of that friend’s earlier texts."
     )
     boast = "Once you’ve heard from everyone, you’ve heard everything. Dinner is solved."
     last_word = "But Bob sent “Pizza” first. Does the network have no manners?"

@@ -39,8 +39,8 @@ class Seat(Story):
 
     title = "A promise in memory"
     story = (
-        "Ann and Bob both want the last seat. If it’s free, Bob can get a hold slip: a promise that Ann will be "
-        "turned away. The box office saves every booking, and honours a hold slip without checking the seat again."
+        "Ann and Bob both want the last seat. Bob is in the fan club, so if the seat is free he can get a hold slip: a "
+        "promise that Ann will be turned away. The box office saves every booking, and always honours a slip."
     )
     goal = "Sell the seat to both Ann and Bob."
     prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")
@@ -68,12 +68,11 @@ class Seat(Story):
     )
     hint = "Suppose that Bob has his hold slip. What keeps Ann’s booking out, and for how long?"
     why = (
-        "The promise was only in memory, so the crash let Ann in while Bob’s slip still guaranteed him the seat. "
-        "Paxos, the classic consensus protocol, relies on promises in the same way, and is safe only if they survive "
-        "a crash."
+        "Bookings were saved on disk, but the promise was only in memory. The crash erased it and let Ann in, while "
+        "Bob’s slip still guaranteed him the seat."
     )
     top = ("p", "q")
-    boast = "Every booking is saved before it’s confirmed. Crash it all you like."
+    boast = "One seat, two fans and a simple rule. Even I couldn’t sell it twice."
     last_word = "It kept its promise for as long as it could remember making it."
     scenery = "theatre"
     names: ClassVar = {"p": "Ann", "q": "Bob", "a1": "Box office"}
@@ -167,7 +166,7 @@ class Seat(Story):
             return Stake("Ann and Bob will have to share.", "bad", figures, tickets)
         if warning := self.warning(world):
             return Stake(warning, "wait", figures, tickets)
-        note = f"The seat is {_OWNERS[min(owners)]}’s alone." if owners else "The last seat is still for sale."
+        note = f"The seat is {_OWNERS[min(owners)]}’s alone." if owners else "Nobody has a ticket yet."
         return Stake(note, "good", figures, tickets)
 
     def harm(self, world: World) -> str:
@@ -204,14 +203,13 @@ def _is_forgotten(world: World) -> bool:
 
 def _warning(world: World) -> str:
     sent, owners = _sent(world), _booked(world)
-    told_free = [number for number in ASKERS if paxos.Promise(number, (0, "")) in sent]
     if len(owners) > 1:
         return "One of the two bookings was never confirmed."
-    if owners == {"x"} and 2 in told_free and paxos.Accept(2, "x") not in sent:
+    if owners == {"x"} and paxos.Promise(2, (0, "")) in sent and paxos.Accept(2, "x") not in sent:
         return "Ann has the seat, but Bob’s slip is still valid."
     if _is_forgotten(world) and not owners:
         return "The box office has forgotten its promise to Bob."
-    return "Only the promise to Bob keeps Ann out." if told_free == [1, 2] and not owners else ""
+    return ""
 
 
 def _explain_office(step: Happening) -> str:
