@@ -255,11 +255,11 @@ _SABOTAGE = (
         boast="A cache with nothing in it? Well, it will never be out of date.",
         last_word="You’ve ruined my cache, and Bob still got his score. I call that robust.",
         symbol="cross",
-        rule="Fans keep the score to themselves, so they never fill the cache or unlock it.",
+        rule="The fan in charge fetches the score, but never passes it on to the cache.",
         so_far="Ann has fetched the score and kept it to herself. The cache is still locked, so Bob must wait.",
         why=(
-            "Every lease still expires, so Bob can always get a turn and fetch the score himself. Filling the cache "
-            "served only to protect the database, which now gets a query from every fan."
+            "Every lease still expires, so Bob can always get a turn and fetch the score himself. Only the database "
+            "suffers, because it now gets a query from every fan."
         ),
         display=_Unfilled(),
         arguments=with_fans(Lease(), _SelfishReader, _SelfishStubbornReader),
@@ -287,7 +287,7 @@ _SABOTAGE = (
         boast="Why not? Anyone who asks twice must still be there.",
         last_word="It seems I gave a job for life to an echo.",
         symbol="timer",
-        rule="If the fan in charge asks again, the cache takes that as a sign of life and lifts the time limit.",
+        rule="If the fan in charge asks again, that fan must still be there, so the lease never expires.",
         so_far=BOTH_HAVE_ASKED,
         hint="Ann asks only once. Could “Resend” make the cache hear her twice?",
         why=(
@@ -299,11 +299,11 @@ _SABOTAGE = (
     ),
     Change(
         title="Allow one lease each",
-        boast="Ban them, by all means. I’ve never liked slow people.",
+        boast="Ban away. I’ve bought a perfect network, so all you can do is be slow.",
         last_word="They weren’t slow, were they? You were.",
         symbol="shield",
-        rule="A fan whose lease expires is banned from fetching the score. The cache tells the database about the ban.",
-        so_far="Ann and Bob have both asked the empty cache for the score. This time, neither of them will give up.",
+        rule="When a fan’s lease expires, the cache bans that fan and tells the database to do the same.",
+        so_far="Both fans have asked for the score. Neither will give up, and you can’t lose or resend messages.",
         hint="Any fan who isn’t banned can fill the cache for both. What if every query is just a little too slow?",
         why=(
             "Neither fan did anything wrong: you merely delayed their messages. A timeout can’t tell a slow "

@@ -1,23 +1,14 @@
-"""Three patches for the cache whose lock never expires."""
+"""Two hotfixes for the cache whose lock never expires."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Any, ClassVar
+from typing import Any
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.scores import (
-    ANN_LOCKS,
-    BOTH_HAVE_ASKED,
-    ChangedScores,
-    Lease,
-    both_asking,
-    runs,
-    with_fans,
-)
-from distlib.browser._board.changes.script import Move
+from distlib.browser._board.changes.scores import BOTH_HAVE_ASKED, ChangedScores, Lease, both_asking
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.scores import Fan, Scores, site
+from distlib.browser._board.displays.scores import Fan, site
 from distlib.node import Message, Send, World
 
 
@@ -28,14 +19,14 @@ class _Unlock(Message):
     page: str
 
 
-class _Lock(Lease):
+class Lock(Lease):
     """A cache whose lock never expires."""
 
     def on_timer(self, page: str) -> Any:
         return self, ()
 
 
-class _ReturnableLock(_Lock):
+class _ReturnableLock(Lock):
     """A cache that unlocks if the reader in charge asks it to."""
 
     def on_message(self, source: str, message: Any) -> Any:
@@ -92,19 +83,6 @@ class _NappingReader(site.Reader):  # type: ignore[misc]
         if not isinstance(message, _WakeUp):
             return super().on_message(source, message)
         return replace(self, is_asleep=False).on_timer("again") if self.is_asleep else (self, ())
-
-
-class _PushyReader(runs.StubbornReader):  # type: ignore[misc]
-    """A reader that queries the database without the lock once it has waited too long."""
-
-    def on_wait(self, cache: str) -> Any:
-        node, effects = super().on_wait(cache)
-        return node, (*effects, site.timer("barge", 2.0))
-
-    def on_timer(self, name: str) -> Any:
-        if name != "barge":
-            return super().on_timer(name)
-        return self.on_miss("cache") if self.state == "waiting" else (self, ())
 
 
 class _Unlocking(ChangedScores):
@@ -183,20 +161,12 @@ class _Napping(_Unlocking):
         return "Bob waits forever" if nodes["r2"].is_asleep and not is_called else ""
 
 
-class _Pushy(ChangedScores):
-    triumph = "Bob gets his score"
-    timers: ClassVar = {**Scores.timers, "barge": "Jump the queue"}
-
-    def harm(self, world: World) -> str:
-        return ""
-
-
 _PATCHES = (
     Change(
         title="Unlock on the way out",
         boast="Fixed. Ann now unlocks the cache when she gives up. Delivery guaranteed.",
         last_word="I paid for guaranteed delivery. Apparently the right order costs extra.",
-        is_hotfix=True,
+        star=0,
         symbol="send",
         rule="A fan who gives up sends an “Unlock” that always arrives, and the cache obeys if that fan is in charge.",
         so_far=BOTH_HAVE_ASKED,
@@ -212,6 +182,7 @@ _PATCHES = (
         title="Give Bob a wake-up call",
         boast="Take two. An early “Unlock” counts now, and Bob gets five-star service.",
         last_word="I did wake him. It’s hardly my fault that he wasn’t asleep yet.",
+        star=1,
         symbol="timer",
         rule="Bob naps when he hears “Wait”, and the cache sends him one wake-up call when it unlocks.",
         so_far="Both fans have asked for the score. If Ann gives up, her “Unlock” counts even if it comes early.",
@@ -222,33 +193,6 @@ _PATCHES = (
         ),
         display=_Napping(),
         arguments=both_asking(_WakingLock(), _PoliteReader, _NappingReader),
-    ),
-    Change(
-        title="Let Bob jump the queue",
-        boast="A lock is more of a suggestion. If Bob is in a hurry, he can walk round it.",
-        last_word="It’s rude, but it works. Please don’t tell the database.",
-        symbol="bolt",
-        rule="If Bob has waited too long, he ignores the lock and asks the database himself.",
-        so_far="The cache has put Ann in charge, and she has given up. Bob’s request is in flight.",
-        why=(
-            "Bob’s own timeout needs no help from Ann, so he can always get the score. But a thousand impatient fans "
-            "would send a thousand queries. The next puzzle tries a lock that expires."
-        ),
-        display=_Pushy(),
-        arguments=with_fans(_Lock(), bob=_PushyReader),
-        rematch=(
-            *ANN_LOCKS,
-            Move("timer r1 patience"),
-            Move("deliver r2>cache Get", "Your old trick: Ann has given up, and the cache is still locked."),
-            Move("deliver cache>r2 Wait", "This time, Bob keeps an eye on his watch."),
-            Move("timer r2 barge", "Enough! Bob walks straight past the locked cache to the database."),
-            Move("deliver r2>database Fetch", "The database knows nothing about the lock, so it gets to work."),
-            Move("timer database slice", "The answer goes straight to Bob."),
-            Move(
-                "deliver database>r2 Row",
-                "Bob got the score from the database, and the cache is still waiting for Ann.",
-            ),
-        ),
     ),
 )
 

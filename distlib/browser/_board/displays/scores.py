@@ -206,7 +206,7 @@ class Scores(Story):
         if name == "database" and _is_stampede(world):
             return Label("stampede!", "bad")
         if name == "database" and node.running:
-            return Label(f"serving {FANS[node.running[0].reader]}", "wait")
+            return Label(f"serving {FANS.get(node.running[0].reader, 'the cache')}", "wait")
         if name == "database":
             return Label("knows the score")
         if name == "r2" and self.harm(world):
@@ -376,8 +376,6 @@ class Locked(Scores):
     )
     boast = "One fan fetches the score while the rest wait. Why ask the database twice?"
     last_word = "So fans lose patience. Fine, that was the warm-up. Now I’ll concentrate."
-    lock_button = "Wait an hour"
-    when_time_passes = "An hour later, the cache is still locked, because this lock has no time limit."
 
     def outlook(self, world: World) -> str:
         is_filled = bool(_node("cache", world).pages)
@@ -415,12 +413,12 @@ class Leased(Scores):
     """The story of a lock that does expire."""
 
     title = "A page for two, for a while"
-    story = _SETTING + (
-        "The database answers anyone, but the cache puts one fan in charge with a lease, a lock with a time limit. "
-        "When a lease expires, the next request to reach the cache wins a new lease."
+    story = (
+        "Ann and Bob want the football score. To spare the database, the cache puts one fan in charge of fetching it. "
+        "The fan in charge might leave, so the job has a time limit, called a lease."
     )
     prelude = ("timer r1 come", "timer r2 come")
-    opening = "Ann and Bob have both asked for the score. The first request to arrive wins the lease."
+    opening = "Both fans have asked the empty cache for the score. The first request to arrive wins the lease."
     experiments = (
         Experiment(
             "Pickpocket",
@@ -443,7 +441,7 @@ class Leased(Scores):
     )
     guarantees = (
         Guarantee(
-            "The database never serves two fans at once.",
+            "The database never runs two queries at once.",
             lambda step: _starts_query(step) and _is_stampede(step.after),
             hint="Get one fan’s query running. If that fan’s lease then expires, does the query stop?",
             headline="Stampede!",
@@ -455,7 +453,7 @@ class Leased(Scores):
         ),
         Guarantee("Bob is never locked out for good."),
         Guarantee(
-            "Ann can’t win a second lease after leaving.",
+            "Ann can’t get a second lease after leaving.",
             _is_haunting,
             hint="Ann won’t ask again once she has left. Could her old request turn up a second time?",
             headline="The cache is haunted",
@@ -468,8 +466,8 @@ class Leased(Scores):
     )
     hint = "Stalling Bob isn’t a win. If you walked away now, and every timer ran out, would he still be stuck?"
     why = (
-        "Every lease expires, so Bob always gets another chance. You can keep delaying him (starvation), but as soon "
-        "as you stop, he gets the score."
+        "If the fan in charge leaves, the lease expires and Bob gets another chance. You can keep delaying him "
+        "(starvation), but as soon as you stop, he gets the score."
     )
     boast = "One fan fetches while the rest wait, and I’ve put that fan on the clock."
     last_word = "You can stall Bob all day, but you’ll need lunch. My clock won’t."
@@ -479,7 +477,9 @@ class Leased(Scores):
 
     def status(self, name: str, world: World) -> Label:
         if name in FANS and _is_fetching(name, world) and _has_expired(FANS[name], world):
-            return Label("still fetching", "wait")
+            return Label("lease expired", "wait")
+        if FANS.get(name) == self.holder(world) and _node(name, world).state == "waiting":
+            return Label("has the lease", "wait")
         return super().status(name, world)
 
     def _is_up_for_grabs(self, world: World) -> bool:
@@ -491,6 +491,8 @@ class Leased(Scores):
         match step.subject:
             case site.Get() if _is_haunting(step):
                 return "Ann is long gone, but her old request wins a new lease. Bob is shut out again!"
+            case site.Get() if not (node.leases or node.pages or _has_ann_walked_off(step.after)):
+                return f"It puts {fan} in charge, and locks itself until the score arrives or the lease expires."
             case site.Get() if step.source == node.holder:
                 return f"It says “Wait”, although {fan} is in charge. Asking twice doesn’t make a lease last longer."
             case site.Miss() if node.state == "waiting" and _has_expired(fan, step.before):
@@ -511,14 +513,14 @@ class Leased(Scores):
         if _is_stampede(world):
             return "Stampede! Bob’s query is fighting with Ann’s."
         if all(_is_fetching(name, world) for name in FANS):
-            return "Both fans think that they are in charge!"
+            return "Both fans think they are in charge!"
         if _is_fetching("r2", world) and self.holder(world) != "Bob":
             return "Bob has lost his lease, and still has no score."
         if _has_ann_walked_off(world):
-            return "Ann has left, but her lease is still running."
+            return "Ann has left, but her lease will expire."
         if self._is_up_for_grabs(world):
             has_left = _node("r1", world).state == "gone"
-            return "Ann has left, and the lease is free." if has_left else "Who will win the next lease?"
+            return "Ann has left, but Bob can take over." if has_left else "The next fan who asks gets a new lease."
         if self.holder(world) == "Bob":
             return "Bob is in charge until his lease expires."
         if self.holder(world) == "Ann" and _node("r1", world).state == "waiting":
