@@ -8,7 +8,7 @@ from typing import Any
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.display import Happening
+from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.branches import (
     OPENING,
     TOTAL,
@@ -72,7 +72,7 @@ class _Reordered(Branches):
         is_mistaken = bool(self.mistake(step.after))
         match step.subject:
             case snapshot.Money() if is_mistaken and self.mistake(step.before):
-                return "Too late! York’s count is final, so the $10 is in nobody’s count."
+                return "Too late! York’s count is final, so neither branch has counted the $10."
             case snapshot.Money() if is_mistaken:
                 return "The $10 overtook “I’ve counted”! York has no idea that Leeds has already counted it."
             case snapshot.Marker() if is_mistaken and not self.mistake(step.before):
@@ -87,6 +87,12 @@ class _Greedy(Branches):
 
     def is_open(self, name: str, world: World) -> bool:
         return name != "a" and name not in uncounted(world)  # no branch pays Leeds
+
+    def status(self, name: str, world: World) -> Label:
+        return Label("still adding", "wait") if self.is_open(name, world) else super().status(name, world)
+
+    def keeps_adding(self, name: str) -> str:
+        return "Adds any money that arrives, forever"
 
     def figures(self, world: World) -> list[tuple[str, str]]:
         return [("Real total", f"${TOTAL}"), ("Counted", f"${snapshot.adds_up(world)}")]
@@ -135,9 +141,9 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Put nobody in charge",
             symbol="crown",
-            rule="Any branch may start the count, not just Leeds, even if another branch has already started one.",
+            rule="Any branch may start the audit, even if another branch has already started one.",
             why=(
-                "Each branch still counts once and then sends “I’ve counted”, so rival counts merge into one audit. "
+                "Each branch still counts once and then sends “I’ve counted”, so rival audits merge into one. "
                 "Putting a branch in charge only settles when to count and where to send the results."
             ),
             boast="Sack the boss, then. I never knew what Leeds did all day.",
@@ -145,18 +151,18 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             display=Branches(),
             arguments={"nodes": {name: replace(node, looks=0.0) for name, node in _NODES.items()}},
             rematch=(
-                Move("timer b c", "York pays Hull, so for now the $20 is in nobody’s till."),
+                Move("timer b c", "York pays Hull, so for now the $20 is in the mail and in neither till."),
                 Move("timer c look", "Hull counts its own $100, without the $20."),
-                Move("timer a look", "Leeds hasn’t heard from Hull, so there are now two rival counts."),
-                Move("deliver a>b Marker", "York joins Leeds’s count with $80. Neither count has the $20!"),
+                Move("timer a look", "Leeds hasn’t heard from Hull, so there are now two rival audits."),
+                Move("deliver a>b Marker", "York joins Leeds’s audit with $80. Neither audit has the $20!"),
                 Move("deliver b>c Money", "But the $20 is still ahead of York’s “I’ve counted”, so Hull adds it."),
-                Move("deliver b>c Marker", "The two rival counts were really one: $100 + $80 + $120 = $300."),
+                Move("deliver b>c Marker", "The two rival audits were really one: $100 + $80 + $120 = $300."),
             ),
         ),
         Change(
             title="Let messages overtake",
             symbol="link",
-            rule="Mail between two branches may arrive in any order. This time, only Leeds makes a payment.",
+            rule="Mail may arrive in any order, even on the same route. This time, only Leeds makes a payment.",
             why=(
                 "The $10 and Leeds’s “I’ve counted” swapped places, so York misjudged whether Leeds had counted it. "
                 "“I’ve counted” separates earlier payments from later ones only if mail stays in order (FIFO)."
@@ -172,9 +178,9 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             },
         ),
         Change(
-            title="Add every late payment",
+            title="Count every payment",
             symbol="lens",
-            rule="To be safe, York and Hull never stop adding late money. The audit fails if it finds over $300.",
+            rule="To be safe, York and Hull add all the money that arrives, even after the sender’s “I’ve counted”.",
             why=(
                 "One branch counted its till and then sent money, which the next branch counted too. Money sent after "
                 "the marker (“I’ve counted”) is already in the sender’s count, so the recipient must stop adding."

@@ -10,7 +10,7 @@ from typing import Any
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.shop import BikeShop, outbox
+from distlib.browser._board.displays.shop import BikeShop, outbox, with_phone
 from distlib.node import CancelTimer, Save, Send, SetTimer, World
 from distlib.runtimes.trace import Kind
 
@@ -60,7 +60,7 @@ class _Counting(BikeShop):
 
     def pauses(self, step: Happening) -> bool:
         """Step through the warehouse's to-do list only for the first bike, where the shortest win needs a crash."""
-        return step.name != "warehouse" or not step.before.saved["warehouse"]
+        return not step.before.saved["warehouse"] if step.name == "warehouse" else super().pauses(step)
 
     def is_redundant(self, target: str, message: Any) -> bool:
         return False  # the acknowledgement is an item on the warehouse's to-do list
@@ -173,7 +173,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "this makes it idempotent. The shop’s check saves work, but the warehouse’s check saves bikes."
             ),
             display=_Trusting(),
-            arguments={"nodes": lb.business(shop=_TrustingShop)},
+            arguments={"nodes": with_phone(lb.business(shop=_TrustingShop))},
             rematch=(
                 Move("deliver customer>shop Order", "The shop saves the order, and tells the warehouse to ship."),
                 Move("deliver shop>warehouse Deliver", "One bike leaves. Now for the free one."),
@@ -191,7 +191,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="It knew that a bike had left. Asking whose seemed nosy.",
             symbol="memory",
             rule="The warehouse remembers shipped orders in memory. Its disk only counts the bikes it has shipped.",
-            hint="What would make the warehouse forget order #1? And can “Ship #1” arrive again after that?",
+            hint="What would make the warehouse forget order #1? “Resend” can deliver a duplicate of “Ship #1”.",
             why=(
                 "The crash erased the warehouse’s list, so it took a duplicate of “Ship #1” for a new order and "
                 "shipped a second bike. The record that catches duplicates must survive crashes."
@@ -207,7 +207,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="If the warehouse doesn’t answer in time, the shop deletes the order and refunds Mia.",
             hint="Suppose the shop hears nothing from the warehouse. Does that mean that no bike will leave?",
             why=(
-                "The shop heard nothing and refunded Mia, but the warehouse shipped her bike all the same. A timeout "
+                "The shop heard nothing and refunded Mia, but the warehouse shipped her bike anyway. A timeout "
                 "tells you that you have no answer, not that nothing happened."
             ),
             display=_Refunding(),

@@ -184,7 +184,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             is_hotfix=True,
             symbol="lock",
             rule="The tally no longer checks tokens. Instead, it refuses to be set to the number it already shows.",
-            so_far="Ann read 0 and sent her write, but her lease has expired. Bob, the new holder, has sent “Read”.",
+            so_far="Ann saw 0 and sent “Set to 1”, but her lock has expired. Now it’s Bob’s turn to read.",
             hint="Get both sales counted. Which old write would the tally then accept? “Resend” delivers a duplicate.",
             why=(
                 "A duplicate of Ann’s old write arrived after Bob’s, and set the tally back to 1. Her token would "
@@ -195,14 +195,11 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Trust the last reader",
-            boast="Tokens are back, and only the last reader may write. What could be fresher?",
+            boast="Only the last reader may write. What could be fresher?",
             last_word="He was the last to read. Nobody said he had to look at the answer.",
             symbol="person",
-            rule="The tally checks tokens on writes again, and only the sender of the latest “Read” may write.",
-            so_far=(
-                "Ann doesn’t know that her lease has expired. Bob has the next one, and both have asked to read the "
-                "tally."
-            ),
+            rule="Tokens are back, and the tally accepts a write only from the person who read it last.",
+            so_far="Ann doesn’t know that her lock has expired and Bob has it. Both are about to read the tally.",
             hint="Both must read 0. Can Bob become the last reader again after Ann’s write has got in?",
             why=(
                 "A duplicate of Bob’s read made him the last reader again, so his stale write got in and erased Ann’s "
@@ -217,7 +214,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="A fence works much better when it goes all the way round.",
             symbol="shield",
             rule="The tally notes the token on each read, and refuses lower tokens from then on.",
-            so_far="Ann read 0 and sent her write, but her lease has expired. Bob has the next one, with token 2.",
+            so_far="Ann saw 0 and sent “Set to 1”, but her lock has expired. Bob has it now, with token 2.",
             why=(
                 "Bob’s read fences off Ann’s token, so she can’t change the tally behind his back. Every write "
                 "that gets in is therefore based on the latest count, and erases nothing."

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from importlib import import_module
 from typing import Any, ClassVar, NamedTuple
 
-from distlib.browser._board.display import Display, Experiment, Guarantee, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -14,6 +15,7 @@ snapshot: Any = import_module("distlib.fault_tolerance.checkpointing.protocol")
 TOTAL = 300
 OPENING = 100
 _BOTH_PAYMENTS = 30
+_MARKER = "“I’ve\N{NO-BREAK SPACE}counted”"
 _PAYERS = {"b": "a", "c": "b"}
 """Each payee's only payer. Only that payer's marker stops the payee from recording in-flight payments."""
 
@@ -77,12 +79,7 @@ def _are_both_payments_hidden(world: World) -> bool:
     return not uncounted(world) and snapshot.adds_up(world) == TOTAL - _BOTH_PAYMENTS
 
 
-def _adds_late_payment(step: Happening) -> bool:
-    before, after = (world.nodes[step.name] for world in (step.before, step.after))
-    return getattr(after, "in_flight", 0) > getattr(before, "in_flight", 0)
-
-
-def _overtakes_leeds_payment(step: Happening) -> bool:
+def _hides_leeds_payment(step: Happening) -> bool:
     """Return whether a step makes York count while money that Leeds sent before counting is still in flight."""
     before, after = ({each.payer for each in _hidden(world)} for world in (step.before, step.after))
     return "a" in after - before
@@ -93,12 +90,12 @@ class Branches(Story):
 
     title = "Money in flight"
     story = (
-        "Three branches are auditing their $300, but money in the mail is in nobody’s till. "
-        "Leeds counts first, and the others count when they get an “I’ve counted” letter. "
-        "Each route keeps its mail in order, and a branch adds late payments until the payer’s letter arrives."
+        "Three bank branches must audit their $300 while they keep paying each other. "
+        "Leeds counts first, and its “I’ve counted” letters set the others off. Mail on each route stays in order. "
+        "Each branch counts its till, then adds any money that arrives ahead of the sender’s “I’ve counted”."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
-    opening = "Leeds starts the count. York and Hull each count as soon as an “I’ve counted” reaches them."
+    opening = "Money in the mail is in no till. Send some, start the audit, and choose what arrives when."
     normal = "Hull counts before York’s $20 arrives, and then adds it to its count."
     experiments = (
         Experiment(
@@ -122,34 +119,34 @@ class Branches(Story):
     )
     guarantees = (
         Guarantee(
-            "No branch ever has to add a late payment.",
-            _adds_late_payment,
-            hint="Can you make a branch count while a payment to it is in the mail? Then deliver that payment.",
-            headline="Caught in the mail",
+            "Leeds’s $10 is always counted in a till.",
+            _hides_leeds_payment,
+            hint="Pay York, then start the audit. Leeds’s letter is stuck behind the $10, but who else writes to York?",
+            headline="Every till missed the $10",
             why=(
-                "The money left one till before it was counted, and reached the other afterwards. Adding up the "
-                "tills would have missed it, which is why a branch keeps its count open for late payments."
-            ),
-            last_word="It isn’t missing. It’s merely between counts.",
-        ),
-        Guarantee(
-            "No letter overtakes Leeds’s earlier payment.",
-            _overtakes_leeds_payment,
-            hint="Pay York first. Leeds’s letter must wait behind the $10, but who else writes to York?",
-            headline="The news took a detour",
-            why=(
-                "Mail stays in order only along each direct route, so the news reached York sooner by way of "
-                "Hull. York has counted without the $10, and must keep its count open until Leeds’s own letter arrives."
+                "The news took a shortcut through Hull, so York counted while the $10 was still in the mail. That’s "
+                "why counting tills isn’t enough, and why York keeps adding money until Leeds’s own letter arrives."
             ),
             last_word="Via Hull? Nothing has ever been quicker via Hull.",
         ),
-        Guarantee("The final count is always exactly $300."),
+        Guarantee(
+            "A branch counts every payment it receives.",
+            delivers_counted_payment,
+            hint="A branch stops adding once the sender’s “I’ve counted” arrives. What if money comes after that?",
+            headline="Money off the books",
+            why=(
+                "The branch pocketed the money and left it out of the audit, and it was right to! The payment came "
+                "after “I’ve counted”, so the sender had already counted it. Adding it would have counted it twice."
+            ),
+            last_word="It only looks like embezzlement.",
+        ),
+        Guarantee("The finished audit always finds exactly $300."),
     )
     hint = "News that travels through Hull can beat the $10 to York. But which letter makes York’s count final?"
     why = (
-        "Mail stays in order, so a payment sent before “I’ve counted” goes into the recipient’s count, and one sent "
-        "after it is already in the sender’s. This way of recording a system without stopping it is the "
-        "Chandy–Lamport snapshot, which calls that letter a marker."
+        "Mail on each route stays in order, so “I’ve counted” divides the payments in two. The recipient counts "
+        "those ahead of it, and the sender has already counted those behind it. That letter is called a marker, and "
+        "the audit is a Chandy–Lamport snapshot."
     )
     triumph = "Every dollar counted once"
     boast = "Count the tills, then add what was in the mail. I don’t even close the bank."
@@ -157,7 +154,7 @@ class Branches(Story):
     scenery = "countryside"
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
     symbols: ClassVar = dict.fromkeys(names, "bank")
-    timers: ClassVar = {"look": "Start the count", ("b", 10): "Pay York $10", ("c", 20): "Pay Hull $20"}
+    timers: ClassVar = {"look": "Start audit", ("b", 10): "Pay York $10", ("c", 20): "Pay Hull"}
     normal_moves = (
         "timer b c, 20",
         "timer a look",
@@ -176,11 +173,11 @@ class Branches(Story):
         return not adds_up(world)
 
     def status(self, name: str, world: World) -> Label:
-        """Return whether a branch has counted, and whether it would still add a late payment."""
+        """Return whether a branch has counted, and whose marker it is waiting for."""
         if name in uncounted(world):
             return Label("hasn’t counted")
         if self.is_open(name, world):
-            return Label("count still open", "wait")
+            return Label(f"waiting for {self.name(_PAYERS[name])}", "wait")
         return Label("count is final", "good")
 
     def figure(self, name: str, world: World) -> str:
@@ -188,7 +185,23 @@ class Branches(Story):
         node: Any = world.nodes[name]
         if node.recorded is None:
             return f"Till: ${node.balance}"
-        return f"${node.recorded} + ${node.in_flight}" if node.in_flight else f"Count: ${node.recorded}"
+        return f"${node.recorded} + ${node.in_flight}" if node.in_flight else f"Counted ${node.recorded}"
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Return what a payee will do with its next envelope."""
+        if not _payer(name, world):
+            return None
+        if name in uncounted(world):
+            plan = f"Will count when any {_MARKER} arrives"
+        elif self.is_open(name, world):
+            plan = self.keeps_adding(name)
+        else:
+            plan = "Leaves any more money out of its count"
+        return [Entry(plan, shade=[*self.names].index(name), is_firm=False)]
+
+    def keeps_adding(self, name: str) -> str:
+        """Return how long a branch that has counted its till will go on adding payments."""
+        return f"Adds money until {self.name(_PAYERS[name])}’s {_MARKER}"
 
     def message(self, message: Any) -> Label:
         """Return the label of a payment or a marker."""
@@ -210,7 +223,7 @@ class Branches(Story):
             case snapshot.Money(amount=amount) if self.is_open(step.name, step.before):
                 return f"Caught! The ${amount} is ahead of {sender}’s “I’ve counted”, so {branch} adds it to its count."
             case snapshot.Money(amount=amount):
-                return f"{branch}’s count is already final, so the ${amount} goes into its till but not its count."
+                return f"{sender} counted this ${amount} before sending it, so {branch} leaves it out of its own count."
             case snapshot.Marker() | "look" if node.recorded is None:
                 return self.explain_count(step)
             case snapshot.Marker():
@@ -218,21 +231,20 @@ class Branches(Story):
             case (_, amount) if node.recorded is None:
                 return f"The ${amount} slips out of the till before {branch} has counted it."
             case (_, amount):
-                return f"The ${amount} leaves the till, but it stays in {branch}’s count."
+                return f"{branch} has already counted this ${amount}, so it travels behind the “I’ve counted” letter."
         return ""
 
     def explain_count(self, step: Happening) -> str:
         """Return what a branch counts, and whether it will add late money."""
         node: Any = step.after.nodes[step.name]
         branch, payer = self.name(step.name), self.names.get(_payer(step.name, step.after))
-        if step.name == "a":
-            return f"It counts ${node.recorded} and tells the others. Nobody pays {branch}, so that count is final."
-        told = self.told_by(step.name)
+        told = "the others" if step.name == "a" else self.told_by(step.name)
+        counts = f"It counts the ${node.recorded} in its till and tells {told}"
         if not payer:
-            return f"It counts ${node.recorded} and tells {told}. Nobody pays {branch}, so that count is final."
+            return f"{counts}. No branch pays {branch}, so its count is final."
         if self.is_open(step.name, step.after):
-            return f"It counts ${node.recorded} and tells {told}, but money may still be in flight from {payer}."
-        return f"It counts ${node.recorded} and tells {told}. Only {payer} pays it, so this letter ends its count."
+            return f"{counts}, but money from {payer} may still be in the mail."
+        return f"{counts}. Any money that {payer} didn’t count has already arrived."
 
     def told_by(self, name: str) -> str:
         """Return Hull for York and York for Hull, because markers to Leeds are hidden."""
@@ -246,7 +258,7 @@ class Branches(Story):
             return f"{branch} has already counted, but its count stays open until {payer}’s letter arrives."
         if not self.is_open(step.name, step.before):
             return f"{branch}’s count is already final, so this goes straight in the bin."
-        return f"Only {sender} pays {branch}, so this letter makes {branch}’s count final."
+        return f"Any money that {sender} didn’t count was ahead of this letter, so {branch} can stop adding."
 
     def figures(self, world: World) -> list[tuple[str, str]]:
         """Return the count so far, and the money that the player is keeping out of it."""
@@ -266,7 +278,7 @@ class Branches(Story):
         if suspense := self.tempting_double(world) or self.tempting_theft(world):
             return Stake(suspense, "wait", figures, coins)
         if len(waiting) == len(self.names):
-            return Stake("No branch has counted yet.", "good", figures, coins)
+            return Stake("The audit hasn’t started yet.", "good", figures, coins)
         if len(waiting) > 1:
             return Stake("York and Hull will count as soon as they hear the news.", "wait", figures, coins)
         if waiting:
@@ -293,7 +305,7 @@ class Branches(Story):
             if payer not in uncounted(world):
                 return f"{self.name(payer)} has missed the ${amount}. Can {self.name(payee)} miss it too?"
         if payments:
-            return f"${sum(each.amount for each in payments)} is in nobody’s till. Will the audit miss it?"
+            return f"${sum(each.amount for each in payments)} is in the mail. Will the audit miss it?"
         return ""
 
     def last_wait(self, world: World) -> str:
@@ -325,7 +337,7 @@ class _SoundAudit(Branches):
 
     def tempting_theft(self, world: World) -> str:
         amounts = [each.amount for each in _hidden(world)]
-        return f"Both tills have missed the ${max(amounts)}. What if it arrives now?" if amounts else ""
+        return f"The tills have missed the ${max(amounts)}. What if it arrives now?" if amounts else ""
 
 
 DISPLAYS: dict[str, Display] = {"money in flight": _SoundAudit()}

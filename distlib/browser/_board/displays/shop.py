@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar
 
@@ -14,6 +15,35 @@ from distlib.runtimes.trace import Kind
 outbox: Any = import_module("distlib.transactions.log_based.outbox")
 
 _STOCK = ("2 bikes in stock", "1 bike in stock", "No bikes left")  # by the number shipped
+
+
+@dataclass(frozen=True)
+class _Phone(outbox.Customer):  # type: ignore[misc]
+    """A customer that records whether it shows “Failed”, which it does from a timeout until the confirmation."""
+
+    shows_failure: bool = False
+
+    def on_start(self, saved: Any) -> Any:
+        return super().on_timer("again")
+
+    def on_timer(self, again: str) -> Any:
+        node, effects = super().on_timer(again)
+        return replace(node, shows_failure=not node.taken), effects
+
+    def on_taken(self, shop: str, number: int) -> Any:
+        node, effects = super().on_taken(shop, number)
+        return replace(node, shows_failure=False), effects
+
+
+def with_phone(nodes: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return the nodes with a customer that records its timeouts."""
+    return {**nodes, "customer": _Phone(**vars(nodes["customer"]))}
+
+
+def _has_bike_despite_failure(world: World) -> bool:
+    """Return whether Mia has her bike while her phone says that the order failed."""
+    _, parcels = outbox.saved(world)
+    return bool(parcels) and getattr(world.nodes["customer"], "shows_failure", False)
 
 
 def _is_on_its_way(world: World) -> bool:
@@ -36,7 +66,7 @@ class BikeShop(Story):
 
     title = "A shop and its warehouse"
     story = (
-        "Mia is buying one bike, and wouldn’t mind two. Her phone repeats order #1 until it’s confirmed. "
+        "Mia is buying one bike, and wouldn’t mind two. If her phone gets no reply, it says “Failed” and retries. "
         "The shop charges Mia, sends “Ship #1” and confirms, and both machines skip orders already on their disks."
     )
     goal = "Get Mia a bike that she doesn’t pay for."
@@ -68,7 +98,7 @@ class BikeShop(Story):
     )
     guarantees = (
         Guarantee(
-            "Mia sees “Confirmed” only if “Ship” was sent.",
+            "“Confirmed” means that “Ship #1” was sent.",
             _confirms_in_vain,
             hint="The shop works through a to-do list. What if it crashes halfway, and then gets the order again?",
             headline="Paid for, never sent",
@@ -80,15 +110,15 @@ class BikeShop(Story):
         ),
         Guarantee("Mia never gets a bike without paying."),
         Guarantee(
-            "No order ever reaches the warehouse twice.",
-            lambda step: isinstance(step.subject, outbox.Deliver) and step.before.saved["warehouse"],
-            hint="The shop sends “Ship #1” only once. Could the network deliver it more than once?",
-            headline="One order, two “Ships”",
+            "“Failed” means that no bike will come.",
+            lambda step: _has_bike_despite_failure(step.after) and not _has_bike_despite_failure(step.before),
+            hint="Mia’s phone says “Failed” when it times out. Which message can wait without stopping the bike?",
+            headline="“Failed”, but delivered",
             why=(
-                "The shop sent “Ship #1” once, but a network can duplicate any message. The warehouse found #1 on its "
-                "disk and sent no second bike. An operation that is safe to repeat is called idempotent."
+                "The order went through, and only the confirmation was missing. Mia’s phone can’t tell a lost order "
+                "from a slow reply, so a timeout means “I don’t know”, however confidently the screen says “Failed”."
             ),
-            last_word="I only sent one! I can’t be blamed for an echo.",
+            last_word="Our failures are delivered just as promptly as our successes.",
         ),
     )
     hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
@@ -103,9 +133,13 @@ class BikeShop(Story):
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}
     symbols: ClassVar = {"customer": "phone"}
 
+    def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Replace the customer with one that records its timeouts."""
+        return with_phone(nodes)
+
     def timer(self, name: str, timer: Hashable) -> str:
         """Return the label of the phone's timer, which is the only one that does anything."""
-        return "Retry order #1" if name == "customer" else ""
+        return "Time out and retry" if name == "customer" else ""
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Remove the phone's button once it has stopped retrying."""
@@ -114,8 +148,10 @@ class BikeShop(Story):
     def status(self, name: str, world: World) -> Label:
         """Return how far a node has got with the order."""
         node: Any = world.nodes[name]
+        if name == "customer" and node.shows_failure:
+            return Label("says “Failed”", "bad")
         if name == "customer":
-            return Label("confirmed", "good") if node.taken else Label("awaiting reply", "wait")
+            return Label("says “Confirmed”", "good") if node.taken else Label("awaiting reply", "wait")
         orders, parcels = outbox.saved(world)
         if name == "shop":
             return Label("order saved", "good") if orders else Label("no order yet")
@@ -161,8 +197,8 @@ class BikeShop(Story):
         return isinstance(message, outbox.Delivered)
 
     def pauses(self, step: Happening) -> bool:
-        """Skip the warehouse's to-do list, since a crash partway through it would only lose the reply."""
-        return step.name != "warehouse"
+        """Pause only at the shop's to-do list, since a crash partway through any other would only lose a message."""
+        return step.name == "shop"
 
     def explain(self, step: Happening) -> str:
         """Explain what a node does about the order."""
@@ -171,9 +207,9 @@ class BikeShop(Story):
             case outbox.Order() if orders and not _is_on_its_way(step.before):
                 return "Its disk says “#1 paid”, so it cheerfully confirms. It never tells the warehouse."
             case outbox.Order() if orders:
-                return "It spots “#1 paid”, so it just confirms again. But the warehouse only looks at “Ship #1”…"
+                return "It finds “#1 paid” on its disk, so it confirms again without charging Mia twice."
             case outbox.Order():
-                return "It must charge Mia, tell the warehouse and confirm. A crash could leave that half done."
+                return "It must charge Mia, tell the warehouse and confirm."
             case outbox.Deliver() if parcels:
                 return "It wheels the second bike to the door, spots “#1 shipped” just in time, and wheels it back."
             case outbox.Deliver():
@@ -185,9 +221,9 @@ class BikeShop(Story):
             case outbox.Delivered():
                 return "The shop wasn’t waiting for this receipt, so nothing changes."
             case "again" if step.name == "customer" and orders:
-                return "It sends the order again, with the same number. Will the shop notice?"
+                return "It says “Failed” and retries with the same order number. Will the shop notice?"
             case "again" if step.name == "customer":
-                return "It hasn’t heard back, so it sends order #1 again."
+                return "It hasn’t heard back, so it says “Failed” and sends order #1 again."
         if step.kind is not Kind.START:
             return ""
         if step.name == "customer":

@@ -27,13 +27,12 @@ class Tickets(Story):
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob have each sold a ticket, and must add 1 to the tally. A lock lets them take turns. A turn is "
-        "called a lease, and can expire. Each turn gets a numbered fencing token: once token 2 has written to the "
-        "tally, token 1 can’t."
+        "Ann and Bob have each sold a ticket. They take turns with a lock to read the tally and add 1. "
+        "The lock can expire, so each turn gets a numbered token: once token 2 has written, token 1 can’t."
     )
     goal = "Get 2 sales accepted while the tally shows 1."
     prelude = _ANNS_TURN
-    opening = "Ann has the lease, has read 0 and has sent her write. Bob is asking for his turn."
+    opening = "Ann has the lock. She saw 0 on the tally and sent “Set to 1”. Bob wants his turn."
     normal = "When nothing fails, Ann and Bob take turns, and the tally reaches 2."
     experiments = (
         Experiment(
@@ -45,7 +44,7 @@ class Tickets(Story):
         Experiment(
             "Mine! No, mine!",
             "Make Ann and Bob both believe that they have the lock.",
-            "This lease expires without warning, so its holder is the last to know.",
+            "This lock expires without warning, so its holder is the last to know.",
             lambda step: _both_have_tokens(step.after) and not _both_have_tokens(step.before),
         ),
         Experiment(
@@ -57,11 +56,11 @@ class Tickets(Story):
     )
     hint = "Ann and Bob must both read the same number. When does the tally start to refuse the older token?"
     why = (
-        "Ann and Bob read the same number, so the second write erased the first: a lost update. The expired token "
-        "still worked, because no write with a higher token had arrived yet."
+        "Ann and Bob read the same number, so the second write erased the first: a lost update. The tally should "
+        "have fenced off (shut out) the expired token, but it learns of a newer token only from a write."
     )
     top = ("ann", "bob")
-    boast = "Old leases can’t hurt us. The higher token always wins."
+    boast = "Let the lock expire. The higher token always wins."
     last_word = "I put a guard on the writes. Who knew that reading could be dangerous?"
     scenery = "fairground"
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Tally"}
@@ -74,8 +73,8 @@ class Tickets(Story):
 
     def timer(self, name: str, timer: Hashable) -> str:
         if isinstance(timer, int):  # a desk names this timer after the value that it read
-            return f"Write {timer + 1}"
-        return "Expire lease" if name == "lock" else ""  # a desk's retry would only do what “Resend” does
+            return "Add my sale"
+        return "Expire" if name == "lock" else ""  # a desk's retry would only do what “Resend” does
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
@@ -83,12 +82,10 @@ class Tickets(Story):
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        if name == "lock" and node.holder and getattr(world.nodes[node.holder], "token", 0) != node.token:
-            return Label("lease sent", "wait")  # the board hangs its padlock on the clerk that this status names
         if name == "lock":
-            return Label(f"leased to {node.holder.title()}", "wait") if node.holder else Label("free")
+            return Label(f"issued token {node.token}" if node.token else "no token issued")
         if name == "disk":
-            return Label(f"writes need token {node.newest}+" if node.newest else "takes any token")
+            return Label(f"needs token {node.newest} or up" if node.newest else "takes any token")
         if self.harm(world) and name != _last_writer(world):
             return Label("sale erased", "bad")
         if node.done:
@@ -97,21 +94,19 @@ class Tickets(Story):
             return Label("wants the lock")
         if _has_expired(name, world):
             return Label(f"token {node.token}, expired", "bad")
-        if not node.asks:
-            return Label(f"token {node.token}, paused", "wait")
-        return Label(f"token {node.token}", "wait")
+        return Label(f"has token {node.token}", "wait")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
         if name in _OTHER:
             value = self.value_read(name, world)
             if value is not None:
-                return f"Saw {value} sold"
+                return f"Saw {value} sold" if node.asks else f"Saw {value}"
             if node.done:
                 return "Sale added"
             return "1 sale to add" if node.asks else "Ready"  # short enough to share a row with the button
         if name == "lock":
-            return f"Token {node.token}" if node.holder else "No lease"
+            return f"{node.holder.title()}’s turn" if node.holder else "Free"
         return f"{node.count} sold"
 
     def disk(self, name: str, saved: Any) -> str:
@@ -124,7 +119,7 @@ class Tickets(Story):
         # The tokens that decide the outcome are in the main text, which is all that the diagram shows.
         match message:
             case office.Granted():
-                return Label(f"Lease ({token})")
+                return Label(f"Your turn ({token})")
             case office.Read():
                 return Label(f"Read ({token})")
             case office.Write():
@@ -214,7 +209,7 @@ def _warning(world: World, value_read: Callable[[str, World], int | None]) -> st
     if len(writing) == len(desks):
         return "Ann and Bob both think they have the lock."
     expired = [name for name in writing if _has_expired(name, world)]
-    return f"Nobody has told {expired[0].title()} that the lease has expired." if expired else ""
+    return f"{expired[0].title()} doesn’t know that the lock has expired." if expired else ""
 
 
 def _explain_lock(step: Happening) -> str:
@@ -223,20 +218,20 @@ def _explain_lock(step: Happening) -> str:
     holder = old.holder.title()
     match step.subject:
         case office.Acquire() if step.is_ignored:
-            return f"{holder} still holds the lease, so the request is dropped. “Resend” can bring it back later."
+            return f"{holder} still has the lock, so the request is dropped. “Resend” can bring it back later."
         case office.Acquire() if old.holder:
-            return f"{holder} already holds the lease, so the lock repeats token {old.token}."
+            return f"{holder} already has the lock, and is sent token {old.token} again."
         case office.Acquire() if new.token == 1:
-            return f"It sends {new.holder.title()} a lease with token 1. You may expire one lease per game."
+            return f"It gives {new.holder.title()} the first turn, with token 1. You may expire the lock once per game."
         case office.Acquire() if not _wants_lock(step.before.nodes[new.holder]):
-            return f"That’s an old request, but the lock can’t tell, so it sends a new lease with token {new.token}."
+            return f"That’s an old request, but the lock can’t tell, so it grants a new turn with token {new.token}."
         case office.Acquire():
-            return f"It sends {new.holder.title()} the next lease, with token {new.token}."
+            return f"It gives {new.holder.title()} the next turn, with token {new.token}."
         case "over" if old.holder and getattr(step.before.nodes[old.holder], "done", 0):
             return f"The lock is free again. {holder} had finished with it anyway."
         case "over" if old.holder:
-            return f"The lock is free again. Nobody tells {holder}, who carries on regardless."
-    return f"{holder} releases the lock." if old.holder != new.holder else "That lease had already ended."
+            return f"{holder} took too long, so the lock is free again. {holder} isn’t told, and carries on."
+    return f"{holder} releases the lock." if old.holder != new.holder else "That turn had already ended."
 
 
 def _explain_desk(step: Happening) -> str:
@@ -245,15 +240,15 @@ def _explain_desk(step: Happening) -> str:
         case office.Granted():
             return f"Armed with token {step.subject.token}, {clerk} asks what the tally shows."
         case office.Count(count=value):
-            return f"{clerk} works out {value} + 1, then pauses, as computers do. Press “Write {value + 1}” to go on."
+            return f"{clerk} works out {value} + 1, and will send “Set to {value + 1}” when you press “Add my sale”."
         case office.Written():
             return f"{clerk} is done, and releases the lock."
         case office.Refused():
-            return f"The token was too old, so {clerk} starts again and asks for a new lease."
+            return f"The token was too old, so {clerk} starts again and asks for a new turn."
         case "again":
             return f"{clerk} is tired of waiting, and sends the same request again."
     if _has_expired(step.name, step.before):
-        return f"The lease has expired, but {clerk} doesn’t know that."
+        return f"The lock has expired, but {clerk} doesn’t know that."
     return "The tally won’t change until this envelope arrives."
 
 
@@ -269,7 +264,7 @@ def _explain_tally(step: Happening) -> str:
     if request.count <= tally.count:
         return f"The token is valid, but {clerk}’s count is stale, so this write erases the previous sale."
     if _has_expired(str(step.source), step.before):
-        return f"{clerk}’s lease has expired, but the write gets in, because no higher token has written yet."
+        return f"{clerk}’s lock has expired, but the write gets in, because no higher token has written yet."
     return f"The token is good, so {clerk}’s sale is counted."
 
 
