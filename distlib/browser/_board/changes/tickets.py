@@ -1,7 +1,7 @@
-"""Three patches for the tally that checks fencing tokens only on writes.
+"""Two hotfixes for the tally that checks fencing tokens only on writes.
 
-The two that can be broken start in the middle of a run, and their desks give up when refused. That keeps their games
-small enough to compute in advance, and neither attack depends on it.
+Both start in the middle of a run, and their desks give up when refused. That keeps their games small enough to
+compute in advance, and neither attack depends on it.
 """
 
 from __future__ import annotations
@@ -11,7 +11,6 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.tickets import Tickets, office
 from distlib.node import CancelTimer, Save, Send, Step, World
@@ -169,19 +168,13 @@ class _LastReaderTickets(_OneShotTickets):
         return super().explain(step)
 
 
-class _FencedTickets(Tickets):
-    """The story of the chapter's own disk, which records the tokens of reads."""
-
-    triumph = "No accepted sale is lost"
-
-
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a lock with fencing tokens": (
         Change(
             title="Refuse the same number",
             boast="They both wrote 1? Then no number gets in twice in a row. Who needs tokens?",
             last_word="I said that the number had to change. I never said in which direction.",
-            is_hotfix=True,
+            star=0,
             symbol="lock",
             rule="The tally no longer checks tokens. Instead, it refuses to be set to the number it already shows.",
             so_far="Ann saw 0 and sent “Set to 1”, but her lock has expired. Now it’s Bob’s turn to read.",
@@ -197,6 +190,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Trust the last reader",
             boast="Only the last reader may write. What could be fresher?",
             last_word="He was the last to read. Nobody said he had to look at the answer.",
+            star=1,
             symbol="person",
             rule="Tokens are back, and the tally accepts a write only from the person who read it last.",
             so_far="Ann doesn’t know that her lock has expired and Bob has it. Both are about to read the tally.",
@@ -207,36 +201,6 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
             display=_LastReaderTickets(),
             arguments=_bob_is_reading(_LastReaderTally, office.Read(1)),
-        ),
-        Change(
-            title="Note the reader’s token",
-            boast="All right: tokens on reads too. Now try slipping a write past Bob.",
-            last_word="A fence works much better when it goes all the way round.",
-            symbol="shield",
-            rule="The tally notes the token on each read, and refuses lower tokens from then on.",
-            so_far="Ann saw 0 and sent “Set to 1”, but her lock has expired. Bob has it now, with token 2.",
-            why=(
-                "Bob’s read fences off Ann’s token, so she can’t change the tally behind his back. Every write "
-                "that gets in is therefore based on the latest count, and erases nothing."
-            ),
-            display=_FencedTickets(),
-            arguments={"nodes": runs.office()},
-            rematch=(
-                Move("deliver ann>lock Acquire"),
-                Move("deliver lock>ann Granted"),
-                Move("deliver ann>disk Read"),
-                Move("deliver disk>ann Count"),
-                Move("timer ann 0"),
-                Move("timer lock"),
-                Move("deliver bob>lock Acquire"),
-                Move("deliver lock>bob Granted"),
-                Move("deliver bob>disk Read", "Bob reads 0, just as Ann did. This time, the tally notes his token 2."),
-                Move("deliver ann>disk Write", "In round 1, this write slipped in. Now Bob’s read has shut it out."),
-                Move("deliver disk>ann Refused", "Ann’s sale isn’t lost: she knows that she must try again."),
-                Move("deliver disk>bob Count", "Bob hears 0, and that’s still true."),
-                Move("timer bob 0", "He sends his write, with the newest token."),
-                Move("deliver bob>disk Write", "Bob’s write erases nothing, and Ann will add her sale on top of it."),
-            ),
         ),
     ),
 }
