@@ -2,11 +2,20 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Sequence
+
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
 MOST_PRESSES = 150  # A step takes several presses if it has a to-do list or a choice of outcomes.
 SHORTEST = "You found the flaw in the fewest possible moves."
+
+
+def board_of(page: Page, name: str) -> Locator:
+    board = page.locator(f".board-place[data-boards={re.sub(r'[^a-z]+', '-', name)}]")
+    board.scroll_into_view_if_needed()
+    return board
 
 
 def press(board: Locator, *actions: str) -> None:
@@ -68,12 +77,19 @@ def open_solved_puzzles(page: Page) -> None:
 
 
 def skip_the_hotfixes(board: Locator) -> None:
-    """Go from a puzzle's first win to its real fix."""
+    """Go from a puzzle's first win to its blueprint."""
     press(board, "round 2")
     for title in ("Hotfix", "Second try"):
         expect(board.locator(".db-title:visible")).to_contain_text(title)
         board.get_by_role("button", name="Skip round").click()
-    board.locator(".db-workshop").wait_for()
+    board.locator(".db-designer").wait_for()
+
+
+def ship(board: Locator, keys: Sequence[str]) -> None:
+    """Choose an option for each decision on a blueprint, and ship that design, by keyboard."""
+    for place, key in enumerate(keys):
+        board.locator(f"[data-do='option {place} {key}']").press("Enter")
+    board.locator("[data-do=ship]").press("Enter")
 
 
 def copied_link(board: Locator) -> str:

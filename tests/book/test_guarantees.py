@@ -13,10 +13,8 @@ pytestmark = pytest.mark.browser
 SHOP = "a-shop-and-its-warehouse"
 
 
-def ship_twice(board):
-    press(board, "deliver customer", "all", "deliver shop>warehouse", "resend")
-    board.locator("[data-do^='option shop>']").click()
-    press(board, "deliver shop>warehouse")
+def deliver_after_failing(board):
+    press(board, "timer customer", "deliver customer", "all", "deliver shop>warehouse")
 
 
 def lose_the_order(board):
@@ -32,8 +30,8 @@ def open_puzzle(page, name):
 
 def test_breaking_both_false_guarantees_and_testing_the_third_solves_the_puzzle(page):
     board = open_puzzle(page, SHOP)
-    ship_twice(board)
-    expect(board.locator(".db-verdict")).to_have_text("One order, two “Ships”")
+    deliver_after_failing(board)
+    expect(board.locator(".db-verdict")).to_have_text("“Failed”, but delivered")
     press(board, "next guarantee")
     lose_the_order(board)
     expect(board.locator(".db-verdict")).to_have_text("Paid for, never sent")
@@ -49,9 +47,9 @@ def test_breaking_both_false_guarantees_and_testing_the_third_solves_the_puzzle(
 
 def test_a_guarantee_stays_broken_after_an_undo_and_cannot_be_broken_twice(page):
     board = open_puzzle(page, SHOP)
-    ship_twice(board)
+    deliver_after_failing(board)
     press(board, "undo", "deliver shop>warehouse")
-    expect(board.locator(".db-note")).to_contain_text("wheels it back")
+    board.locator("[aria-busy=false]").wait_for()
     expect(board.locator(".db-ruling")).to_have_text(["Broken"])
     assert not board.locator(".db-verdict, [data-do=declare]").count()
 
@@ -60,21 +58,15 @@ def test_a_run_goes_on_if_it_can_still_break_the_other_guarantee(page):
     board = open_puzzle(page, "money-in-flight")
     press(board, "timer a b", "timer b", "timer a look", "deliver a>c", "deliver c>b")
     board.get_by_role("button", name="Play on").click()
-    press(board, "deliver b>c Money")
-    expect(board.locator(".db-verdict")).to_have_text("Caught in the mail")
+    press(board, "timer a b", "deliver a>b Money", "deliver a>b Marker", "deliver a>b Money")
+    expect(board.locator(".db-verdict")).to_have_text("Money off the books")
     press(board, "next guarantee")
     expect(board.locator(".db-amounts")).to_contain_text("$300 of $300")  # the audit recovers from both
 
 
-def test_a_late_payment_breaks_its_guarantee_even_if_the_payer_has_yet_to_count(page):
-    board = open_puzzle(page, "money-in-flight")
-    press(board, "timer b", "timer a look", "deliver a>c", "deliver b>c Money")
-    expect(board.locator(".db-verdict")).to_have_text("Caught in the mail")
-
-
 def test_the_board_says_when_a_run_can_break_no_more_guarantees(page):
     board = open_puzzle(page, "money-in-flight")
-    press(board, "timer a look", "deliver a>b")
+    press(board, "timer a b", "deliver a>b Money", "timer b")
     expect(board.locator(".db-remark")).to_contain_text("No guarantee can be broken from here")
     press(board, "rewind")
     expect(board.get_by_role("group", name="York", exact=True)).to_contain_text("hasn’t counted")
@@ -86,7 +78,7 @@ def test_the_gold_ring_forfeits_the_star_until_both_guarantees_are_broken_again_
     press(board, "reset", "declare")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 0 of 3")
     press(board, "reset")
-    for attack in (ship_twice, lose_the_order):
+    for attack in (deliver_after_failing, lose_the_order):
         attack(board)
         press(board, "next guarantee")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
@@ -118,7 +110,7 @@ def test_the_guarantees_and_their_endings_fit_a_phone_and_are_accessible(page, t
         assert board.locator("dialog").evaluate("screen => screen.scrollHeight <= screen.clientHeight")
         assert not barriers(page)
 
-    for attack in (ship_twice, lose_the_order):
+    for attack in (deliver_after_failing, lose_the_order):
         attack(board)
         check()
         press(board, "next guarantee")

@@ -1,8 +1,6 @@
-"""After a puzzle's first round, a reader can break its hotfixes, or patch or sabotage it and play the result."""
+"""After a puzzle's first round, a reader can break its hotfixes, or sabotage it and play the result."""
 
 from __future__ import annotations
-
-import re
 
 import pytest
 from playwright.sync_api import expect
@@ -10,12 +8,14 @@ from playwright.sync_api import expect
 from distlib import explore
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.browser._board.designs.puzzles import BLUEPRINTS
+from distlib.browser._board.displays.takeaways import TAKEAWAYS
 from distlib.puzzles import PUZZLES
 from tests.book.playing import (
+    board_of,
     break_the_false_guarantees,
     open_solved_puzzles,
     press,
-    skip_the_hotfixes,
     win_by_keyboard,
     win_in,
 )
@@ -24,13 +24,8 @@ from tests.book.reader import barriers
 pytestmark = pytest.mark.browser
 
 PHONE = {"width": 390, "height": 844}
+SHOP = "a shop and its warehouse"
 LIAR = "a majority with a liar"
-
-
-def board_of(page, name):
-    board = page.locator(f".board-place[data-boards={re.sub(r'[^a-z]+', '-', name)}]")
-    board.scroll_into_view_if_needed()
-    return board
 
 
 def shortest_attack(name, change):
@@ -55,24 +50,19 @@ def play_by_keyboard(board, name, change):
 
 
 def play_every_change_by_keyboard(board, name):
-    """Play a game's later rounds to their end."""
-    changes = CHANGES[name]
-    if not any(change.is_hotfix for change in changes):
-        for place, change in enumerate(changes):
-            board.locator(f"[data-do='change {place}']").press("Enter")
-            steps = shortest_attack(name, change)
-            expect(board.locator(".db-said")).to_contain_text(f"in {steps:g} steps" if steps else "holds in all")
-            board.locator("[data-do=begin]").press("Enter")
-            play_by_keyboard(board, name, change)
-        expect(board.locator(".db-verdict")).to_have_text("Round 2 complete")
+    """Play a puzzle's hotfixes, or all of its sabotages."""
+    if name in BLUEPRINTS:
+        for hotfix in CHANGES[name]:
+            play_by_keyboard(board, name, hotfix)
+        expect(board.locator(".db-designer")).to_contain_text(BLUEPRINTS[name].goal)
         return
-    *hotfixes, fix = sorted(changes, key=lambda change: (not change.is_hotfix, not shortest_attack(name, change)))
-    for hotfix in hotfixes:
-        play_by_keyboard(board, name, hotfix)
-    expect(board.locator(".db-said")).to_contain_text(fix.why)
-    board.locator("[data-do=begin]").press("Enter")
-    play_by_keyboard(board, name, fix)
-    expect(board.locator(".db-verdict")).to_have_text("Puzzle complete")
+    for place, change in sorted(enumerate(CHANGES[name]), key=lambda pair: not pair[1].rematch):
+        board.locator(f"[data-do='change {place}']").press("Enter")
+        steps = shortest_attack(name, change)
+        expect(board.locator(".db-said")).to_contain_text(f"in {steps:g} steps" if steps else "holds in all")
+        board.locator("[data-do=begin]").press("Enter")
+        play_by_keyboard(board, name, change)
+    expect(board.locator(".db-takeaway")).to_contain_text(TAKEAWAYS[name].text)
 
 
 def test_every_change_can_be_played_by_keyboard_in_as_few_steps_as_the_model_checker_needs(page):
@@ -83,19 +73,21 @@ def test_every_change_can_be_played_by_keyboard_in_as_few_steps_as_the_model_che
         play_every_change_by_keyboard(board, name)
 
 
-def test_the_covers_second_round_works_from_a_file(page, book):
-    page.goto((book / "book/index.html").as_uri())
-    board = page.locator(".board-place")
-    board.get_by_role("button", name="Your turn").click()
-    win_by_keyboard(board)
-    expect(board.locator(":focus")).to_have_text("Round 2: fix it")
-    page.keyboard.press("Enter")
-    play_every_change_by_keyboard(board, "cover-hasty")
+def test_a_puzzle_is_complete_once_both_sabotages_have_been_broken(page):
+    open_solved_puzzles(page)
+    board = board_of(page, SHOP)
+    press(board, "round 2")
+    for place, change in enumerate(CHANGES[SHOP]):
+        if not change.rematch:
+            board.locator(f"[data-do='change {place}']").click()
+            board.locator("[data-do=begin]").click()
+            play_by_keyboard(board, SHOP, change)
+    expect(board.locator(".db-verdict")).to_have_text("Puzzle complete")
 
 
 def test_the_second_round_stays_hidden_until_the_player_knows_whether_the_protocol_can_be_broken(page):
     page.goto("/book/puzzles.html")
-    board = board_of(page, "a shop and its warehouse")
+    board = board_of(page, SHOP)
     break_the_false_guarantees(board)
     assert "Round 2" not in board.text_content()
     press(board, "next guarantee")
@@ -111,9 +103,8 @@ def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
     page.goto("/book/puzzles.html")
     board = board_of(page, LIAR)
     verdict = win_by_keyboard(board)  # with hints, which doesn't count as solving it
-    skip_the_hotfixes(board)
-    board.get_by_role("button", name="Add a fourth voter").click()
-    board.get_by_role("button", name="Break it yourself").click()
+    press(board, "round 2")
+    board.get_by_role("button", name="Skip round").click()
     forge_two_votes(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
     assert not page.locator(".solved").count()
@@ -136,7 +127,7 @@ def test_a_hotfix_earns_a_star_only_if_it_is_broken_unaided_and_that_star_surviv
     expect(page.locator("#a-majority-with-a-liar > h2")).to_have_attribute("data-stars", "★★☆")
     press(board_of(page, LIAR), "round 2")
     board.get_by_role("button", name="Skip round").click()  # the next round is left out too, as it has its star
-    expect(board.locator(".db-change:has-text('You broke it') .db-name")).to_have_text("Add a fourth voter")
+    expect(board.locator(".db-designer")).to_be_visible()
 
 
 def test_the_engineer_boasts_and_complains(page):
@@ -152,40 +143,40 @@ def test_the_engineer_boasts_and_complains(page):
     expect(face).to_have_attribute("data-mood", "suspicious")
 
 
-def test_the_attack_on_a_change_is_shown_and_explained_on_request_but_not_credited_to_the_player(page):
+def test_the_attack_on_a_sabotage_is_shown_and_explained_on_request_but_not_credited_to_the_player(page):
     open_solved_puzzles(page)
-    board = board_of(page, LIAR)
-    skip_the_hotfixes(board)
-    board.locator("[data-do='change 0']").click()
+    board = board_of(page, SHOP)
+    press(board, "round 2")
+    place, change = next((place, change) for place, change in enumerate(CHANGES[SHOP]) if not change.rematch)
+    board.locator(f"[data-do='change {place}']").click()
     board.get_by_role("button", name="Show me the attack").click()
     board.get_by_role("slider").press("End")
     board.get_by_role("button", name="What went wrong?").click()
-    expect(board.locator(".db-said")).to_have_text(CHANGES[LIAR][0].why)
+    expect(board.locator(".db-said")).to_have_text(change.why)
     expect(board.locator(".db-headline")).to_contain_text("That’s how it breaks.")
     press(board, "onward")
-    board.get_by_role("button", name="Skip round").click()
-    expect(board.locator("[data-do='change 0'] .db-pill")).to_have_text("Can be broken")
+    expect(board.locator(f"[data-do='change {place}'] .db-pill")).to_have_text("Can be broken")
 
 
-def test_a_hotfix_that_fails_to_load_says_so_and_can_be_picked_again(page):
+def test_a_round_that_fails_to_load_says_so_and_can_be_tried_again(page):
     open_solved_puzzles(page)
     board = board_of(page, LIAR)
     page.route("**/boards/*-1.js", lambda route: route.abort())
     press(board, "round 2")
     expect(board.locator(".db-said")).to_contain_text("couldn’t be loaded")
     page.unroute("**/boards/*-1.js")
-    board.locator("[data-do='change 0']").click()
-    expect(board.locator("[data-do=begin]")).to_be_visible()
+    board.get_by_role("button", name="Try again").click()
+    expect(board.locator(".db-title")).to_contain_text("Hotfix")
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])
-def test_the_choice_of_a_change_fits_on_a_phone_and_is_accessible(page, theme):
+def test_the_choice_of_a_sabotage_fits_on_a_phone_and_is_accessible(page, theme):
     page.set_viewport_size(PHONE)
     page.emulate_media(color_scheme=theme)
     open_solved_puzzles(page)
-    board = board_of(page, "a promise in memory")  # which has the longest rules
+    board = board_of(page, SHOP)
     board.get_by_role("button", name="Play").click()
-    skip_the_hotfixes(board)
+    press(board, "round 2")
     for place in (0, 1):
         board.locator(f"[data-do='change {place}']").click()
         board.locator("[data-do=begin]").wait_for()
@@ -195,18 +186,13 @@ def test_the_choice_of_a_change_fits_on_a_phone_and_is_accessible(page, theme):
 
 def test_in_a_rematch_the_player_steps_through_the_to_do_list_and_pulls_the_plug(page):
     page.goto("/book/index.html")
+    page.evaluate("['hasty', 'careful'].map((name) => book.store.set(`solved cover-${name}`, true))")
+    page.reload()
     board = page.locator(".board-place")
-    board.get_by_role("button", name="Your turn").click()
-    win_by_keyboard(board)
-    for name in ("Round 2", "Write to disk first", "Try the attack again"):
+    for name in ("Rounds 3–4", "Round 4", "Don’t save “Abort”", "See why it holds"):
         board.get_by_role("button", name=name).click()
-    coordinator = board.get_by_role("group", name="Coordinator", exact=True)
-    press(board, "finale")
-    expect(coordinator.locator(".db-disk")).to_contain_text("Empty")
-    press(board, "finale")
-    expect(coordinator.locator(".db-disk")).to_contain_text("commit")
-    press(board, "finale")
+    press(board, "finale", "finale")
     expect(board.locator(".db-pointed")).to_have_text("Pull the plug")
     press(board, "finale")
-    expect(coordinator).to_contain_text("Crashed")
-    expect(board.locator(".db-envelope")).to_have_count(1)  # the second bank was never told
+    expect(board.get_by_role("group", name="Coordinator", exact=True)).to_contain_text("Crashed")
+    expect(board.locator(".db-envelope:has-text('Abort')")).to_have_count(1)  # the second bank was never told

@@ -1,4 +1,4 @@
-"""In a puzzle's second round, the model checker judges each change, and the board can show its result."""
+"""In a puzzle's later rounds, the model checker judges each change, and the board can show its result."""
 
 from __future__ import annotations
 
@@ -11,19 +11,35 @@ from distlib import explore
 from distlib.browser._board import cover, games, standalone
 from distlib.browser._board.changes.change import search
 from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from distlib.browser._board.displays.reactions import headlines, with_reactions
+from distlib.browser._board.displays.takeaways import TAKEAWAYS
 from distlib.browser.game import Ahead
-from distlib.consistency.leader_election.protocol import all_done
 from distlib.fault_tolerance.checkpointing import protocol as snapshots
-from distlib.file_systems.sharding.protocol import cleaned_up, migration_complete
+from distlib.file_systems.sharding.protocol import cleaned_up
 from distlib.puzzles import PUZZLES
-from distlib.transactions.isolation import sharded
 from distlib.transactions.log_based import outbox
 from distlib.transactions.two_phase_commit import Bank
 
 NAMES = [*cover.DISPLAYS, *[*PUZZLES][1:]]  # the cover has its own version of the first puzzle
 LONGEST_LINE = 80
-every_game = pytest.mark.parametrize("name", NAMES)
+STORED_STARS = {
+    "one yes": [2, 0],
+    "a file moves": [1, 2],
+    "vote, then save": [1, 2],
+    "a page for two": [0, 1],
+    "a bank times out": [0, 2],
+    "everybody in doubt": [1, 2],
+    "a short log": [1, 0],
+    "a lock with fencing tokens": [0, 1],
+    "a promise in memory": [0, 2],
+    "everyone has acknowledged": [2, 0],
+    "an audit without locks": [2, 0],
+    "a majority with a liar": [0, 2],
+    "back from the dead": [2, 1],
+}
+every_game = pytest.mark.parametrize("name", CHANGES)
+every_correct_game = pytest.mark.parametrize("name", [name for name in NAMES if name not in BLUEPRINTS])
 
 
 @cache
@@ -35,9 +51,28 @@ def holds(level):
     return level["search"]["distance"] is None
 
 
-@every_game
-def test_one_of_three_patches_works_and_two_of_three_safeguards_are_needed(name):
+@every_correct_game
+def test_two_of_three_sabotages_work(name):
     assert sorted(map(holds, levels(name))) == [False, False, True]
+
+
+@pytest.mark.parametrize("name", [name for name in BLUEPRINTS if name in PUZZLES])
+def test_both_hotfixes_can_be_broken(name):
+    assert [*map(holds, levels(name))] == [False, False]
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_a_game_has_a_blueprint_if_and_only_if_it_can_be_broken(name):
+    assert (name in BLUEPRINTS) == (search(games.board(name))["distance"] is not None)
+
+
+def test_every_puzzle_has_a_takeaway():
+    assert {*TAKEAWAYS} == {*[*PUZZLES][1:]}
+
+
+@pytest.mark.parametrize(("name", "stars"), STORED_STARS.items())
+def test_a_hotfix_keeps_the_number_under_which_browsers_have_stored_its_star(name, stars):
+    assert [change.card(position)["star"] for position, change in enumerate(CHANGES[name])] == stars
 
 
 @every_game
@@ -46,16 +81,9 @@ def test_a_character_reacts_to_every_ending_of_a_second_round(name):
         assert {reaction["title"] for reaction in with_reactions(level)["reactions"]} == headlines(level)
 
 
-@pytest.mark.parametrize("name", [*PUZZLES][1:])
-def test_a_puzzle_that_can_be_broken_has_one_first_hotfix_which_can_be_broken_too(name):
-    hotfixes = [level for change, level in zip(CHANGES[name], levels(name), strict=True) if change.is_hotfix]
-    is_breakable = search(games.board(name))["distance"] is not None
-    assert [holds(level) for level in hotfixes] == ([False] if is_breakable else [])
-
-
-@every_game
+@pytest.mark.parametrize("name", NAMES)
 def test_the_engineer_has_lines_for_every_round_that_fit_a_phone(name):
-    for speaker in (games.board(name).display, *CHANGES[name]):
+    for speaker in (games.board(name).display, *CHANGES.get(name, ())):
         assert 0 < len(speaker.boast) <= LONGEST_LINE, speaker.title
         assert 0 < len(speaker.last_word) <= LONGEST_LINE, speaker.title
 
@@ -72,7 +100,7 @@ def test_the_verdict_on_a_change_is_the_one_that_explore_gives(name):
             assert level["scenes"][0]["distance"] == level["search"]["distance"], change.title
 
 
-@every_game
+@every_correct_game
 def test_a_change_that_holds_faces_all_of_the_puzzles_faults_and_claims(name):
     original = games.arguments(name)
     (change,) = (change for change, level in zip(CHANGES[name], levels(name), strict=True) if holds(level))
@@ -85,47 +113,22 @@ def is_paid(world):
     return [bank.balance() - bank.opening for bank in world.of(Bank)] in ([-1, 1], [-40, 40])
 
 
-def is_bob_served(world):
-    return world.nodes["r2"].state == "served"
-
-
 WORK = {
     "a shop and its warehouse": outbox.all_shipped,
-    "a file moves": cleaned_up,
     "a file moves slowly": cleaned_up,
-    "a page for two": is_bob_served,
-    "a page for two, for a while": is_bob_served,
+    "a page for two, for a while": lambda world: world.nodes["r2"].state == "served",
     "money in flight": snapshots.complete,
-    "a lock with fencing tokens": all_done,
-    "a promise in memory": lambda world: world.nodes["p"].chosen is not None and world.nodes["q"].chosen is not None,
-    "everyone has acknowledged": lambda world: all(len(node.delivered) == 2 for node in world.nodes.values()),
-    "an audit without locks": lambda world: (
-        sharded.read_finished(world) and all(len(shard.versions) == 2 for shard in world.of(sharded.Shard))
-    ),
-    "a majority with a liar": lambda world: world.nodes["a"].decided == world.nodes["b"].decided != "",
-    "back from the dead": lambda world: all(node.seen.get("a") == 2 for node in world.nodes.values()),
 }
 
 
-def explore_the_change_that_holds(name, **more):
-    (change,) = (change for change, level in zip(CHANGES[name], levels(name), strict=True) if holds(level))
-    return explore(**{**games.arguments(name), **change.arguments, **more})
-
-
-@every_game
+@every_correct_game
 def test_a_change_that_holds_can_still_get_the_work_done(name):
-    assert "done" in explore_the_change_that_holds(name, sometimes={"done": WORK.get(name, is_paid)}).witnesses
+    (change,) = (change for change, level in zip(CHANGES[name], levels(name), strict=True) if holds(level))
+    arguments = {**games.arguments(name), **change.arguments, "sometimes": {"done": WORK.get(name, is_paid)}}
+    assert "done" in explore(**arguments).witnesses
 
 
-def test_a_move_can_still_finish_if_the_directory_misses_the_receipt():
-    assert not explore_the_change_that_holds("a file moves", eventually_possible={"moved": migration_complete}).stuck
-
-
-def test_numbered_texts_stay_in_order_even_if_the_network_duplicates_them():
-    assert not explore_the_change_that_holds("everyone has acknowledged", messages="set").violations
-
-
-@every_game
+@every_correct_game
 def test_a_change_that_holds_shows_an_attack_that_ends_well(name):
     (level,) = filter(holds, levels(name))
     shown = [frame for frame in level["rematch"] if frame["isShown"]]

@@ -10,8 +10,9 @@ import pytest
 from distlib import explore
 from distlib.browser._board import games, standalone
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
+from distlib.file_systems.sharding.protocol import cleaned_up
 
-LONGEST = {"goal": 100, "question": 48, "option": 48, "last word": 80, "why": 230, "so far": 110, "note": 110}
+LONGEST = {"last word": 80, "why": 230, "so far": 110, "note": 110}
 MOST_STEPS = 9
 every_blueprint = pytest.mark.parametrize("name", BLUEPRINTS)
 
@@ -60,6 +61,20 @@ def test_a_design_that_survives_has_faced_all_of_the_puzzles_faults_and_claims(n
             assert not draft.arguments.keys() & {"crashes", "timers", "within"}, keys
 
 
+def explore_the_design(name, keys, **more):
+    return explore(**{**games.arguments(name), **dict(BLUEPRINTS[name].drafts())[keys].arguments, **more})
+
+
+def test_a_move_can_still_finish_if_a_receipt_is_lost():
+    assert not explore_the_design(
+        "a file moves", ("refuse", "discard"), eventually_possible={"moved": cleaned_up}
+    ).stuck
+
+
+def test_numbered_texts_stay_in_order_even_if_the_network_duplicates_them():
+    assert not explore_the_design("everyone has acknowledged", ("own", "wait", "text"), messages="set").violations
+
+
 @every_blueprint
 def test_the_attack_on_a_design_is_short_and_ends_as_its_verdict_says(name):
     for design in designs(name):
@@ -76,9 +91,6 @@ def test_a_blueprints_texts_fit_a_phone(name):
     blueprint = BLUEPRINTS[name]
     options = [option for decision in blueprint.decisions for option in decision.options]
     texts = {
-        "goal": [blueprint.goal],
-        "question": [decision.question for decision in blueprint.decisions],
-        "option": [option.text for option in options],
         "last word": [design["lastWord"] for design in designs(name)],
         "why": [design["why"] for design in designs(name)],
         "so far": [design["prompt"] for design in designs(name)],

@@ -120,7 +120,8 @@ def completed_in(scene: Json) -> set[int]:
 def test_a_puzzle_has_three_experiments_that_can_all_be_done_before_the_game_is_over(name):
     board, left = tour(name).board, {0, 1, 2}
     assert len(board.display.experiments) == len(left)
-    states = [step.state for step in board._steps_of(board.display.prelude)[-1:]] or [*board.space.initial()]
+    unavoidable = board.display.prelude if board.display.offstage else ()
+    states = [step.state for step in board._steps_of(unavoidable)[-1:]] or [*board.space.initial()]
     seen = set(states)
     for state in states:
         scene = board._scene(board._position(None, state), is_opening=False)

@@ -84,7 +84,7 @@ book.levels = {};
     if (book.Screen.isWanted && !screens.has(place)) {
       const screen = new book.Screen(place);
       screens.set(place, screen);
-      const isMove = (target) => target.closest("[data-do=accept], [data-do=leave], [data-mode=play] [data-do], .db-workshop [data-do]");
+      const isMove = (target) => target.closest("[data-do=accept], [data-do=leave], [data-mode=play] [data-do], :is(.db-workshop, .db-designer) [data-do]");
       screen.host.addEventListener("click", ({ target }) => isMove(target) && screen.open(), true);
     }
     const host = screens.get(place)?.host ?? place;

@@ -2,7 +2,7 @@
  * A poster tells a puzzle's story in the page, and opens that dialog. */
 "use strict";
 {
-  const { el, button, text, Cast } = dsBoard;
+  const { el, button, text } = dsBoard;
 
   book.Screen = class {
     static get isWanted() {
@@ -38,9 +38,6 @@
 
     /* Show a level's cast, story and goal in the page, instead of the game. `start` runs when it is first opened. */
     advertise(level, start) {
-      const { nodes } = level.opening;
-      const cast = new Cast(nodes);
-      const actor = (node) => el(".actor", { "data-hue": cast.hue(node.id) }, dsBoard.badge(node), el("span.name", {}, node.name));
       let game;
       const play = () => {
         this.open();
@@ -54,7 +51,7 @@
         if (game.view.root.isConnected) game.showNormalRun().play();
       };
       const actions = [button("enter", play, { look: "primary", symbol: "play" }, text("enter")), level.normalRun.length > 0 && button("preview", watch, {}, text("normalRun"))];
-      const actors = el(".actors", {}, dsBoard.scenery(level.scenery), nodes.filter(({ id }) => !level.offstage.includes(id)).map(actor));
+      const actors = el(".actors", {}, dsBoard.scenery(level.scenery), dsBoard.actorsOf(level));
       const [avatar, boast] = dsBoard.drawEngineer({ mood: "smug", words: level.boast });
       const engineer = el(".opponent", {}, avatar, level.guarantees?.length ? new dsBoard.Guarantees(level.guarantees).draw() : boast);
       const poster = el(".poster", {}, actors, dsBoard.storyOf(level), engineer, el(".goal", {}, dsBoard.goalOf(level)), el(".actions", {}, actions));

@@ -151,7 +151,8 @@ class Display:
     prelude: Sequence[str] = ()
     """The keys of routine moves that the board makes before the player's first. `opening` then says what happened.
 
-    They must be the start of a shortest win, if there is one, and must leave every experiment possible.
+    They must be the start of a shortest win, if there is one. A hunt for medals skips them if they rule out an
+    experiment, which requires that no node is `offstage`.
     """
     experiments: Sequence[Experiment] = ()
     """Three things to try once the puzzle is solved, each of which earns a medal, from the easiest to the hardest."""

@@ -13,6 +13,7 @@ from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from distlib.browser._board.display import Display
 from distlib.browser._board.displays.puzzles import for_puzzle
 from distlib.browser._board.displays.reactions import with_reactions
+from distlib.browser._board.displays.takeaways import TAKEAWAYS
 from distlib.browser._board.precomputed import events_in, required_scenes
 from distlib.browser._board.scene import Json
 from distlib.puzzles import puzzle
@@ -39,6 +40,8 @@ def levels(name: str) -> Iterator[Json]:
     later = [{**change.level(arguments(name)), "scenery": level["scenery"]} for change in changes]
     cards = [change.card(position) for position, change in enumerate(changes)]
     level |= {"changes": cards, "hasBlueprint": name in BLUEPRINTS}
+    if name in TAKEAWAYS:
+        level["takeaway"] = TAKEAWAYS[name]._asdict()
     # A game has three challenges, and each takes the next turn, so that a player doesn't hear the same remark twice.
     turn = 3 * [*CHANGES].index(name) if changes else 0
     yield with_reactions(level, turn)
@@ -46,7 +49,9 @@ def levels(name: str) -> Iterator[Json]:
         turn += "scenes" in changed
         yield with_reactions(changed, turn)
     if name in BLUEPRINTS:
-        yield BLUEPRINTS[name].level(arguments(name))
+        blueprint = BLUEPRINTS[name].level(arguments(name))
+        designs = [with_reactions(design, turn + place) for place, design in enumerate(blueprint["designs"], 1)]
+        yield {**blueprint, "designs": designs}
 
 
 def _guarantees(display: Display, scenes: Sequence[Json]) -> list[Json]:

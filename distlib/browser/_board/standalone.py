@@ -18,10 +18,10 @@ SCRIPTS = (
     *("words", "dom", "faces", "scenery", "cast", "cards", "trays", "mail", "diagram"),
     *("steady", "todo", "view", "watch"),
     *("run", "adviser", "experiments", "guarantees", "opponent", "panels", "recovery", "play"),
-    *("search", "rematch", "workshop"),
+    *("search", "rematch", "rounds", "sabotage", "attack", "designer", "repair"),
 )
 """The scripts in `static/board`, in the order in which they must run."""
-STYLES = ("board", "faces", "scenery", "opponent", "guarantees", "workshop")
+STYLES = ("board", "faces", "scenery", "opponent", "guarantees", "rounds", "designer")
 
 PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>The board</title>
 <meta name="viewport" content="width=device-width, initial-scale=1"><link rel="icon" href="data:,">

@@ -21,14 +21,14 @@ from distlib.browser.game import Ahead
 
 @dataclass(frozen=True, kw_only=True)
 class Change:
-    """A patch, or the removal of a safeguard."""
+    """A hotfix, or the removal of a safeguard."""
 
     title: str
     """A few words in the imperative, such as "Wait for both votes"."""
     symbol: str
     """The icon beside the title, by its name in `static/board/dom.js`."""
     rule: str
-    """The new rule, which gives no sign of whether it works. It is the only story that the second round shows."""
+    """The new rule, which gives no sign of whether it works. It is the only story that a later round shows."""
     why: str
     """The explanation that is shown once the result has been played out."""
     boast: str = ""
@@ -37,8 +37,6 @@ class Change:
     """What the engineer says once that attack has succeeded or failed."""
     star: int | None = None
     """The number under which browsers store this change's star, if that isn't its position among the changes."""
-    is_hotfix: bool = False
-    """Whether this is the first of the two breakable patches that the engineer ships once the puzzle is broken."""
     display: Display
     """Draws the changed protocol. Its `goal` and `triumph` are used, and its other texts are not."""
     arguments: Mapping[str, Any]

@@ -1,4 +1,4 @@
-"""The changes that each puzzle, and each game on the cover, offers in its second round."""
+"""The changes that each puzzle, and the cover's stress test, offers in its later rounds."""
 
 from __future__ import annotations
 

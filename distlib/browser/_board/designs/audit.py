@@ -166,30 +166,45 @@ def _draft(postdated: str, midway: str, balance: str) -> Draft:
 
 BLUEPRINTS = {
     "an audit without locks": Blueprint(
-        goal="You can now postdate a payment to after the audit. Bob must get paid, and the audit must find $200.",
+        goal="Bob must get paid, and the audit must find $200.",
+        premise="You have a new tool: a bank can postdate a payment, so that it counts as happening after the audit.",
         decisions=(
             Decision(
                 "postdated",
-                "What if a bank answers before “Get ready”?",
+                "A bank is audited before the payment starts. Then what?",
                 (
-                    Option("own", "A bank that answered early postdates its half.", "bank"),
-                    Option("both", "If one bank answered early, both postdate.", "link"),
+                    Option(
+                        "own",
+                        "Postdate that bank’s half",
+                        "Only the bank that has been audited uses the later date.",
+                        "bank",
+                    ),
+                    Option("both", "Postdate both halves", "The other bank has to use the later date as well.", "link"),
                 ),
             ),
             Decision(
                 "midway",
-                "What if the auditor asks a bank that’s ready?",
+                "What if the auditor calls in mid-payment?",
                 (
-                    Option("wait", "Mid-payment, make the auditor wait for “Commit”.", "pause"),
-                    Option("answer", "Mid-payment, report the old balance right away.", "bolt"),
+                    Option("wait", "Make the auditor wait", "The bank answers only once it hears “Commit”.", "pause"),
+                    Option(
+                        "answer",
+                        "Answer the auditor immediately",
+                        "Nothing has moved yet, so it reports the old balance.",
+                        "bolt",
+                    ),
                 ),
             ),
             Decision(
                 "balance",
-                "What does a bank report after “Commit”?",
+                "Which balance does a bank report after “Commit”?",
                 (
-                    Option("dated", "Report the old balance if the $10 is postdated.", "undo"),
-                    Option("latest", "Report the freshest balance, never a stale one.", "check"),
+                    Option(
+                        "dated", "Go by the dates", "It leaves out a payment that is dated after the audit.", "undo"
+                    ),
+                    Option(
+                        "latest", "Report the latest balance", "It never gives the auditor a stale figure.", "check"
+                    ),
                 ),
             ),
         ),

@@ -196,24 +196,52 @@ def _draft(cue: str, duty: str) -> Draft:
 
 BLUEPRINTS = {
     "a bank times out": Blueprint(
-        goal="Keep the $40 safe, but give a waiting bank a chance to cancel even if the coordinator never decides.",
+        goal="Keep the $40 safe, but give a waiting bank a way out.",
+        premise=(
+            "The coordinator may crash before it decides. A bank that times out now asks the other bank what it knows."
+        ),
         decisions=(
             Decision(
                 "cue",
-                "A bank times out and asks the other. Then what?",
+                "Which answer lets the waiting bank cancel?",
                 (
-                    Option("abort", "Cancel if the other bank has heard “Abort”.", "hub"),
-                    Option("unvoted", "Cancel if the other bank hasn’t voted yet.", "question"),
-                    Option("silence", "Cancel if the other bank is silent too.", "timer"),
+                    Option(
+                        "abort",
+                        "Cancel only on “Abort”",
+                        "It cancels if the other bank has heard “Abort” from the coordinator.",
+                        "hub",
+                    ),
+                    Option(
+                        "unvoted",
+                        "Cancel on “I haven’t voted”",
+                        "Without the other bank’s yes, there can’t have been a commit.",
+                        "question",
+                    ),
+                    Option(
+                        "silence",
+                        "Cancel on a second silence",
+                        "If the other bank doesn’t answer either, the payment must be dead.",
+                        "timer",
+                    ),
                 ),
             ),
             Decision(
                 "duty",
-                "What if the other bank hasn’t voted when asked?",
+                "What does a bank do if it’s asked before it has voted?",
                 (
-                    Option("cancel", "Asked before voting? Cancel your own half.", "ban"),
-                    Option("warn", "Asked before voting? Have the coordinator abort.", "send"),
-                    Option("refuse", "Asked before voting? Refuse the next “Prepare”.", "shield"),
+                    Option("cancel", "If asked early, cancel too", "It cancels its own half, and then answers.", "ban"),
+                    Option(
+                        "warn",
+                        "If asked early, tell the coordinator",
+                        "It answers, and asks the coordinator to abort.",
+                        "send",
+                    ),
+                    Option(
+                        "refuse",
+                        "If asked early, vote no",
+                        "It answers, and says no to the next “Prepare” that arrives.",
+                        "shield",
+                    ),
                 ),
             ),
         ),

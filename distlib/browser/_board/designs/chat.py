@@ -203,30 +203,56 @@ def _draft(numbers: str, gap: str, leave: str) -> Draft:
 
 BLUEPRINTS = {
     "everyone has acknowledged": Blueprint(
-        goal="All three friends must go out, and never to different restaurants.",
+        goal="Get all three friends to the same restaurant.",
+        premise="We’re back to “Got it”, but every text now carries a number, so that phones can work out the order.",
         decisions=(
             Decision(
                 "numbers",
                 "How does a phone number its texts?",
                 (
-                    Option("shared", "Add 1 to the highest number seen in the chat.", "hub"),
-                    Option("own", "Add 1 to the number of its own last text.", "phone"),
+                    Option(
+                        "shared",
+                        "Number the whole chat",
+                        "It adds 1 to the highest number that it has seen from anyone.",
+                        "hub",
+                    ),
+                    Option(
+                        "own",
+                        "Number each friend’s texts",
+                        "It counts 1, 2, 3, whatever the others have sent.",
+                        "phone",
+                    ),
                 ),
             ),
             Decision(
                 "gap",
                 "What if a text arrives out of order?",
                 (
-                    Option("wait", "Hide a text while a lower number is missing.", "pause"),
-                    Option("sort", "Show each text on arrival, sorted by number.", "page"),
+                    Option(
+                        "wait",
+                        "Hold back early texts",
+                        "The phone hides a text until all the lower numbers have arrived.",
+                        "pause",
+                    ),
+                    Option(
+                        "sort",
+                        "Sort texts as they come",
+                        "The phone shows it immediately, in its proper place.",
+                        "page",
+                    ),
                 ),
             ),
             Decision(
                 "leave",
-                "When may a friend leave?",
+                "When may a friend leave for dinner?",
                 (
-                    Option("text", "Leave after any text from each of the others.", "check"),
-                    Option("idea", "Leave after an idea from each of the others.", "pizza"),
+                    Option("text", "Leave after any text", "A “Got it” from each of the others is enough.", "check"),
+                    Option(
+                        "idea",
+                        "Leave after everyone’s idea",
+                        "Only a suggestion from each of the others counts.",
+                        "pizza",
+                    ),
                 ),
             ),
         ),

@@ -102,7 +102,10 @@ _OLD_TRICK = (
 
 def _draft(order: str, guess: str) -> Draft:
     base = tpc.Coordinator if order == "before" else mistakes.HastyCoordinator
-    protocol = {"display": _Banks(dollars_per_unit=1), "arguments": payment(_coordinator(base, guess), _ReportingBank)}
+    protocol: dict[str, Any] = {
+        "display": _Banks(dollars_per_unit=1),
+        "arguments": payment(_coordinator(base, guess), _ReportingBank),
+    }
     if guess == "commit":
         return Draft(
             so_far="The coordinator has sent each bank “Prepare” with the amount. Neither bank has voted yet.",
@@ -143,27 +146,47 @@ def _draft(order: str, guess: str) -> Draft:
 
 BLUEPRINTS = {
     "cover-hasty": Blueprint(
-        goal="The $40 must never vanish, wherever the coordinator crashes.",
+        goal="Keep the $40 safe, whenever the coordinator crashes.",
+        premise="A crash erases the coordinator’s memory, but not its disk or the messages that it has already sent.",
         decisions=(
             Decision(
                 "order",
                 "When does the coordinator save its decision?",
                 (
-                    Option("after", "Tell the banks first, so that nobody waits.", "send"),
-                    Option("before", "Keep the banks waiting until it’s on disk.", "disk"),
+                    Option(
+                        "after",
+                        "Announce, then save",
+                        "It tells the banks first, so that nobody has to wait for a slow disk.",
+                        "send",
+                    ),
+                    Option(
+                        "before",
+                        "Save, then announce",
+                        "It keeps the banks waiting until the decision is on disk.",
+                        "disk",
+                    ),
                 ),
             ),
             Decision(
                 "guess",
-                "What if it restarts and its disk is empty?",
+                "What if it restarts and finds no decision?",
                 (
-                    Option("commit", "With no record, finish the payment.", "check"),
-                    Option("ask", "With no record, do what Alice’s bank did.", "lens"),
-                    Option("abort", "With no record, cancel the payment.", "ban"),
+                    Option(
+                        "commit", "If in doubt, commit", "Alice wanted to pay, so it finishes the payment.", "check"
+                    ),
+                    Option(
+                        "ask",
+                        "If in doubt, ask Alice’s bank",
+                        "It commits if that bank has paid, and aborts if it hasn’t.",
+                        "lens",
+                    ),
+                    Option(
+                        "abort", "If in doubt, abort", "It cancels the payment, and Alice can try again later.", "ban"
+                    ),
                 ),
             ),
         ),
         draft=_draft,
-        is_done=lambda world: world.nodes["p2"] is not None and world.nodes["p2"].balance() == OPENING + AMOUNT,
+        is_done=lambda world: any(bank.balance() == OPENING + AMOUNT for bank in world.of(tpc.Bank)),
     )
 }

@@ -22,11 +22,12 @@ from distlib.node import World
 class Option(NamedTuple):
     """One way to make a decision.
 
-    The `text` is a short sentence that makes sense without the question, because the board shows the chosen options as
-    the protocol's rule. `symbol` names an icon in `static/board/dom.js`.
+    The `title` makes sense without the question, because the board shows the chosen titles as the protocol's rule. The
+    `text` explains it in a sentence. `symbol` names an icon in `static/board/dom.js`.
     """
 
     key: str
+    title: str
     text: str
     symbol: str
 
@@ -65,7 +66,9 @@ class Blueprint:
     """The decisions that the player makes in order to fix a protocol."""
 
     goal: str
-    """What a design must achieve: both the harm that it has to prevent, and the job that it still has to do."""
+    """What a design must achieve: the harm that it has to prevent, and any job that it might fail to do."""
+    premise: str
+    """What is already settled, and whatever else the player needs to know in order to decide."""
     decisions: Sequence[Decision]
     draft: Callable[..., Draft]
     """Takes the key of one option for each decision, and returns the resulting protocol."""
@@ -87,7 +90,7 @@ class Blueprint:
             for decision in self.decisions
         ]
         designs = [{"keys": keys, **self._judged(draft, original)} for keys, draft in self.drafts()]
-        return {"goal": self.goal, "decisions": decisions, "designs": designs}
+        return {"goal": self.goal, "story": self.premise, "decisions": decisions, "designs": designs}
 
     def _judged(self, draft: Draft, original: Mapping[str, Any]) -> Json:
         """Return a design's level. Its `verdict` is "broken", "idle" or "holds", and its `harm` is the headline."""

@@ -236,23 +236,46 @@ def _draft(late_save: str, second_file: str) -> Draft:
 
 BLUEPRINTS = {
     "a file moves": Blueprint(
-        goal="Move the file, and never lose a saved essay. The old server now waits for a receipt before it wipes.",
+        goal="Move the file without ever losing a saved essay.",
+        premise="The old server now keeps its copy until the new server sends a receipt. Two questions remain.",
         decisions=(
             Decision(
                 "late_save",
-                "What if Ann saves after the file has left?",
+                "What if Ann saves while the file is in flight?",
                 (
-                    Option("resend", "Accept a late save, and send the file again.", "page"),
-                    Option("refuse", "Refuse a late save, and redirect Ann.", "lock"),
-                    Option("forward", "Accept a late save, and forward it too.", "send"),
+                    Option(
+                        "resend",
+                        "Accept it, and resend the file",
+                        "The old server saves her essay, and sends the whole file again.",
+                        "page",
+                    ),
+                    Option(
+                        "refuse",
+                        "Refuse the save",
+                        "The old server turns her away, and she has to try the new one.",
+                        "lock",
+                    ),
+                    Option(
+                        "forward",
+                        "Accept it, and forward the save",
+                        "The old server saves her essay, and passes it on to the new one.",
+                        "send",
+                    ),
                 ),
             ),
             Decision(
                 "second_file",
-                "What if the new server gets a second file?",
+                "What if the new server receives a file twice?",
                 (
-                    Option("discard", "Discard a second file, but send a receipt.", "ticket"),
-                    Option("install", "Install any file that differs from the disk.", "disk"),
+                    Option(
+                        "discard", "Keep the first file", "It discards the second, and sends another receipt.", "ticket"
+                    ),
+                    Option(
+                        "install",
+                        "Install any file that differs",
+                        "It overwrites its own copy, so that it never misses an update.",
+                        "disk",
+                    ),
                 ),
             ),
         ),

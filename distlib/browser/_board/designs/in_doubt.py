@@ -182,24 +182,55 @@ def _have_cancelled_alone(world: World) -> bool:
 
 BLUEPRINTS = {
     "everybody in doubt": Blueprint(
-        goal="Keep the total at $200, but let the banks cancel without the coordinator whenever that is safe.",
+        goal="Keep the $40 safe, but cancel whenever that is safe.",
+        premise="The coordinator may be down for days, so the banks should manage without it when they can.",
         decisions=(
             Decision(
                 "unvoted",
-                "What if only one bank has voted yet?",
+                "One bank is in doubt. What if the other hasn’t voted?",
                 (
-                    Option("report", "A bank that hasn’t voted lets the other cancel.", "undo"),
-                    Option("refuse", "A bank that hasn’t voted cancels, and says so.", "ban"),
-                    Option("wait", "A bank that hasn’t voted asks the other to wait.", "pause"),
+                    Option(
+                        "report",
+                        "Report the missing vote",
+                        "It says that it hasn’t voted, which lets the bank in doubt cancel.",
+                        "undo",
+                    ),
+                    Option(
+                        "refuse",
+                        "Give up the vote",
+                        "It cancels its own half, and tells the bank in doubt to do the same.",
+                        "ban",
+                    ),
+                    Option(
+                        "wait",
+                        "Ask for patience",
+                        "It tells the bank in doubt to wait, since the payment may still work.",
+                        "pause",
+                    ),
                 ),
             ),
             Decision(
                 "both",
                 "What if both banks are in doubt?",
                 (
-                    Option("wait", "Two banks in doubt keep asking, even for days.", "question"),
-                    Option("withdraw", "Two banks in doubt withdraw their yes votes.", "send"),
-                    Option("silence", "Two banks in doubt cancel after a silent hour.", "timer"),
+                    Option(
+                        "wait",
+                        "If both are in doubt, wait",
+                        "They keep asking the coordinator, however long that takes.",
+                        "question",
+                    ),
+                    Option(
+                        "withdraw",
+                        "If both are in doubt, withdraw",
+                        "They tell the coordinator that they take back their votes, and cancel.",
+                        "send",
+                    ),
+                    Option(
+                        "silence",
+                        "If both are in doubt, time out",
+                        "They cancel after a whole hour without a word from the coordinator.",
+                        "timer",
+                    ),
                 ),
             ),
         ),

@@ -181,24 +181,39 @@ def _draft(election: str, unsigned: str) -> Draft:
 
 BLUEPRINTS = {
     "a majority with a liar": Blueprint(
-        goal="Each week, a vote awards a new coin. Pay it out exactly once, although Mal can copy every vote.",
+        goal="Pay out each coin exactly once, whatever Mal does.",
+        premise=(
+            "There’s a new coin to award every week. Votes now carry signatures that Mal can’t fake, although he "
+            "can copy any vote."
+        ),
         decisions=(
             Decision(
                 "election",
                 "Who votes, and how many votes win?",
                 (
-                    Option("three of five", "Add Cat and Dan. Three votes out of five win.", "hub"),
-                    Option("all four", "Add only Cat. All four votes must agree.", "lock"),
-                    Option("three of four", "Add only Cat. Three votes out of four win.", "person"),
+                    Option(
+                        "three of five", "Three votes out of five", "Cat and Dan both join, and a majority wins.", "hub"
+                    ),
+                    Option("all four", "All four votes", "Only Cat joins, and the vote has to be unanimous.", "lock"),
+                    Option(
+                        "three of four",
+                        "Three votes out of four",
+                        "Only Cat joins, and one voter may disagree.",
+                        "person",
+                    ),
                 ),
             ),
             Decision(
                 "unsigned",
-                "A signature proves who signed. What is signed?",
+                "What does a voter sign?",
                 (
-                    Option("coin", "Voters sign their name and their choice.", "check"),
-                    Option("name", "Voters sign their choice and the coin’s number.", "ticket"),
-                    Option("choice", "Voters sign their name and the coin’s number.", "page"),
+                    Option("coin", "Sign the name and the choice", "“This is Cat, and I vote for Ann.”", "check"),
+                    Option(
+                        "name", "Sign the choice and the coin", "“I vote for Ann to get this week’s coin.”", "ticket"
+                    ),
+                    Option(
+                        "choice", "Sign the name and the coin", "“This is Cat, voting on this week’s coin.”", "page"
+                    ),
                 ),
             ),
         ),

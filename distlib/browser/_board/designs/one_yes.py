@@ -190,24 +190,58 @@ def _draft(needs: str, silence: str) -> Draft:
 
 BLUEPRINTS = {
     "one yes": Blueprint(
-        goal="Pay Bob if all goes well. No money may vanish, or stay on hold forever because a bank has died.",
+        goal="Pay Bob, and never lose the $40 or freeze it forever.",
+        premise=(
+            "A bank that votes yes puts the money on hold until it hears the decision. The other bank may die and"
+            " never vote."
+        ),
         decisions=(
             Decision(
                 "needs",
                 "When does the coordinator commit?",
                 (
-                    Option("two", "Each bank votes once. Commit on the second yes.", "ticket"),
-                    Option("each", "Tick off each bank’s yes. Commit on both ticks.", "check"),
-                    Option("payer", "Commit on a yes from the bank that has to pay.", "bank"),
+                    Option(
+                        "two",
+                        "Commit on the second yes",
+                        "Each bank votes only once, so two votes mean two banks.",
+                        "ticket",
+                    ),
+                    Option(
+                        "each",
+                        "Commit on a full checklist",
+                        "It lists the banks by name, and ticks off each one’s yes.",
+                        "check",
+                    ),
+                    Option(
+                        "payer",
+                        "Commit on the payer’s yes",
+                        "Only Alice’s bank can run out of money, so its vote decides.",
+                        "bank",
+                    ),
                 ),
             ),
             Decision(
                 "silence",
-                "What if a vote that it needs doesn’t come?",
+                "What if a vote doesn’t arrive?",
                 (
-                    Option("abort", "Abort on silence, and ignore a late yes.", "ban"),
-                    Option("reopen", "Abort on silence, but still count a late yes.", "undo"),
-                    Option("retry", "Keep asking a silent bank until it votes.", "send"),
+                    Option(
+                        "abort",
+                        "Time out, and abort for good",
+                        "It cancels the payment, even if a yes turns up a moment later.",
+                        "ban",
+                    ),
+                    Option(
+                        "reopen",
+                        "Time out, but stay open",
+                        "It aborts, but commits after all if the missing yes turns up.",
+                        "undo",
+                    ),
+                    Option(
+                        "retry",
+                        "Never give up on a vote",
+                        "It keeps asking the silent bank until it gets an answer.",
+                        "send",
+                    ),
                 ),
             ),
         ),

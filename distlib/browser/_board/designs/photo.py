@@ -162,23 +162,41 @@ def _draft(counts: str, place: str) -> Draft:
 
 BLUEPRINTS = {
     "back from the dead": Blueprint(
-        goal="Get the photo off both devices for good. Each now refuses syncs with a lower version number.",
+        goal="Get the photo off both devices for good.",
+        premise=(
+            "There are no more tombstones. Every sync now carries a version number, and a device refuses one "
+            "that’s lower than its own."
+        ),
         decisions=(
             Decision(
                 "counts",
-                "When does a device raise the version number?",
+                "When does a device add 1 to its version number?",
                 (
-                    Option("changes", "Add 1 whenever either device’s album changes.", "laptop"),
-                    Option("edits", "Add 1 whenever Ann takes or deletes a photo.", "person"),
-                    Option("syncs", "Add 1 whenever either device sends a sync.", "send"),
+                    Option(
+                        "changes",
+                        "Count every change",
+                        "Whenever its album changes, whether through Ann or through a sync.",
+                        "laptop",
+                    ),
+                    Option(
+                        "edits", "Count Ann’s edits", "Only when Ann takes or deletes a photo on that device.", "person"
+                    ),
+                    Option("syncs", "Count every sync", "Whenever it sends its album to the other device.", "send"),
                 ),
             ),
             Decision(
                 "place",
-                "Where does a device keep that number?",
+                "Where does a device keep the number?",
                 (
-                    Option("album", "Write the number on the album’s cover.", "page"),
-                    Option("file", "Write the number into the photo’s own file.", "photo"),
+                    Option(
+                        "album", "Keep the number with the album", "There is one number for the whole album.", "page"
+                    ),
+                    Option(
+                        "file",
+                        "Keep the number with the photo",
+                        "It’s stored in the photo’s own file, so the two always travel together.",
+                        "photo",
+                    ),
                 ),
             ),
         ),

@@ -2,8 +2,38 @@
 
 from __future__ import annotations
 
-from distlib.browser._board.designs import cover
+from distlib.browser._board.designs import (
+    audit,
+    bank_timeout,
+    chat,
+    cover,
+    essay,
+    in_doubt,
+    liar,
+    one_yes,
+    photo,
+    scores_lock,
+    seat,
+    short_log,
+    tickets,
+    vote_then_save,
+)
 from distlib.browser._board.designs.design import Blueprint
 
-_FAMILIES = (cover,)
+_FAMILIES = (
+    audit,
+    bank_timeout,
+    chat,
+    cover,
+    essay,
+    in_doubt,
+    liar,
+    one_yes,
+    photo,
+    scores_lock,
+    seat,
+    short_log,
+    tickets,
+    vote_then_save,
+)
 BLUEPRINTS: dict[str, Blueprint] = {name: own for family in _FAMILIES for name, own in family.BLUEPRINTS.items()}

@@ -282,24 +282,58 @@ def _draft(fetcher: str, remedy: str) -> Draft:
 
 BLUEPRINTS = {
     "a page for two": Blueprint(
-        goal="Bob must never be locked out, and the database must never run two queries at once.",
+        goal="Get Bob the score, without overloading the database.",
+        premise=(
+            "The database can run only one query at a time. Fans may leave without warning, and the network may "
+            "lose messages."
+        ),
         decisions=(
             Decision(
                 "fetcher",
                 "Who fetches the score from the database?",
                 (
-                    Option("first", "The first fan to ask fetches the score.", "crown"),
-                    Option("cache", "The cache fetches the score itself.", "bolt"),
-                    Option("latest", "The latest fan to ask takes over the fetching.", "person"),
+                    Option(
+                        "first",
+                        "The first fan fetches",
+                        "The first fan to ask is put in charge, and the others wait.",
+                        "crown",
+                    ),
+                    Option(
+                        "cache",
+                        "The cache fetches",
+                        "The cache queries the database itself, and every fan waits.",
+                        "bolt",
+                    ),
+                    Option(
+                        "latest",
+                        "The latest fan fetches",
+                        "Each new fan takes over, in case the previous one has left.",
+                        "person",
+                    ),
                 ),
             ),
             Decision(
                 "remedy",
-                "What if the network loses a query?",
+                "What if no score comes back?",
                 (
-                    Option("receipt", "Resend queries until the database says “Got it”.", "check"),
-                    Option("result", "Resend queries until the score comes back.", "send"),
-                    Option("barge", "A fan who waits too long sends a new query.", "timer"),
+                    Option(
+                        "receipt",
+                        "Retry until “Got it”",
+                        "The query is resent until the database confirms that it has arrived.",
+                        "check",
+                    ),
+                    Option(
+                        "result",
+                        "Retry until the score arrives",
+                        "The query is resent, even if the database already has it.",
+                        "send",
+                    ),
+                    Option(
+                        "barge",
+                        "Let a waiting fan step in",
+                        "A fan who has waited too long sends a new query.",
+                        "timer",
+                    ),
                 ),
             ),
         ),

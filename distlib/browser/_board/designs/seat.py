@@ -233,24 +233,55 @@ def _draft(save: str, restart: str) -> Draft:
 
 BLUEPRINTS = {
     "a promise in memory": Blueprint(
-        goal="Wherever the box office crashes, the seat must be sold, and never twice.",
+        goal="Sell the seat, and never sell it twice.",
+        premise="The box office can crash between any two steps, but it can now write its promise to Bob on its disk.",
         decisions=(
             Decision(
                 "save",
                 "When does the box office save its promise?",
                 (
-                    Option("after", "Save the promise as soon as the slip has left.", "send"),
-                    Option("before", "Save the promise before the slip goes out.", "disk"),
-                    Option("receipt", "Save the promise once Bob confirms his slip.", "check"),
+                    Option(
+                        "after",
+                        "Send the slip, then save",
+                        "It saves the promise as soon as the slip has left.",
+                        "send",
+                    ),
+                    Option(
+                        "before",
+                        "Save, then send the slip",
+                        "It keeps Bob waiting until the promise is on disk.",
+                        "disk",
+                    ),
+                    Option(
+                        "receipt",
+                        "Save once Bob confirms",
+                        "It saves only promises that it knows have reached Bob.",
+                        "check",
+                    ),
                 ),
             ),
             Decision(
                 "restart",
                 "What if it restarts and finds a promise?",
                 (
-                    Option("resend", "On restart, keep the hold and send another slip.", "ticket"),
-                    Option("keep", "On restart, keep the hold. One slip is enough.", "lock"),
-                    Option("cancel", "On restart, cancel the hold and tell Bob.", "ban"),
+                    Option(
+                        "resend",
+                        "On restart, send another slip",
+                        "It keeps holding the seat, and Bob may end up with two slips.",
+                        "ticket",
+                    ),
+                    Option(
+                        "keep",
+                        "On restart, wait for Bob",
+                        "It keeps holding the seat, since one slip is enough.",
+                        "lock",
+                    ),
+                    Option(
+                        "cancel",
+                        "On restart, release the seat",
+                        "It cancels the hold, and tells Bob that his slip is void.",
+                        "ban",
+                    ),
                 ),
             ),
         ),

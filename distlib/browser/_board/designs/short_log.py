@@ -238,24 +238,58 @@ def _draft(counts: str, guard: str) -> Draft:
 
 BLUEPRINTS = {
     "a short log": Blueprint(
-        goal="Pay Bob and lose no money, without saving aborts. Messages get a stamp, and a yes must match it.",
+        goal="Keep the $40 safe, still without saving aborts.",
+        premise=(
+            "The coordinator now stamps its messages with a number, and counts a yes only if it carries the "
+            "current stamp."
+        ),
         decisions=(
             Decision(
                 "counts",
-                "What number does the coordinator use as a stamp?",
+                "Which number is the stamp?",
                 (
-                    Option("request", "Stamp messages with Alice’s request number.", "ticket"),
-                    Option("restarts", "Stamp messages with a saved count of restarts.", "power"),
-                    Option("log", "Stamp messages with the saved log’s length.", "disk"),
+                    Option(
+                        "request",
+                        "Stamp with the request’s number",
+                        "Alice’s app gives every payment a number of its own.",
+                        "ticket",
+                    ),
+                    Option(
+                        "restarts",
+                        "Stamp with a count of restarts",
+                        "The coordinator keeps a counter on disk, and adds 1 when it starts.",
+                        "power",
+                    ),
+                    Option(
+                        "log",
+                        "Stamp with the log’s length",
+                        "The log is on disk already, so this costs no extra writes.",
+                        "disk",
+                    ),
                 ),
             ),
             Decision(
                 "guard",
                 "What protects a bank from an old “Abort”?",
                 (
-                    Option("yes", "Banks ignore stamps older than their last yes.", "thumb"),
-                    Option("told", "Announce restarts, so banks ignore older stamps.", "send"),
-                    Option("once", "Banks refuse to vote twice on one payment.", "ban"),
+                    Option(
+                        "yes",
+                        "Ignore stamps from before a yes",
+                        "A bank ignores anything that’s older than its latest yes.",
+                        "thumb",
+                    ),
+                    Option(
+                        "told",
+                        "Announce every restart",
+                        "A bank ignores older stamps once it hears the announcement.",
+                        "send",
+                    ),
+                    Option(
+                        "once",
+                        "Never vote twice",
+                        "A bank that has voted on a payment refuses to vote on it again.",
+                        "ban",
+                    ),
                 ),
             ),
         ),

@@ -259,9 +259,13 @@ def _draft(guard: str, retry: str) -> Draft:
 
 
 _GUARDS = (
-    Option("check", "Check before writing", "A seller asks the lock “Still my turn?”, and writes only if so.", "lens"),
+    Option(
+        "check", "Check before writing", "A seller asks the lock “Still my turn?”, and writes only if it is.", "lens"
+    ),
     Option("read", "Reads shut out old tokens", "Once token 2 has read the tally, token 1 can’t write.", "shield"),
-    Option("notice", "The lock warns the tally", "When a token expires, it tells the tally to refuse it.", "timer"),
+    Option(
+        "notice", "The lock warns the tally", "When a token expires, the lock tells the tally to refuse it.", "timer"
+    ),
 )
 _RETRIES = (
     Option("reread", "If refused, start over", "The seller drops the write, and queues for a whole new turn.", "reset"),
@@ -271,10 +275,10 @@ _RETRIES = (
 
 BLUEPRINTS = {
     "a lock with fencing tokens": Blueprint(
-        goal="Never lose an accepted sale, and let a refused sale be added later.",
-        premise="As in round 1, once token 2 has written, token 1 can’t. Any message can be late or arrive twice.",
+        goal="Get both sales into the tally.",
+        premise="The tally already refuses a token that is older than the last writer’s, but that isn’t enough.",
         decisions=(
-            Decision("guard", "What else stops a write with an expired token?", _GUARDS),
+            Decision("guard", "What else should stop a seller whose lock has expired?", _GUARDS),
             Decision("retry", "What does a seller do if a write is refused?", _RETRIES),
         ),
         draft=_draft,

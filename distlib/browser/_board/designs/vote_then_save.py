@@ -192,23 +192,49 @@ def _is_bob_paid(world: World) -> bool:
 
 BLUEPRINTS = {
     "vote, then save": Blueprint(
-        goal="Pay Bob if all goes well. Even if a bank crashes, no money may vanish and Alice mustn’t overdraw.",
+        goal="Keep the $40 safe, and don’t let Alice overdraw.",
+        premise=(
+            "A bank that votes yes puts the $40 on hold, but a crash erases that hold. Meanwhile, Alice has her "
+            "eye on some boots."
+        ),
         decisions=(
             Decision(
                 "order",
                 "When does a bank send its yes?",
                 (
-                    Option("during", "Start saving, and vote while the disk writes.", "bolt"),
-                    Option("after", "Sit idle until the disk is done, and then vote.", "disk"),
+                    Option(
+                        "during",
+                        "Vote while saving",
+                        "It starts writing its promise, and votes while the disk is busy.",
+                        "bolt",
+                    ),
+                    Option(
+                        "after",
+                        "Vote after saving",
+                        "It sits idle until the disk has finished, and only then votes.",
+                        "disk",
+                    ),
                 ),
             ),
             Decision(
                 "recovery",
                 "What if it restarts and finds its promise?",
                 (
-                    Option("pay", "On restart, keep the promise and pay right away.", "check"),
-                    Option("hold", "On restart, hold the $40 first, and ask later.", "lock"),
-                    Option("ask", "On restart, ask first, and hold $40 if needed.", "question"),
+                    Option(
+                        "pay", "On restart, pay", "A promise is a promise, so it moves the $40 immediately.", "check"
+                    ),
+                    Option(
+                        "hold",
+                        "On restart, hold and then ask",
+                        "It freezes the $40 again, and asks the coordinator what was decided.",
+                        "lock",
+                    ),
+                    Option(
+                        "ask",
+                        "On restart, ask and then hold",
+                        "It asks the coordinator, and freezes the $40 only if it has to.",
+                        "question",
+                    ),
                 ),
             ),
         ),

@@ -149,6 +149,8 @@ def _mood(speaker: str, headline: str, *, is_broken: bool) -> str:
 
 def headlines(level: Json) -> set[str]:
     """Return the headlines with which a level of the book can end."""
+    if "verdict" in level:  # a design
+        return {level["harm"]}
     if level["search"]["distance"] is None:
         return {level["triumph"], *(each["harm"] for each in level.get("guarantees", ()) if not each["holds"])}
     return {scene["won"]["harm"] for scene in level["scenes"] if scene["won"]}

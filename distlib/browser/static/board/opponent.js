@@ -16,6 +16,9 @@
     overtake: ["suspicious", "onOvertaking", "onMoreOvertaking"],
   };
 
+  /* What the engineer says on playing those tricks against the player. */
+  const GLOATS = { lose: "onOwnLoss", crash: "onOwnCrash", duplicate: "onOwnDuplicate", overtake: "onOwnOvertaking" };
+
   const PLEAS = ["onLastStep", "onAnotherLastStep", "onYetAnotherLastStep"]; // each level always uses the same one
 
   const remark = (mood, key) => ({ mood, words: text(key) });
@@ -54,6 +57,12 @@
     if (isKnownBreakable ? distance === null : game.isPlayedOut) return remark("happy", "onDeadEnd");
     if (isKnownBreakable && run.length && distance <= CLOSE_CALL_STEPS) return remark("worried", distance === 1 ? PLEAS[level.story.length % PLEAS.length] : "onCloseCall");
     return complaint(game) ?? { mood: "smug", words: level.boast };
+  };
+
+  /* Return the engineer's mood and words after the frames of an attack on the player's design. */
+  dsBoard.attackerIn = (frames) => {
+    const trick = frames.slice(1).map((frame, place) => trickOf(frames[place], frame)).findLast(Boolean);
+    return trick ? remark("happy", GLOATS[trick]) : remark("smug", "whileAttacking");
   };
 
   /* Return the engineer's face and speech bubble. */

@@ -31,8 +31,8 @@
   /* Return what has happened before the player's first move, or null. */
   dsBoard.soFar = ({ isChange, prelude, prompt }) => ((isChange || prelude) && prompt ? el(".said", {}, el("b", {}, text("soFar")), " ", prompt) : null);
 
-  const secondRound = ({ workshop }, look) => {
-    const entrance = workshop?.entrance();
+  const secondRound = ({ rounds }, look) => {
+    const entrance = rounds?.entrance();
     return entrance && button("round 2", entrance.go, { look, symbol: "next" }, entrance.label);
   };
 
@@ -151,7 +151,7 @@
   const stamp = (game) => {
     const { won, level, options } = game;
     const headline = headlineOf(game);
-    const onward = options.workshop && button("onward", options.onward.go, { look: "invitation", symbol: "next" }, options.onward.label);
+    const onward = options.rounds && button("onward", options.onward.go, { look: "invitation", symbol: "next" }, options.onward.label);
     const invitation = game.breach ? afterBreach(game) : onward || secondRound(game, "invitation");
     return [el(won || game.breach ? ".verdict" : ".verdict.held", {}, headline), dsBoard.reactionTo(headline, level), invitation];
   };
@@ -196,7 +196,7 @@
       level.why && el(".said", {}, level.why),
       el(".facts", {}, facts(game).filter(Boolean).join(" ")),
       remark && el(".remark", {}, remark),
-      !game.workshop && !options.workshop && dsBoard.exits(options), // otherwise the stage has an invitation
+      !game.rounds && !options.rounds && dsBoard.exits(options), // otherwise the stage has an invitation
     ];
   };
 
@@ -241,9 +241,10 @@
     }
     if (run.isAtStart && !game.proof) {
       const normal = level.normalRun.length > 0 && button("normal", () => game.showNormalRun().play(), { symbol: "play" }, text("normalRun"));
-      const prompt = dsBoard.soFar(level) ?? el(".said", {}, el("b", {}, level.prompt || text(now.flying.length ? "begin" : "beginWithoutMail")));
+      const opening = level.prelude && !run.headStart ? {} : level; // a hunt for medals may skip the prelude
+      const prompt = dsBoard.soFar(opening) ?? el(".said", {}, el("b", {}, opening.prompt || text(now.flying.length ? "begin" : "beginWithoutMail")));
       const guided = guidance(game);
-      const shortcut = game.isDecided && game.workshop && el(".actions", {}, secondRound(game));
+      const shortcut = game.isDecided && game.rounds && el(".actions", {}, secondRound(game));
       return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || key(game)];
     }
     if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale"))];

@@ -30,7 +30,7 @@
       this.isBorrowed = false; // whether the run on the board is somebody else's
       this.isDecided = this.isSolved; // whether the player knows if the protocol can be broken
       this.movesMade = 0; // including those that have been undone
-      this.workshop = options.load && level.changes?.length > 0 ? new dsBoard.Workshop(this) : null;
+      this.rounds = options.load && level.changes ? new dsBoard[level.hasBlueprint ? "Repair" : "Sabotage"](this) : null;
     }
 
     /* The steps taken so far, as a link encodes them. */
@@ -85,7 +85,7 @@
 
     /* The number of stars that the whole puzzle has earned, or undefined if it awards none. */
     get stars() {
-      return (this.workshop ?? this.options.workshop)?.stars;
+      return (this.rounds ?? this.options.rounds)?.stars;
     }
 
     /* Whether this run can't be won, and has neither an experiment to offer nor any suspense left. */
@@ -371,12 +371,13 @@
     }
 
     async startOver() {
-      const { guarantees } = this;
+      const { guarantees, experiments, run } = this;
       if (this.proof && this.wasGuided) guarantees.reset();
       this.proof = null;
       this.isGuided = this.isBorrowed = false;
       this.wasGuided = guarantees.wereGuided;
-      await this.run.restart(this.level.prelude);
+      await run.restart(this.level.prelude);
+      if (this.isHuntingMedals && experiments.ahead(run.now).length < experiments.open.length) await run.restart(); // the prelude rules one out
     }
 
     huntMedals() {
@@ -513,12 +514,12 @@
    * link           takes a run, and returns a promise of an address that shares it
    * onward         a button {label, go} to offer after a win
    * aside          a second such button
-   * load           takes the number of a change, and returns a promise of its level; this enables the second round
+   * load           takes the number of a later level, and returns a promise of it; this enables the later rounds
    * round          the number of this round, if it isn't the first
-   * sequel         a button that replaces `onward` in the second round, once the change that holds has been found
+   * sequel         a button that replaces the closing screen, once the player has designed a fix that holds
    * isSolved       whether the second round is open from the start
-   * starred        the numbers of the changes that have earned a star before; without it, there are no stars
-   * workshop       the Workshop that has opened this game, if it is a later round
+   * starred        the numbers of the stars that changes have earned before; without it, there are no stars
+   * rounds         the Rounds that have opened this game, if it is a later round
    * par            the length of the shortest win, if the player is to be told that there is one
    * back           a button that leaves such a game; if it `isSkip`, a win removes it
    *

@@ -95,7 +95,7 @@
       const frame = job ? { event: { ...job.event, note: " " }, scene } : last; // a note describes the crash, so it waits
       const told = frame && el(".said", {}, view.cast.narrate(frame, true), frame.event.done !== undefined && [" ", frame.event.note]);
       const ending = () => [
-        el(".headline", {}, text(options.headline)),
+        el(".headline", {}, text("stillHolds")),
         last.event.note && el(".facts", {}, last.event.note),
         el(".said", {}, level.why),
         dsBoard.exits(options),
@@ -126,6 +126,6 @@
     }
   }
 
-  /* Start a level's `rematch` in `place`. `options` has a `headline`, and the buttons `back`, `onward` and `aside`. */
+  /* Start a level's `rematch` in `place`. `options` has the buttons `back` and `onward`. */
   dsBoard.rematch = (place, level, options) => new Rematch(place, level, options);
 })();

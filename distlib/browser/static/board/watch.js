@@ -11,9 +11,11 @@
   class Player {
     /* Options: `index` is the first frame to show, `hasDiagram` shows the space-time diagram, `caption` replaces the
      * opening note, and `exit` is a button {label, lastLabel, go} that leaves the replay. `goal` is shown under the story.
-     * `isDiagramInFront` makes a narrow board, which has no room for both, start with the diagram instead of the stage. */
-    constructor(view, frames, { index = 0, hasDiagram = true, caption, exit, goal, pace = 1, isDiagramInFront = false } = {}) {
-      Object.assign(this, { view, frames, index, hasDiagram, caption, exit, goal, pace, isDiagramInFront });
+     * `isDiagramInFront` makes a narrow board, which has no room for both, start with the diagram instead of the stage.
+     * `narrate` describes a frame, and `opponent` draws the engineer. An exit that `isAutomatic` is taken at the end. */
+    constructor(view, frames, { index = 0, hasDiagram = true, caption, exit, goal, narrate, opponent, pace = 1, isDiagramInFront = false } = {}) {
+      Object.assign(this, { view, frames, index, hasDiagram, caption, exit, goal, opponent, pace, isDiagramInFront });
+      this.narrate = narrate ?? ((frame) => view.cast.narrate(frame));
       this.isPlaying = false;
       this.turn = 0; // counts jumps, so that an animation that has been overtaken draws nothing
       const step = (by) => () => this.pause().show(this.index + by);
@@ -67,7 +69,7 @@
       this.pause().isPlaying = true;
       if (this.isAtEnd) await this.show(0);
       else this.draw();
-      this.schedule(this.index ? 200 : this.exit?.isOpening ? READING_MILLISECONDS : 900);
+      this.schedule(this.index ? 200 : this.exit?.isOpening || this.exit?.isAutomatic ? READING_MILLISECONDS : 900);
     }
 
     /* Show the next frame after a while, and then leave enough time to read its note. */
@@ -75,8 +77,9 @@
       clearTimeout(this.timer);
       this.timer = setTimeout(async () => {
         if (!this.isPlaying || !this.view.root.isConnected) return;
+        if (this.isAtEnd && this.exit?.isAutomatic) return this.leave();
         await this.show(this.index + 1);
-        if (this.isAtEnd && this.isPlaying) this.pause().draw();
+        if (this.isAtEnd && this.isPlaying && !this.exit?.isAutomatic) this.pause().draw();
         const letters = this.frames[this.index].event?.note?.length ?? 0;
         if (this.isPlaying) this.schedule(this.pace * (SHORTEST_PAUSE_MILLISECONDS + MILLISECONDS_PER_LETTER * letters));
       }, milliseconds);
@@ -138,7 +141,7 @@
       const leave = (action, look, label = exit.label) => button(action, () => view.player.leave(), { look, symbol: "next" }, label);
       const isInvited = isAtEnd && exit?.isInvitation;
       const time = Number.isFinite(event?.seconds) && ` · ${clock(event.seconds)}`;
-      const story = event && !isInvited ? view.cast.narrate(frame) : (this.caption ?? say("pressPlay"));
+      const story = event && !isInvited ? this.narrate(frame) : (this.caption ?? say("pressPlay"));
       const said = el(".said", {}, story, isAtEnd && !exit && view.level.why && [" ", el("b", {}, view.level.why)]);
       const heading = exit?.isInvitation ? text("normalFirst") : frames.slice(0, index + 1).findLast(({ phase }) => phase)?.phase.title;
       const hasList = event?.effects.length > 0 && this.hasDiagram;
@@ -150,11 +153,12 @@
         working: event?.node,
         isLively,
         goal: this.goal,
+        opponent: this.opponent?.(index),
         stamp: isInvited ? leave("accept", "invitation") : isAtEnd && frame.stamp && el(frame.isHeld ? ".verdict.held" : ".verdict", {}, frame.stamp),
         note: [
           el(".telling", {}, el(".position", {}, this.phaseButtons(), heading && [el("b", {}, heading), " "], position, time), said),
           hasList && view.cast.list(event.effects, event.done ?? Infinity),
-          exit && !isInvited && el(".actions", {}, leave("leave", "primary", exit.isInvitation ? text("skip") : (isAtEnd && frame.stamp && exit.lastLabel) || exit.label)),
+          exit && !isInvited && el(".actions", {}, leave("leave", exit.isAutomatic ? "skipper" : "primary", exit.isInvitation ? text("skip") : (isAtEnd && frame.stamp && exit.lastLabel) || exit.label)),
         ],
         history: this.hasDiagram && { frames, index, isInFront: this.isDiagramInFront },
       });

@@ -1,0 +1,114 @@
+"""A reader who has broken a protocol designs its fix, and watches the engineer attack it."""
+
+from __future__ import annotations
+
+from functools import cache
+
+import pytest
+from playwright.sync_api import expect
+
+from distlib.browser._board import games
+from distlib.browser._board.designs.puzzles import BLUEPRINTS
+from distlib.browser._board.displays.takeaways import TAKEAWAYS
+from tests.book.playing import board_of, open_solved_puzzles, press, ship, skip_the_hotfixes
+from tests.book.reader import barriers
+
+pytestmark = pytest.mark.browser
+
+PHONE = {"width": 390, "height": 844}
+OVERFLOW = "dialog => dialog.scrollHeight - dialog.clientHeight"
+
+
+@cache
+def designs(name):
+    return BLUEPRINTS[name].level(games.arguments(name))["designs"]
+
+
+def covers_blueprint(page, address="/book/index.html"):
+    page.goto(address)
+    page.evaluate("book.store.set('solved cover-hasty', true)")
+    page.reload()
+    board = page.locator(".board-place")
+    press(board, "round 2")
+    return board
+
+
+def puzzles_blueprint_on_a_phone(page, name):
+    board = board_of(page, name)
+    board.locator("[data-do=enter]").click()
+    skip_the_hotfixes(board)
+    return board
+
+
+def test_every_blueprint_can_be_failed_and_then_solved_by_keyboard_on_a_phones_screen(page):
+    page.set_viewport_size(PHONE)
+    open_solved_puzzles(page)
+    for name in [name for name in BLUEPRINTS if name in TAKEAWAYS]:
+        board = puzzles_blueprint_on_a_phone(page, name)
+        screen = board.locator("dialog")
+        failing = max((each for each in designs(name) if each["verdict"] != "holds"), key=lambda each: len(each["why"]))
+        holding = next(each for each in designs(name) if each["verdict"] == "holds")
+        for design in (failing, holding):
+            assert screen.evaluate(OVERFLOW) == 0, name
+            ship(board, design["keys"])
+            board.locator("[data-do=leave]:focus").press("Enter")
+            expect(board.locator(".db-verdict")).to_have_text(design["harm"])
+            expect(board.locator(".db-said")).to_have_text(design["why"])
+            assert screen.evaluate(OVERFLOW) == 0, name
+            board.locator("[data-do=onward]:focus").press("Enter")
+        expect(board.locator(".db-takeaway")).to_contain_text(TAKEAWAYS[name].text)
+        assert screen.evaluate(OVERFLOW) == 0, name
+        board.locator("[data-do=close]").click()
+
+
+def test_the_covers_blueprint_works_from_a_file_and_leads_to_the_stress_test(page, book):
+    board = covers_blueprint(page, (book / "book/index.html").as_uri())
+    ship(board, ("before", "abort"))
+    board.get_by_role("button", name="Skip to the verdict").click()
+    expect(board.locator(".db-headline")).to_have_text("Your design holds, on the first try!")
+    board.get_by_role("button", name="Round 3: stress test").click()
+    expect(board.locator(".db-title")).to_have_text("The stress test")
+
+
+def test_a_design_cannot_be_shipped_until_every_decision_is_made(page):
+    board = covers_blueprint(page)
+    ship(board, ("before",))
+    expect(board.locator(".db-note")).to_have_text("Pick an answer to each question first.")
+
+
+def test_the_attack_plays_to_its_verdict_unattended(page):
+    page.clock.install()
+    board = covers_blueprint(page)
+    ship(board, ("after", "ask"))
+    expect(board.locator(".db-rule")).to_contain_text("ask Alice’s bank")
+    for step in range(1, 7):
+        page.clock.fast_forward("00:10")
+        expect(board.locator(".db-position")).to_have_text(f"Step {step} of 6")
+    page.clock.fast_forward("00:10")
+    expect(board.locator(".db-verdict")).to_have_text("$40 vanished")
+
+
+def test_after_a_failure_the_blueprint_keeps_the_choices_and_a_hint_names_a_wrong_one(page):
+    board = covers_blueprint(page)
+    ship(board, ("before", "commit"))
+    board.get_by_role("button", name="Skip to the verdict").click()
+    board.get_by_role("button", name="Revise your design").click()
+    expect(board.locator(".db-option[aria-pressed=true]")).to_have_count(2)
+    expect(board.locator(".db-version")).to_contain_text("$40 vanished")
+    board.get_by_role("button", name="Hint").click()
+    expect(board.locator(".db-note")).to_contain_text(BLUEPRINTS["cover-hasty"].decisions[1].question)
+
+
+@pytest.mark.parametrize("theme", ["light", "dark"])
+def test_the_blueprint_the_verdict_and_the_closing_screen_are_accessible(page, theme):
+    name = "a majority with a liar"
+    page.set_viewport_size(PHONE)
+    page.emulate_media(color_scheme=theme)
+    open_solved_puzzles(page)
+    board = puzzles_blueprint_on_a_phone(page, name)
+    assert not barriers(page)
+    ship(board, next(each for each in designs(name) if each["verdict"] == "holds")["keys"])
+    board.get_by_role("button", name="Skip to the verdict").click()
+    assert not barriers(page)
+    board.get_by_role("button", name="Finish").click()
+    assert not barriers(page)
