@@ -21,7 +21,7 @@ _AUDIT_TIMESTAMP = _NODES["reader"].timestamp
 
 @dataclass(frozen=True)
 class _Bank(Shard):
-    """A shard that may answer a read while it is prepared, and may ignore the read's timestamp."""
+    """A shard that may answer reads while a write is prepared, and may ignore their timestamps."""
 
     waits: bool = True
     reports_latest: bool = False
@@ -35,7 +35,7 @@ class _Bank(Shard):
 
 
 class _SplittingWriter(Writer):
-    """A coordinator that lets each shard commit at the timestamp that it proposed."""
+    """A coordinator that lets each shard commit at the shard's own proposed timestamp."""
 
     def on_prepared_at(self, shard: str, timestamp: int) -> Step[Self]:
         node, commits = super().on_prepared_at(shard, timestamp)
@@ -97,7 +97,7 @@ def _old_trick(dating: str, answer: str, ending: str = "") -> tuple[Move, ...]:
 _MID_PAYMENT = (
     *_BOB_IS_READY,
     Move("deliver writer>x Prepare"),
-    Move("deliver x>writer", "Neither bank answered early, so the app postdates nothing."),
+    Move("deliver x>writer", "Neither bank has been audited yet, so the app postdates nothing."),
     Move("deliver reader>y", "No money has moved here yet, so it answers right away: $100."),
     Move("deliver writer>y Commit", "Bob gets $10 that belongs in the audit, but his bank has already answered."),
     Move("deliver writer>x Commit", "Alice is down to $90."),
@@ -131,7 +131,7 @@ def _draft(postdated: str, midway: str, balance: str) -> Draft:
             script=_old_trick(_BOTH_HALVES, "The $10 is postdated, but it reports its freshest balance anyway: $110."),
             why=(
                 "Both halves were dated after the audit, but Bob’s answer included the $10 anyway. Each balance was "
-                "fresh when it was sent, and they described different moments."
+                "up to date when it was sent, but the two described different moments."
             ),
             last_word="Such lovely dates. I do hope somebody reads them one day.",
             **protocol,
@@ -171,7 +171,7 @@ BLUEPRINTS = {
         decisions=(
             Decision(
                 "postdated",
-                "A bank is audited before the payment starts. Then what?",
+                "What if a bank is audited before the payment reaches it?",
                 (
                     Option(
                         "own",
@@ -184,7 +184,7 @@ BLUEPRINTS = {
             ),
             Decision(
                 "midway",
-                "What if the auditor calls in mid-payment?",
+                "What if the auditor asks mid-payment?",
                 (
                     Option("wait", "Make the auditor wait", "The bank answers only once it hears “Commit”.", "pause"),
                     Option(

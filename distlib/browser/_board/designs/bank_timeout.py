@@ -122,9 +122,9 @@ def _draft(cue: str, duty: str) -> Draft:
                 Move("deliver coordinator>p2 Decision", "Bob gets his $40. The engineer delays the other “Commit”."),
                 _TIMEOUT,
                 Move("lose p1>p2 Ask", "Bob’s bank knows the answer, but never hears the question."),
-                Move("timer p1", "Nobody is answering, so it cancels its half and goes to lunch."),
+                Move("timer p1", "No answer comes, so it cancels its half and goes to lunch."),
             ),
-            why="Bob’s bank was silent only because the question was lost. Two silences prove no more than one does.",
+            why="Bob’s bank was silent only because the question was lost. Two timeouts prove no more than one.",
             last_word="It’s my design with a longer wait. I’m touched.",
             **protocol,
         )
@@ -140,8 +140,8 @@ def _draft(cue: str, duty: str) -> Draft:
                 Move("timer p1", "It asks again, and will get the same answer all afternoon."),
             ),
             why=(
-                "No money can go missing, but every “Abort” starts at the coordinator. It crashed before deciding, so "
-                "Alice’s bank is waiting for news that nobody has."
+                "No money can go missing, but Alice’s bank will cancel only on the coordinator’s word. The "
+                "coordinator crashed before deciding, so the bank is waiting for news that doesn’t exist."
             ),
             last_word="I unplugged one machine and went to lunch. Somebody had to.",
             **protocol,
@@ -152,10 +152,10 @@ def _draft(cue: str, duty: str) -> Draft:
     if duty == "warn":
         return Draft(
             so_far=_SO_FAR,
-            script=(*start, Move(_PREPARE, "It has heard no “Abort”, so it votes yes as usual."), commit),
+            script=(*start, Move(_PREPARE, "It hasn’t heard “Abort”, so it votes yes as usual."), commit),
             why=(
                 "Bob’s yes overtook “Please abort”, so the coordinator committed. Alice’s bank had relied on “I "
-                "haven’t voted”, and nothing made sure that it stayed true."
+                "haven’t voted”, but nothing guaranteed that this would stay true."
             ),
             last_word="Your warning is important to us, and will be delivered shortly.",
             **protocol,
@@ -166,7 +166,7 @@ def _draft(cue: str, duty: str) -> Draft:
             script=(
                 *start,
                 Move(_PREPARE, "It votes no, as planned. The engineer delays that vote."),
-                Move(_PREPARE, "A duplicate! It has done its one refusal, so this time it votes yes."),
+                Move(_PREPARE, "A duplicate! It has used up its one refusal, so this time it votes yes."),
                 commit,
             ),
             why=(
@@ -189,7 +189,7 @@ def _draft(cue: str, duty: str) -> Draft:
             "possible and the other bank can leave. It’s no help once both banks have voted yes and neither has heard "
             "the decision."
         ),
-        last_word="So they can go to lunch, as I said all along. You just did the details.",
+        last_word="So they can go to lunch, as I said all along. You just filled in the details.",
         **protocol,
     )
 
@@ -203,7 +203,7 @@ BLUEPRINTS = {
         decisions=(
             Decision(
                 "cue",
-                "Which answer lets the waiting bank cancel?",
+                "When may the waiting bank cancel?",
                 (
                     Option(
                         "abort",
@@ -219,7 +219,7 @@ BLUEPRINTS = {
                     ),
                     Option(
                         "silence",
-                        "Cancel on a second silence",
+                        "Cancel on a second timeout",
                         "If the other bank doesn’t answer either, the payment must be dead.",
                         "timer",
                     ),
@@ -238,7 +238,7 @@ BLUEPRINTS = {
                     ),
                     Option(
                         "refuse",
-                        "If asked early, vote no",
+                        "If asked early, vote no next time",
                         "It answers, and says no to the next “Prepare” that arrives.",
                         "shield",
                     ),

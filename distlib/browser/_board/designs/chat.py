@@ -25,20 +25,20 @@ class _Numbered(Message):
 
 @dataclass(frozen=True)
 class _Phone(LamportMember):
-    """A member that numbers its messages. It always keeps the posts that it has read in order."""
+    """A group member that adds sequence numbers to its messages, and keeps the posts it has read sorted."""
 
     shares_count: bool = False
     holds_back: bool = True
     needs_ideas: bool = False
-    seen: frozenset[tuple[str, int]] = frozenset()  # the count and the number of each message read or sent
+    seen: frozenset[tuple[str, int]] = frozenset()  # the counter and sequence number of each message read or sent
     early: frozenset[tuple[str, _Numbered]] = frozenset()
 
     def count_of(self, sender: str) -> str:
-        """Return the name of the count that numbers a sender's messages."""
+        """Return the name of the counter that numbers a sender's messages."""
         return "chat" if self.shares_count else sender
 
     def next_number(self, sender: str) -> int:
-        """Return the number that follows the highest one seen in a sender's count."""
+        """Return the next sequence number expected from a sender's counter."""
         return 1 + max((number for count, number in self.seen if count == self.count_of(sender)), default=0)
 
     def noting(self, sender: str, number: int) -> Self:
@@ -141,8 +141,8 @@ def _waiting_for_ideas() -> dict[str, Any]:
             Move("deliver bob>ann", "Ann is already reading the menu, and saving two seats."),
         ),
         "why": (
-            "Ann never suggests anything, so Bob and Cat wait for her idea forever. The friends can’t pick different "
-            "restaurants, but a friend with no idea has no way to let the others go."
+            "Ann never suggests anything, so Bob and Cat wait for her idea forever. The friends never end up at "
+            "different restaurants, but anyone with nothing to suggest blocks the others."
         ),
         "last_word": "I let every text through. It’s the cruellest attack I know.",
     }
@@ -185,7 +185,7 @@ def _story(numbers: str, gap: str, leave: str) -> dict[str, Any]:
         ),
         "why": (
             "Sequence numbers put each friend’s texts back in order (first in, first out, or FIFO), so Bob’s “Got it” "
-            "proves that Ann has his idea. The price is that one silent phone keeps the others at home."
+            "can’t be read before his idea. The price is that one silent phone keeps the others at home."
         ),
         "last_word": "Counting to two. I was about to suggest that myself.",
     }
@@ -219,7 +219,7 @@ BLUEPRINTS = {
                     Option(
                         "own",
                         "Number each friend’s texts",
-                        "It counts 1, 2, 3, whatever the others have sent.",
+                        "It numbers its own texts 1, 2, 3, whatever the others send.",
                         "phone",
                     ),
                 ),
@@ -249,7 +249,7 @@ BLUEPRINTS = {
                     Option("text", "Leave after any text", "A “Got it” from each of the others is enough.", "check"),
                     Option(
                         "idea",
-                        "Leave after everyone’s idea",
+                        "Wait for everyone’s idea",
                         "Only a suggestion from each of the others counts.",
                         "pizza",
                     ),

@@ -1,4 +1,4 @@
-"""The cover's blueprint: when the coordinator saves its decision, and what it does if it wakes up without one."""
+"""The cover's blueprint: when the coordinator saves its decision, and what it does if it restarts without one."""
 
 from __future__ import annotations
 
@@ -110,7 +110,7 @@ def _draft(order: str, guess: str) -> Draft:
         return Draft(
             so_far="The coordinator has sent each bank “Prepare” with the amount. Neither bank has voted yet.",
             why=(
-                "An empty disk can also mean that the vote never finished. One bank had missed “Prepare”, so only half "
+                "An empty disk can also mean that voting never finished. One bank had missed “Prepare”, so only half "
                 "of the payment happened."
             ),
             last_word="I crashed it before the vote. I’m starting to enjoy this job.",
@@ -118,7 +118,7 @@ def _draft(order: str, guess: str) -> Draft:
         )
     so_far = "Both banks have voted yes. The coordinator has Alice’s vote, and Bob’s is still in flight."
     if order == "before":
-        why = "The decision is on disk before any bank hears it, so an empty disk proves that nobody has paid."
+        why = "The decision is on disk before any bank hears it, so an empty disk proves that no money has moved."
         return Draft(
             so_far=so_far,
             script=_OLD_TRICK,
@@ -136,8 +136,8 @@ def _draft(order: str, guess: str) -> Draft:
         so_far=so_far,
         script=script,
         why=(
-            "The question overtook “Commit”, so Alice’s bank truthfully said no, and the coordinator aborted. But a "
-            "crash doesn’t erase messages in flight, and the old “Commit” still arrived."
+            "The question overtook “Commit”, so Alice’s bank truthfully said that it hadn’t paid, and the coordinator "
+            "aborted. But a crash doesn’t erase messages in flight, and the old “Commit” still arrived."
         ),
         last_word="Everybody told the truth. I only chose the order.",
         **protocol,
@@ -156,7 +156,7 @@ BLUEPRINTS = {
                     Option(
                         "after",
                         "Announce, then save",
-                        "It tells the banks first, so that nobody has to wait for a slow disk.",
+                        "It tells the banks first, so that they don’t have to wait for a slow disk.",
                         "send",
                     ),
                     Option(
@@ -171,17 +171,15 @@ BLUEPRINTS = {
                 "guess",
                 "What if it restarts and finds no decision?",
                 (
-                    Option(
-                        "commit", "If in doubt, commit", "Alice wanted to pay, so it finishes the payment.", "check"
-                    ),
+                    Option("commit", "If unsure, commit", "Alice wanted to pay, so it finishes the payment.", "check"),
                     Option(
                         "ask",
-                        "If in doubt, ask Alice’s bank",
+                        "If unsure, ask Alice’s bank",
                         "It commits if that bank has paid, and aborts if it hasn’t.",
                         "lens",
                     ),
                     Option(
-                        "abort", "If in doubt, abort", "It cancels the payment, and Alice can try again later.", "ban"
+                        "abort", "If unsure, abort", "It cancels the payment, and Alice can try again later.", "ban"
                     ),
                 ),
             ),

@@ -1,4 +1,4 @@
-"""A blueprint with a few open decisions, and the level that shows what becomes of every way to make them.
+"""A blueprint with a few open decisions, and the level that shows the outcome of each combination of choices.
 
 Nothing here declares which design is right. The model checker judges each one when the level is built.
 """
@@ -71,7 +71,7 @@ class Blueprint:
     """What is already settled, and whatever else the player needs to know in order to decide."""
     decisions: Sequence[Decision]
     draft: Callable[..., Draft]
-    """Takes the key of one option for each decision, and returns the resulting protocol."""
+    """Takes the key of one option for each decision and returns the resulting protocol."""
     is_done: Callable[[World], object]
     """Whether the protocol has done its job. A design that can never do it fails, however safe it is."""
     standstill: str = ""
@@ -84,7 +84,7 @@ class Blueprint:
             yield keys, self.draft(**dict(zip(names, keys, strict=True)))
 
     def level(self, original: Mapping[str, Any]) -> Json:
-        """Return the decisions and the fate of every design, given the puzzle's arguments for `explore`."""
+        """Return the decisions and the verdict on every design, given the puzzle's arguments for `explore`."""
         decisions = [
             {"title": decision.question, "options": [option._asdict() for option in decision.options]}
             for decision in self.decisions

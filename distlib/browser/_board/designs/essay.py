@@ -34,7 +34,7 @@ class Forwarded(Message):
 
 @dataclass(frozen=True)
 class _OldServer(sharding.Server):  # type: ignore[misc]
-    """A server that retransmits the last version it sent until it gets a receipt for it, and then deletes its copy."""
+    """A server that retransmits its latest version until it is acknowledged, and then deletes its copy."""
 
     late_save: str = "refuse"
     sent: Any = None
@@ -86,7 +86,7 @@ class _NewServer(sharding.Server):  # type: ignore[misc]
 
 
 class _Handover(Essay):
-    """Shows any of the designs, from the moment at which the directory has played its part."""
+    """Shows any of the designs, starting once the directory has ordered the move."""
 
     triumph = "The essay survives"
     can_ann_retry = False
@@ -132,7 +132,7 @@ _RESENT = (
     Move(_SAVED),
 )
 _REDIRECTED = (
-    Move(_SAVE, "The engineer tries your late save. The frozen server refuses it, and promises Ann nothing."),
+    Move(_SAVE, "The engineer tries your late save. The old server refuses it, and promises Ann nothing."),
     Move("deliver s1>client At", "Ann sends her essay again, this time to the new server."),
     _FILE_ARRIVES,
     Move(_BLANK_RECEIPT, "It wipes its copy, which hasn’t changed since the file left."),
@@ -153,8 +153,8 @@ _OVERTAKEN = _Attack(
     ),
     cause="The forwarded save came too early, and the old server wiped the only copy.",
     why=(
-        "The old server promised Ann that her late save was safe, but its receipt covered only the blank file. "
-        "A forwarded save can overtake the file or get lost, and nothing waited for it."
+        "The old server promised Ann that her late save was safe, but the receipt covered only the blank file. A "
+        "forwarded save can overtake the file or get lost, and the old server never checked that it had been stored."
     ),
     last_word="I didn’t lose a thing. I gave her essay express delivery.",
 )
@@ -177,7 +177,7 @@ _REORDERED = _Attack(
         *_RESENT,
         Move(_FULL_FILE, "The newer file overtakes the blank one. The server installs it and sends a receipt."),
         Move(_FULL_RECEIPT, "Its latest version has arrived, so it wipes its disk."),
-        Move(_BLANK_FILE, "The blank file differs from what is on disk, so it goes right over Ann’s essay."),
+        Move(_BLANK_FILE, "The blank file differs from what is on disk, so it overwrites Ann’s essay."),
     ),
     cause="The older file arrived last, and replaced the essay.",
     why=(
@@ -201,7 +201,7 @@ _DUPLICATED = _Attack(
 _FOILED = _Attack(
     (*_REDIRECTED, Move(_BLANK_FILE, "One last try: a duplicate of the blank file. The server discards it.")),
     why=(
-        "A frozen file has only one version, so any second file is a duplicate and can be discarded. That makes the "
+        "With saves refused, the file can’t change, so a second file must be a duplicate. Discarding it makes the "
         "transfer idempotent: repeating it changes nothing. The price: Ann can’t save while the file is in flight."
     ),
     last_word="Turn the customer away and bin the post. I’ve been doing that for years.",
@@ -265,7 +265,7 @@ BLUEPRINTS = {
             ),
             Decision(
                 "second_file",
-                "What if the new server receives a file twice?",
+                "What if the new server receives a second file?",
                 (
                     Option(
                         "discard", "Keep the first file", "It discards the second, and sends another receipt.", "ticket"

@@ -26,7 +26,7 @@ class _NotVoted(Message):
 
 @dataclass(frozen=True)
 class _Bank(tpc.Bank):  # type: ignore[misc]
-    """A bank whose fields say what happens when its peer is in doubt, and it either hasn't voted or is in doubt too."""
+    """A bank that answers an in-doubt peer by the `unvoted` policy before it votes, and by `both` while in doubt."""
 
     unvoted: str = "refuse"
     both: str = "wait"
@@ -56,7 +56,7 @@ class _Bank(tpc.Bank):  # type: ignore[misc]
 class _Notes(ComparingNotes):
     """Shows any of the designs."""
 
-    triumph = "Cancelled, and safely"
+    triumph = "Safely cancelled"
     verdict = "{idle} cancelled, but its yes made {moved} commit."
 
     def message(self, message: Any) -> Label:
@@ -143,7 +143,7 @@ _NEEDLESS_WAIT: dict[str, Any] = {
     ),
     "why": (
         "No money is lost, but Alice’s $40 stays on hold until the coordinator returns. Bob’s bank hadn’t voted, so "
-        "nothing could have been committed yet, and the banks made no use of that."
+        "nothing could have been committed yet, but the banks didn’t take advantage of that."
     ),
     "last_word": "Nobody did anything wrong. Nobody did anything. I feel quite at home.",
 }
@@ -155,7 +155,7 @@ _TERMINATION: dict[str, Any] = {
         Move(_HEAR, "It hasn’t promised anything, so it cancels for good and says so."),
         _BOB_VOTES._replace(note="The engineer goes for the second yes, as you did. Too late: it votes no."),
         Move("crash coordinator", "Out of ideas, the engineer pulls the plug."),
-        Move("deliver p2>p1", "Nobody can commit now, so it releases Alice’s $40 without the coordinator."),
+        Move("deliver p2>p1", "A commit is now impossible, so it releases Alice’s $40 without the coordinator."),
     ),
     "why": (
         "This is cooperative termination: a bank that hasn’t voted can still rule out a commit. If both have voted "
@@ -182,7 +182,7 @@ def _have_cancelled_alone(world: World) -> bool:
 
 BLUEPRINTS = {
     "everybody in doubt": Blueprint(
-        goal="Keep the $40 safe, but cancel whenever that is safe.",
+        goal="Keep the $40 safe, but don’t freeze it needlessly.",
         premise="The coordinator may be down for days, so the banks should manage without it when they can.",
         decisions=(
             Decision(
@@ -197,14 +197,14 @@ BLUEPRINTS = {
                     ),
                     Option(
                         "refuse",
-                        "Give up the vote",
+                        "Cancel instead of voting",
                         "It cancels its own half, and tells the bank in doubt to do the same.",
                         "ban",
                     ),
                     Option(
                         "wait",
-                        "Ask for patience",
-                        "It tells the bank in doubt to wait, since the payment may still work.",
+                        "Wait for the missing vote",
+                        "It tells the bank in doubt to wait, since the payment may yet succeed.",
                         "pause",
                     ),
                 ),
@@ -221,8 +221,8 @@ BLUEPRINTS = {
                     ),
                     Option(
                         "withdraw",
-                        "If both are in doubt, withdraw",
-                        "They tell the coordinator that they take back their votes, and cancel.",
+                        "If both are in doubt, back out",
+                        "They cancel, and tell the coordinator to disregard their votes.",
                         "send",
                     ),
                     Option(

@@ -1,4 +1,4 @@
-"""The liar's blueprint: how many votes win, and what a voter's signature covers."""
+"""The liar's blueprint: the size of the quorum, and what a voter's signature covers."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _ELECTIONS = {"three of five": ("abcd", 3), "three of four": ("abc", 3), "all fo
 
 @dataclass(frozen=True)
 class _Fake(Message):
-    """A vote with a real signature, which the liar has copied from a vote that differs in its "choice" or "coin"."""
+    """A forged vote that reuses the signature of a real vote with a different "choice" or "coin"."""
 
     voter: str
     differs_in: str
@@ -43,7 +43,7 @@ class _CheckingVoter(TrustingVoter):
 
 
 def _lies(voters: str) -> Iterator[Send]:
-    """Yield the liar's own votes for both sides, and both kinds of fake that reverse each honest vote."""
+    """Yield the liar's own votes for both sides, and an edited and a replayed fake of each honest vote."""
     for server in "ab":
         for value in OWNERS:
             yield Send(server, Vote(value))
@@ -109,8 +109,8 @@ _FORGED: dict[str, dict[str, Any]] = {
     },
     "coin": {
         "why": (
-            "Mal didn’t have to fake a signature. Nothing that was signed tied a vote to this week, so a vote from an "
-            "earlier week still counted. This is called a replay attack."
+            "Mal didn’t have to fake a signature. Nothing in the signed text tied a vote to this week, so a vote from "
+            "an earlier week still counted. This is called a replay attack."
         ),
         "last_word": "Forgery is such an ugly word. I prefer “recycling”.",
     },
@@ -132,7 +132,7 @@ def _draft(election: str, unsigned: str) -> Draft:
             so_far="Cat backs Ann, and Dan backs Bob. Only Dan’s vote to Bob’s server is still in flight.",
             script=(*script, Move("deliver liar>b Vote(value y", "He signs one for Bob too. That also makes three.")),
             why=(
-                "Every vote was real. Two groups of three out of five can share just one voter, and that voter was "
+                "Every vote was real. With five voters, two majorities may overlap in only one voter. Here that was "
                 "Mal, who will sign anything."
             ),
             last_word="You hired two more voters, and Mal still had the casting vote. Twice.",
@@ -168,11 +168,11 @@ def _draft(election: str, unsigned: str) -> Draft:
             *script,
             _fake("b", "c", "choice", "He changes the choice on Cat’s vote, but her signature no longer matches."),
             _fake("b", "c", "coin", "He resends one of Cat’s old votes, but she signed it for another coin."),
-            Move("deliver c>b", "The real Cat tells both servers the same thing, so Bob is stuck on two."),
+            Move("deliver c>b", "The real Cat tells both servers the same thing, so Bob is stuck on two votes."),
         ),
         why=(
-            "Any two groups of three out of four share an honest voter, whose vote Mal can’t edit or reuse. This is a "
-            "Byzantine quorum: surviving f liars takes 3f + 1 voters. Mal can still stall a close vote."
+            "With four voters, any two groups of three share an honest one, whose vote Mal can’t edit or replay. "
+            "These are Byzantine quorums: tolerating f liars takes 3f + 1 voters. Mal can still stall a close vote."
         ),
         last_word="He can stall it, but he can’t rob it. I’ll sign this design. Just my name.",
         **protocol,
@@ -181,7 +181,7 @@ def _draft(election: str, unsigned: str) -> Draft:
 
 BLUEPRINTS = {
     "a majority with a liar": Blueprint(
-        goal="Pay out each coin exactly once, whatever Mal does.",
+        goal="Pay out the coin, but never twice, whatever Mal does.",
         premise=(
             "There’s a new coin to award every week. Votes now carry signatures that Mal can’t fake, although he "
             "can copy any vote."
@@ -189,7 +189,7 @@ BLUEPRINTS = {
         decisions=(
             Decision(
                 "election",
-                "Who votes, and how many votes win?",
+                "Who votes, and how many must agree?",
                 (
                     Option(
                         "three of five", "Three votes out of five", "Cat and Dan both join, and a majority wins.", "hub"

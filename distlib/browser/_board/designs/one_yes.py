@@ -18,7 +18,7 @@ from distlib.puzzles import tpc as chapter
 
 @dataclass(frozen=True)
 class _Coordinator(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator with a choice of the votes that it `needs`, and of what it does after a `silence`."""
+    """A coordinator whose commit rule is set by `needs`, and whose response to a timeout is set by `silence`."""
 
     needs: str = "each"
     silence: str = "abort"
@@ -108,7 +108,7 @@ _STORIES: dict[str, dict[str, Any]] = {
         "so_far": _ASKED,
         "script": (
             Move(_ALICE_VOTES, "Alice has the money, so her bank votes yes. The engineer delays the other “Prepare”."),
-            Move(_ALICES_YES, "That’s the bank that pays, so the coordinator commits."),
+            Move(_ALICES_YES, "The paying bank has said yes, so the coordinator commits."),
         ),
         "why": (
             "Alice’s bank could pay, but Bob’s bank had promised nothing, and didn’t even know the amount. Receiving "
@@ -121,7 +121,7 @@ _STORIES: dict[str, dict[str, Any]] = {
         "script": (
             Move(_ALICE_VOTES, "It votes yes, exactly once. The engineer delays the other “Prepare”."),
             Move(_ALICES_YES, "That’s one yes."),
-            Move(_ALICES_YES, "The engineer resends the same envelope. That’s a second yes, so it commits."),
+            Move(_ALICES_YES, "The engineer duplicates the message. That’s a second yes, so it commits."),
         ),
         "why": (
             "Alice’s bank voted only once, but the network delivered that vote twice. The coordinator counted to two "
@@ -174,7 +174,7 @@ _STORIES: dict[str, dict[str, Any]] = {
         "last_word": "It holds! I always said that things would turn out fine.",
     },
 }
-"""The engineer's attack, by the option that it exploits. The attack on "abort" fails."""
+"""The engineer's attacks, keyed by the option that each exploits. The attack on "abort" fails."""
 
 
 def _draft(needs: str, silence: str) -> Draft:
@@ -232,7 +232,7 @@ BLUEPRINTS = {
                     ),
                     Option(
                         "reopen",
-                        "Time out, but stay open",
+                        "Time out, but keep counting",
                         "It aborts, but commits after all if the missing yes turns up.",
                         "undo",
                     ),

@@ -18,7 +18,7 @@ from distlib.node import Map, Message, Send, Step, World
 
 @dataclass(frozen=True)
 class _Sync(Message):
-    """A device's version number and its album. The version vector `seen` serves only the claims."""
+    """A device's version number and its album. The version vector `seen` is used only to check the claims."""
 
     version: int
     data: Crdt
@@ -34,7 +34,7 @@ class _Device(Replica):
     version: int = 0
 
     def holding(self, data: Any, version: int) -> Self:
-        """Return this device with the given photo or none, and with the version unless it has nowhere to keep it."""
+        """Return this device with new data and a new version. A version stored in the photo is deleted with it."""
         if data.value:
             return replace(self, data=data, version=version)
         return replace(self, data=LwwRegister(), version=version if self.place == "album" else 0)
@@ -153,8 +153,8 @@ def _draft(counts: str, place: str) -> Draft:
             Move("deliver a>b _Sync(version 1", "Next comes a stale sync to the laptop, which refuses version 1 too."),
         ),
         why=(
-            "This version number changes only with the data, and survives deletion. One number is enough because "
-            "only the phone makes edits. If the laptop did too, you’d need a number for each: a version vector."
+            "Only an edit creates a new version, and the number survives deletion. One number is enough because only "
+            "the phone makes edits. If the laptop did too, you’d need a number per device: a version vector."
         ),
         last_word="Two is bigger than one. I’m thinking of publishing, and you’ll get a footnote.",
     )
@@ -164,8 +164,8 @@ BLUEPRINTS = {
     "back from the dead": Blueprint(
         goal="Get the photo off both devices for good.",
         premise=(
-            "There are no more tombstones. Every sync now carries a version number, and a device refuses one "
-            "that’s lower than its own."
+            "Tombstones are gone. Every sync carries a version number, which a device adopts unless its own is "
+            "higher. In that case it refuses the sync."
         ),
         decisions=(
             Decision(
@@ -175,7 +175,7 @@ BLUEPRINTS = {
                     Option(
                         "changes",
                         "Count every change",
-                        "Whenever its album changes, whether through Ann or through a sync.",
+                        "Whenever its album changes, whether by an edit or by a sync.",
                         "laptop",
                     ),
                     Option(

@@ -1,4 +1,4 @@
-"""The blueprint for the cache whose lock never expires: who queries the database, and what follows a lost query."""
+"""The blueprint for the cache whose lock never expires: who queries the database, and how a lost query is retried."""
 
 from __future__ import annotations
 
@@ -222,7 +222,7 @@ def _draft(fetcher: str, remedy: str) -> Draft:
             arguments=arguments,
             so_far=BOTH_HAVE_ASKED,
             script=(
-                Move(ann_asks.key, "Ann is first, so the cache puts her in charge and locks itself."),
+                Move(ann_asks.key, "Ann is first, so the cache puts her in charge and locks out everyone else."),
                 Move("timer r1 patience", "The engineer holds back “You’re in charge” until Ann goes for tea."),
             ),
             why=(
@@ -244,7 +244,7 @@ def _draft(fetcher: str, remedy: str) -> Draft:
                 Move("deliver cache>database Fetch", "The query arrives safely, and the database says “Got it”."),
                 Move("deliver database>cache", "The query wasn’t lost, so the cache stops resending it."),
                 Move("timer database slice", "The database sends the result, and considers the job done."),
-                Move("lose database>cache Row", "The engineer loses the result instead of the query."),
+                Move("lose database>cache Row", "The engineer drops the result instead of the query."),
             ),
             why=(
                 "“Got it” proved that the query had arrived, but not that the result would. The result was lost, and "
@@ -262,18 +262,18 @@ def _draft(fetcher: str, remedy: str) -> Draft:
             Move("deliver cache>r2 Wait"),
             Move("timer database slice"),
             Move("timer r1 patience", "Your old trick: Ann goes for tea. This time, nothing depends on her."),
-            Move("lose database>cache Row", "The engineer gets desperate, and loses the result."),
+            Move("lose database>cache Row", "The engineer gets desperate and drops the result."),
             Move("timer cache resend", "The cache still has no score, so it resends its query."),
             Move(
                 "deliver cache>database Fetch",
-                "It starts again. Had the query still been running, it would have ignored the duplicate.",
+                "It reruns the query. If the first run were still going, it would ignore this duplicate.",
             ),
             Move("timer database slice", "The database answers again."),
             Move("deliver database>cache Row", "The cache stores the score, and sends it to the waiting fans."),
             Move("deliver cache>r2 Hit", "2–1! Bob has the score, and Ann has her tea."),
         ),
         why=(
-            "The cache never goes for tea, and only the score stops its retries. Sharing one query among all the fans "
+            "The cache never goes for tea, and it retries until it has the score. Sharing one query among all the fans "
             "is called request coalescing. The catch: the cache must know how to query the database."
         ),
         last_word="A cache that does its own fetching. I was just about to suggest that.",
@@ -284,8 +284,8 @@ BLUEPRINTS = {
     "a page for two": Blueprint(
         goal="Get Bob the score, without overloading the database.",
         premise=(
-            "The database can run only one query at a time. Fans may leave without warning, and the network may "
-            "lose messages."
+            "The database can run only one query at a time, and ignores resends of it. Fans may leave without "
+            "warning, and messages may be lost."
         ),
         decisions=(
             Decision(
@@ -319,7 +319,7 @@ BLUEPRINTS = {
                     Option(
                         "receipt",
                         "Retry until “Got it”",
-                        "The query is resent until the database confirms that it has arrived.",
+                        "The query is resent until the database acknowledges it.",
                         "check",
                     ),
                     Option(

@@ -83,7 +83,7 @@ class _Member(Proposer):
 
 
 def _turned_away(world: World) -> frozenset[str]:
-    """Return the fans who have been refused for the sake of a slip that was never sent."""
+    """Return the fans who have been refused because the seat is held for a slip that was never sent."""
     office: Any = world.nodes["a1"]
     return office.refused if office and office.accepted == FREE and not is_slip_sent(world) else frozenset()
 
@@ -213,7 +213,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "last_word": "So a promise only counts if it’s in writing. My lawyer did mention that.",
     },
 }
-"""The attack and its explanation, under the key of the option that decides a design's fate."""
+"""Each attack and its explanation, keyed by the option that determines the verdict."""
 
 
 def _draft(save: str, restart: str) -> Draft:
@@ -234,7 +234,7 @@ def _draft(save: str, restart: str) -> Draft:
 BLUEPRINTS = {
     "a promise in memory": Blueprint(
         goal="Sell the seat, and never sell it twice.",
-        premise="The box office can crash between any two steps, but it can now write its promise to Bob on its disk.",
+        premise="The box office can crash between any two steps, but it can now save its promise to Bob on disk.",
         decisions=(
             Decision(
                 "save",
@@ -273,7 +273,7 @@ BLUEPRINTS = {
                     Option(
                         "keep",
                         "On restart, wait for Bob",
-                        "It keeps holding the seat, since one slip is enough.",
+                        "It keeps holding the seat, but never issues a second slip.",
                         "lock",
                     ),
                     Option(

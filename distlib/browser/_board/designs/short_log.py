@@ -137,14 +137,14 @@ _COMMIT = _deliver("p2", "Vote", 2, "That makes two yes votes with the current s
 _REUSED = {
     "request": (
         "It stamps messages with the request’s number, and Alice’s request is still #1.",
-        "A duplicate has the same number as the original request, so the second vote reused the stamp. A yes from "
-        "before the crash passed for a fresh one.",
+        "A duplicate has the same number as the original request, so the second round of voting reused the stamp. A "
+        "yes from before the crash passed for a fresh one.",
         "I sent the same request twice. You kindly gave it the same stamp twice.",
     ),
     "log": (
         "The abort was never saved, so the log hasn’t grown, and the stamp is #1 again.",
-        "An abort adds nothing to this log, so the stamp was the same before and after the crash. A yes from the first "
-        "vote passed for a fresh one.",
+        "An abort adds nothing to this log, so the stamp was the same before and after the crash. A yes from the "
+        "first round passed for a fresh one.",
         "You measured my log? I’ve spent my whole career keeping it empty.",
     ),
 }
@@ -168,7 +168,9 @@ def _draft(counts: str, guard: str) -> Draft:
                 _deliver("p2", "Decision", 1),
                 Move("crash coordinator", "The engineer copies your trick, and the crash erases the abort."),
                 Move("start coordinator", restart),
-                _REQUEST._replace(note="A duplicate of Alice’s request starts a second vote, also stamped #1."),
+                _REQUEST._replace(
+                    note="A duplicate of Alice’s request starts a second round of voting, also stamped #1."
+                ),
                 _deliver("p1", "Vote", 1, "This yes is old, but its stamp matches, so it counts."),
                 _deliver("p2", "Vote", 1, "So does this one, although Bob’s bank has cancelled. It commits."),
             ),
@@ -183,15 +185,15 @@ def _draft(counts: str, guard: str) -> Draft:
                 *(_lose(bank, "Prepare", 1) for bank in OWNERS),
                 *_ABORT,
                 *_RESTART,
-                _REQUEST._replace(note="A duplicate of Alice’s request starts a second vote, stamped #2."),
+                _REQUEST._replace(note="A duplicate of Alice’s request starts a second round of voting, stamped #2."),
                 _deliver("p1", "Prepare", 2, "It has never voted on this payment, so it votes yes."),
-                _deliver("p2", "Prepare", 2, "This is the first vote for Bob’s bank too."),
+                _deliver("p2", "Prepare", 2, "Bob’s bank hasn’t voted before either, so it votes yes too."),
                 _deliver("p1", "Vote", 2, "The stamp is current, so this yes counts."),
                 _COMMIT,
                 _deliver("p2", "Decision", 1, "The old “Abort” finally arrives. No rule says to ignore it."),
             ),
             why=(
-                "No bank voted twice, because both had missed the first vote. But that vote’s “Abort” was still in "
+                "No bank voted twice, because both had missed the first round. But that round’s “Abort” was still in "
                 "flight, and Bob’s bank obeyed it after promising to commit."
             ),
             last_word="One bank, one vote. Very democratic. I only delayed the post.",
@@ -199,25 +201,25 @@ def _draft(counts: str, guard: str) -> Draft:
     forgotten = (*_BOTH_VOTE, *_ABORT, _lose("p1", "Vote", 1), *_RESTART)
     if guard == "told":
         return draft(
-            so_far="The coordinator aborted, crashed and forgot. It is now holding a second vote, and has Alice’s yes.",
+            so_far="The coordinator aborted, crashed and forgot. It has started a second round, and has Alice’s yes.",
             script=(
                 *forgotten,
                 _lose("p2", "Vote", 1),
                 _deliver("p1", "Recover", 2),
                 *_ALICE_VOTES_AGAIN,
-                _lose("p2", "Recover", 2, "The engineer loses the announcement, so Bob’s bank still accepts #1."),
+                _lose("p2", "Recover", 2, "The engineer drops the announcement, so Bob’s bank still accepts #1."),
                 _deliver("p2", "Prepare", 2, "It is still in doubt, so it votes yes again."),
                 _COMMIT,
                 _deliver("p2", "Decision", 1, "It never got the announcement, so it obeys the old “Abort”."),
             ),
             why=(
-                "The announcement was lost, but the second vote went ahead without it. Bob’s bank made a new promise "
+                "The announcement was lost, but the second round went ahead without it. Bob’s bank made a new promise "
                 "while it was still willing to obey an old “Abort”."
             ),
             last_word="You sent a memo. I’ve been losing memos since my first day here.",
         )
     return draft(
-        so_far="The coordinator aborted, crashed and forgot. It is now holding a second vote, and has Alice’s yes.",
+        so_far="The coordinator aborted, crashed and forgot. It has started a second round, and has Alice’s yes.",
         script=(
             *forgotten,
             *_ALICE_VOTES_AGAIN,
@@ -274,8 +276,8 @@ BLUEPRINTS = {
                 (
                     Option(
                         "yes",
-                        "Ignore stamps from before a yes",
-                        "A bank ignores anything that’s older than its latest yes.",
+                        "After a yes, ignore older stamps",
+                        "A bank ignores any stamp lower than the one on its latest yes.",
                         "thumb",
                     ),
                     Option(
@@ -287,7 +289,7 @@ BLUEPRINTS = {
                     Option(
                         "once",
                         "Never vote twice",
-                        "A bank that has voted on a payment refuses to vote on it again.",
+                        "A bank that has voted on a payment ignores any further “Prepare”.",
                         "ban",
                     ),
                 ),

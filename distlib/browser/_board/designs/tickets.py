@@ -15,7 +15,7 @@ from distlib.node import Message, Send, World
 
 @dataclass(frozen=True)
 class _Check(Message):
-    """A desk's query about whether its token still holds the lock."""
+    """A desk's query about whether its token is still valid."""
 
     token: int
 
@@ -214,8 +214,8 @@ def _draft(guard: str, retry: str) -> Draft:
                 Move("deliver ann>disk Write(token 3", "Her token is new, but her count is stale. Bob’s sale is gone."),
             ),
             why=(
-                "The tally was right to refuse Ann’s write, which was based on a count from before Bob’s sale. A new "
-                "token got that same stale write accepted."
+                "The tally was right to refuse Ann’s write, which was based on a count from before Bob’s sale. With a "
+                "new token, the same stale write got through."
             ),
             last_word="I couldn’t get that write past your tally, so thanks for the new token.",
         )
@@ -269,8 +269,10 @@ _GUARDS = (
 )
 _RETRIES = (
     Option("reread", "If refused, start over", "The seller drops the write, and queues for a whole new turn.", "reset"),
-    Option("renew", "If refused, swap tokens", "The seller gets a new token, and resends the write with it.", "ticket"),
-    Option("resend", "If refused, keep trying", "The seller leaves the lock alone, and resends the write.", "send"),
+    Option(
+        "renew", "If refused, renew the token", "The seller gets a new token, and resends the write with it.", "ticket"
+    ),
+    Option("resend", "If refused, keep trying", "The seller resends the write with the same token.", "send"),
 )
 
 BLUEPRINTS = {

@@ -20,7 +20,7 @@ from distlib.puzzles import tpc as chapter
 
 @dataclass(frozen=True)
 class _Bank(ShoppingBank):
-    """A bank with a choice of the `order` of its vote and its save, and of its `recovery` from a crash."""
+    """A bank whose `order` says when it sends its vote, and whose `recovery` says what it does after a crash."""
 
     price = 2
     log: Map = Map()  # on disk: the transfer and the purchase
@@ -64,7 +64,7 @@ class _Halves(Forgetful):
 
 
 class _Boots(Holding):
-    """Shows the designs against which the engineer sends Alice shopping."""
+    """Shows the designs that the engineer attacks by sending Alice shopping."""
 
     triumph = "A promise that survives"
     asked = ("coordinator",)
@@ -144,8 +144,8 @@ def _draft(order: str, recovery: str) -> Draft:
                 Move("start p1", "It finds its promise on disk, and pays before “Abort” can reach it."),
             ),
             why=(
-                "A yes is a promise to pay if the coordinator commits. This time it aborted while Alice’s bank was "
-                "down, and nothing on the bank’s own disk could tell it so."
+                "A yes is a promise to pay if the coordinator commits. This time the coordinator aborted while "
+                "Alice’s bank was down, and the bank couldn’t learn that from its own disk."
             ),
             last_word="Such an honourable bank. It paid $40 to nobody at all.",
         )

@@ -16,24 +16,24 @@ TAKEAWAYS = {
     "one yes": Takeaway(
         "Atomic commit",
         "Replace the banks with any two databases, and the payment with a transaction that changes both. Two-phase "
-        "commit keeps it all or nothing by giving every participant a veto, so a single missing vote is enough to "
-        "abort it.",
+        "commit makes the transaction atomic by giving every participant a veto: a single no, or a vote that times "
+        "out, aborts it.",
     ),
     "a shop and its warehouse": Takeaway(
         "The dual-write problem",
         "A service that saves a row and then sends a message can crash between the two. The usual cure is a "
-        "transactional outbox: save the message together with the row, keep sending it until it is acknowledged, and "
-        "let the receiver ignore duplicates.",
+        "transactional outbox: save the message in the same transaction as the row, resend it until it is "
+        "acknowledged, and have the receiver ignore duplicates.",
     ),
     "a file moves": Takeaway(
         "Shard migration",
-        "Storage systems move data between servers whenever they grow or rebalance. The network is never a place to "
-        "keep it, so the old server holds on to its copy until the new one has saved the data and said so.",
+        "Storage systems move data between servers whenever they grow or rebalance. Data in flight can be lost, so "
+        "the old server keeps its copy until the new one acknowledges that the data is safely on disk.",
     ),
     "a file moves slowly": Takeaway(
-        "Safety costs availability",
-        "When a storage system moves a shard, it usually refuses writes for a moment, so that only one server owns the "
-        "data at a time. Clients see a short outage and retry, which is better than losing a write.",
+        "Consistency versus availability",
+        "When a storage system moves a shard, it usually blocks writes to that shard briefly, so that only one server "
+        "owns the data at a time. Clients see a short outage and retry, which is better than losing a write.",
     ),
     "vote, then save": Takeaway(
         "Write-ahead logging",
@@ -44,8 +44,8 @@ TAKEAWAYS = {
     "a deaf bank": Takeaway(
         "Safety and liveness",
         "A safety property says that nothing bad happens, and a liveness property says that something good eventually "
-        "does. Two-phase commit stays safe in any order of delivery, but a participant may have to wait, with its "
-        "locks held, until it can reach the coordinator.",
+        "does. Two-phase commit stays safe whatever order messages arrive in, but a participant may have to wait, "
+        "with its locks held, until it can reach the coordinator.",
     ),
     "a page for two": Takeaway(
         "Cache stampedes",
@@ -55,8 +55,8 @@ TAKEAWAYS = {
     "a page for two, for a while": Takeaway(
         "Leases",
         "A lease is a lock that expires, so a holder that crashes can’t block everybody else forever. Kubernetes "
-        "elects the leaders of its controllers this way. The price is that a holder who is merely slow may still be "
-        "working when the next one starts.",
+        "controllers use leases to elect a leader. The price is that a holder that is merely slow may still be "
+        "working when its successor starts.",
     ),
     "a bank times out": Takeaway(
         "Blocking",
@@ -77,9 +77,9 @@ TAKEAWAYS = {
     ),
     "a short log": Takeaway(
         "Presumed abort",
-        "Real coordinators do leave aborts out of their logs, because that saves a write to disk. It is safe only if a "
-        "forgotten transaction can never be started again under the same ID, so that an old vote can’t count in a new "
-        "attempt.",
+        "Many real coordinators leave aborts out of their logs, which avoids a disk write. That is safe only if "
+        "messages from a forgotten attempt can’t count in a new one, so each attempt needs a fresh transaction ID or "
+        "epoch number.",
     ),
     "a lock with fencing tokens": Takeaway(
         "Fencing tokens",
@@ -89,21 +89,21 @@ TAKEAWAYS = {
     ),
     "a promise in memory": Takeaway(
         "Paxos",
-        "The box office is a Paxos acceptor, and the customers are proposers. Real systems use three or five acceptors "
-        "and ask a majority, but each acceptor follows the same rule: it writes a promise to disk before making it. "
-        "Raft does the same with its votes.",
+        "The box office is a Paxos acceptor, and the fans are proposers. Real systems ask a majority of three or five "
+        "acceptors, and a proposer that hears nothing retries with a higher ballot. Each acceptor still saves its "
+        "promise before sending it.",
     ),
     "everyone has acknowledged": Takeaway(
         "Total-order broadcast",
-        "The friends are the replicas of a database, and their ideas are updates. “Where do we eat?” stands for “Which "
-        "update comes next?”. If every replica gives the same answer every time, they all stay identical, which is "
-        "what ZooKeeper and etcd provide.",
+        "The friends are the replicas of a database, and their ideas are updates. Choosing a restaurant is choosing "
+        "which update comes next. Replicas that apply the same updates in the same order stay identical. ZooKeeper "
+        "and etcd rely on this, but have a leader choose the order.",
     ),
     "an audit without locks": Takeaway(
         "Snapshot reads",
-        "The banks are the shards of a database, and the audit is a long report that mustn’t block anybody. Databases "
-        "such as CockroachDB keep old versions of each row, and make sure that no write is ever dated before a "
-        "read that has already been answered.",
+        "The banks are the shards of a database, and the audit is a long report that mustn’t block writes. Databases "
+        "such as CockroachDB keep old versions of each row (multiversion concurrency control), and give every write a "
+        "later timestamp than any previous read of that row.",
     ),
     "a majority with a liar": Takeaway(
         "Byzantine faults",
