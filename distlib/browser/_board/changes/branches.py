@@ -1,4 +1,4 @@
-"""Three ways to sabotage the Chandy-Lamport snapshot of the bank's branches."""
+"""Two shortcuts that break the Chandy-Lamport snapshot of the bank's branches."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.branches import (
     OPENING,
@@ -68,15 +67,26 @@ class _Reordered(Branches):
             return "Neither Leeds nor York counted the $10."
         return "York has missed the $10! Now get Hull to count."
 
+    def explain_count(self, step: Happening) -> str:
+        node: Any = step.after.nodes[step.name]
+        counts = f"{self.name(step.name)} counts ${node.recorded} and sends its markers."
+        return (
+            f"{counts} Its count stays open until Leeds’s marker arrives."
+            if self.is_open(step.name, step.after)
+            else counts
+        )
+
     def explain(self, step: Happening) -> str:
         is_mistaken = bool(self.mistake(step.after))
         match step.subject:
             case snapshot.Money() if is_mistaken and self.mistake(step.before):
                 return "Too late! York’s count is final, so neither branch has counted the $10."
             case snapshot.Money() if is_mistaken:
-                return "The $10 overtook “I’ve counted”! York has no idea that Leeds has already counted it."
+                return "The $10 overtook the marker! York has no idea that Leeds has already counted it."
             case snapshot.Marker() if is_mistaken and not self.mistake(step.before):
-                return "“I’ve counted” overtook the $10! York’s count is final, and the money isn’t in it."
+                return "The marker overtook the $10! York’s count is final, and the money isn’t in it."
+            case (_, amount) if "a" not in uncounted(step.before):
+                return f"Leeds has already counted this ${amount}, and sends it after the marker."
         return super().explain(step)
 
 
@@ -91,8 +101,8 @@ class _Greedy(Branches):
     def status(self, name: str, world: World) -> Label:
         return Label("still adding", "wait") if self.is_open(name, world) else super().status(name, world)
 
-    def keeps_adding(self, name: str) -> str:
-        return "Adds any money that arrives, forever"
+    def plan(self, name: str, world: World) -> str:
+        return "Adds any money that arrives" if self.is_open(name, world) else super().plan(name, world)
 
     def figures(self, world: World) -> list[tuple[str, str]]:
         return [("Real total", f"${TOTAL}"), ("Counted", f"${snapshot.adds_up(world)}")]
@@ -112,7 +122,7 @@ class _Greedy(Branches):
         return ""
 
     def tempting_theft(self, world: World) -> str:
-        return "To count money twice, have its sender count it first." if super().tempting_theft(world) else ""
+        return "Money that the tills miss will be added once, as it should be." if super().tempting_theft(world) else ""
 
     def last_wait(self, world: World) -> str:
         return "The total is right so far, but York and Hull are still adding."
@@ -121,11 +131,10 @@ class _Greedy(Branches):
         if not self.is_open(step.name, step.after):
             return super().explain_count(step)
         node: Any = step.after.nodes[step.name]
-        told = self.told_by(step.name)
-        return f"It counts ${node.recorded} and tells {told}. From now on, it adds any money that arrives."
+        return f"{self.name(step.name)} counts ${node.recorded} and sends its markers. It will add any later money."
 
     def explain_second_marker(self, step: Happening) -> str:
-        return f"{self.name(step.name)} has already counted, and no letter can stop it from adding money."
+        return f"{self.name(step.name)} has already counted, and no marker can stop it from adding money."
 
     def explain(self, step: Happening) -> str:
         if delivers_counted_payment(step):
@@ -139,37 +148,17 @@ _NODES = checkpointing.bank()
 CHANGES: dict[str, tuple[Change, ...]] = {
     "money in flight": (
         Change(
-            title="Put nobody in charge",
-            symbol="crown",
-            rule="Any branch may start the audit, even if another branch has already started one.",
-            why=(
-                "Each branch still counts once and then sends “I’ve counted”, so rival audits merge into one. "
-                "Putting a branch in charge only settles when to count and where to send the results."
-            ),
-            boast="Sack the boss, then. I never knew what Leeds did all day.",
-            last_word="It works with nobody in charge. Please don’t tell management.",
-            display=Branches(),
-            arguments={"nodes": {name: replace(node, looks=0.0) for name, node in _NODES.items()}},
-            rematch=(
-                Move("timer b c", "York pays Hull, so for now the $20 is in the mail and in neither till."),
-                Move("timer c look", "Hull counts its own $100, without the $20."),
-                Move("timer a look", "Leeds hasn’t heard from Hull, so there are now two rival audits."),
-                Move("deliver a>b Marker", "York joins Leeds’s audit with $80. Neither audit has the $20!"),
-                Move("deliver b>c Money", "But the $20 is still ahead of York’s “I’ve counted”, so Hull adds it."),
-                Move("deliver b>c Marker", "The two rival audits were really one: $100 + $80 + $120 = $300."),
-            ),
-        ),
-        Change(
-            title="Let messages overtake",
+            title="Hire couriers",
             symbol="link",
-            rule="Mail may arrive in any order, even on the same route. This time, only Leeds makes a payment.",
+            star=1,
+            rule="Envelopes no longer queue for the mail van. Each gets its own courier, who delivers it when ready.",
             why=(
-                "The $10 and Leeds’s “I’ve counted” swapped places, so York misjudged whether Leeds had counted it. "
-                "“I’ve counted” separates earlier payments from later ones only if mail stays in order (FIFO)."
+                "The $10 and Leeds’s marker swapped places, so York misjudged whether Leeds had counted the money. "
+                "A marker divides earlier payments from later ones only if the mail stays in order (FIFO)."
             ),
-            hint="What if the $10 and Leeds’s “I’ve counted” swap places?",
-            boast="Shuffle the mail if you like. It all gets there in the end.",
-            last_word="Ah. My letter only means something if it keeps its place in the queue.",
+            hint="York’s count is final once Leeds’s marker arrives. Where could the $10 be at that moment?",
+            boast="No more queueing! The audit will be over by lunchtime.",
+            last_word="It was over by lunchtime. I never said that it would be right.",
             display=_Reordered(),
             arguments={
                 "nodes": {**_NODES, "b": replace(_NODES["b"], pays=())},
@@ -178,15 +167,16 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             },
         ),
         Change(
-            title="Count every payment",
+            title="Never stop adding",
             symbol="lens",
-            rule="To be safe, York and Hull add all the money that arrives, even after the sender’s “I’ve counted”.",
+            star=2,
+            rule="The van is back. Once a branch has counted, it simply adds every payment that arrives.",
             why=(
                 "One branch counted its till and then sent money, which the next branch counted too. Money sent after "
-                "the marker (“I’ve counted”) is already in the sender’s count, so the recipient must stop adding."
+                "the marker is already in the sender’s count, so the recipient must stop adding."
             ),
             hint="Can the same $10 be in Leeds’s count and in York’s?",
-            boast="Keep adding, by all means. Nobody was ever sacked for finding more money.",
+            boast="Why track whose marker has arrived? This way, we can’t miss a cent.",
             last_word="The sender had already counted that. I believe the technical term is “fraud”.",
             display=_Greedy(),
             arguments={"nodes": checkpointing.bank(mistakes.GreedyBranch), "always": {"adds up": _is_within_total}},

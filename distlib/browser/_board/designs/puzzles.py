@@ -5,6 +5,7 @@ from __future__ import annotations
 from distlib.browser._board.designs import (
     audit,
     bank_timeout,
+    branches,
     chat,
     cover,
     essay,
@@ -23,6 +24,7 @@ from distlib.browser._board.designs.design import Blueprint
 _FAMILIES = (
     audit,
     bank_timeout,
+    branches,
     chat,
     cover,
     essay,

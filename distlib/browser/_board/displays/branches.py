@@ -15,8 +15,7 @@ snapshot: Any = import_module("distlib.fault_tolerance.checkpointing.protocol")
 TOTAL = 300
 OPENING = 100
 _BOTH_PAYMENTS = 30
-_MARKER = "“I’ve\N{NO-BREAK SPACE}counted”"
-_PAYERS = {"b": "a", "c": "b"}
+PAYERS = {"b": "a", "c": "b"}
 """Each payee's only payer. Only that payer's marker stops the payee from recording in-flight payments."""
 
 
@@ -43,7 +42,7 @@ def has_counted_payment(payer: Any) -> bool:
 
 def _payer(name: str, world: World) -> str:
     """Return the branch that pays the given one in this game, or an empty string if there is none."""
-    payer = _PAYERS.get(name, "")
+    payer = PAYERS.get(name, "")
     return payer if getattr(world.nodes.get(payer), "pays", ()) else ""
 
 
@@ -55,7 +54,7 @@ def _is_open(name: str, world: World) -> bool:
 
 def adds_up(world: World) -> bool:
     """Return whether the audit finds $300 or is still unfinished."""
-    is_unfinished = any(_is_open(name, world) for name in _PAYERS) or bool(uncounted(world))
+    is_unfinished = any(_is_open(name, world) for name in PAYERS) or bool(uncounted(world))
     return is_unfinished or snapshot.adds_up(world) == TOTAL
 
 
@@ -90,12 +89,12 @@ class Branches(Story):
 
     title = "Money in flight"
     story = (
-        "Three bank branches must audit their $300 while they keep paying each other. "
-        "Leeds counts first, and its “I’ve counted” letters set the others off. Mail on each route stays in order. "
-        "Each branch counts its till, then adds any money that arrives ahead of the sender’s “I’ve counted”."
+        "Three bank branches audit their $300 while they keep paying each other. "
+        "Each branch counts its till, then mails the others a marker that says “I’ve counted”. "
+        "Leeds goes first, and the others count as soon as any marker reaches them."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
-    opening = "Money in the mail is in no till. Send some, start the audit, and choose what arrives when."
+    opening = "Send some money, start the audit, and choose which envelope arrives first."
     normal = "Hull counts before York’s $20 arrives, and then adds it to its count."
     experiments = (
         Experiment(
@@ -107,13 +106,13 @@ class Branches(Story):
         Experiment(
             "Seeing double",
             "Let one branch count some money, then get that money to another branch.",
-            "The money was behind “I’ve counted”, so only its sender counts it.",
+            "The money was behind the marker, so only its sender counts it.",
             delivers_counted_payment,
         ),
         Experiment(
             "The $30 heist",
             "Hide both payments at the same time. Who else could make York count?",
-            "Hull’s letter reached York before the $10 did, so all three tills missed the money.",
+            "Hull’s marker reached York before the $10 did, so all three tills missed the money.",
             lambda step: _are_both_payments_hidden(step.after) and not _are_both_payments_hidden(step.before),
         ),
     )
@@ -121,40 +120,40 @@ class Branches(Story):
         Guarantee(
             "Leeds’s $10 is always counted in a till.",
             _hides_leeds_payment,
-            hint="Pay York, then start the audit. Leeds’s letter is stuck behind the $10, but who else writes to York?",
+            hint="Pay York, then start the audit. Leeds’s marker is stuck behind the $10, but who else writes to York?",
             headline="Every till missed the $10",
             why=(
-                "The news took a shortcut through Hull, so York counted while the $10 was still in the mail. That’s "
-                "why counting tills isn’t enough, and why York keeps adding money until Leeds’s own letter arrives."
+                "The news took a shortcut through Hull, so York counted while the $10 was still in the mail. The audit "
+                "isn’t over, though: York will add any money that arrives ahead of Leeds’s own marker."
             ),
             last_word="Via Hull? Nothing has ever been quicker via Hull.",
         ),
         Guarantee(
             "A branch counts every payment it receives.",
             delivers_counted_payment,
-            hint="A branch stops adding once the sender’s “I’ve counted” arrives. What if money comes after that?",
-            headline="Money off the books",
+            hint="A marker divides the mail in two. What happens to money that is sent after the marker?",
+            headline="In the till, but not in the count",
             why=(
-                "The branch pocketed the money and left it out of the audit, and it was right to! The payment came "
-                "after “I’ve counted”, so the sender had already counted it. Adding it would have counted it twice."
+                "The money arrived behind the marker, so the branch left it out of its count. The engineer promised "
+                "too much, but no money is lost, because the sender counted that payment before sending it."
             ),
-            last_word="It only looks like embezzlement.",
+            last_word="Did I say every payment? I meant every payment that needs counting.",
         ),
         Guarantee("The finished audit always finds exactly $300."),
     )
-    hint = "News that travels through Hull can beat the $10 to York. But which letter makes York’s count final?"
+    hint = "News that travels through Hull can beat the $10 to York. But which marker makes York’s count final?"
     why = (
-        "Mail on each route stays in order, so “I’ve counted” divides the payments in two. The recipient counts "
-        "those ahead of it, and the sender has already counted those behind it. That letter is called a marker, and "
-        "the audit is a Chandy–Lamport snapshot."
+        "Mail on each route stays in order, so a marker divides the payments in two. The recipient counts those ahead "
+        "of the marker, and the sender has already counted those behind it. This is a Chandy–Lamport snapshot."
     )
     triumph = "Every dollar counted once"
     boast = "Count the tills, then add what was in the mail. I don’t even close the bank."
     last_word = "Do come and rob us again. It keeps the auditors sharp."
     scenery = "countryside"
+    top = ("a", "c")
     names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
     symbols: ClassVar = dict.fromkeys(names, "bank")
-    timers: ClassVar = {"look": "Start audit", ("b", 10): "Pay York $10", ("c", 20): "Pay Hull"}
+    timers: ClassVar = {"look": "Start audit", ("b", 10): "Pay York $10", ("c", 20): "Pay Hull $20"}
     normal_moves = (
         "timer b c, 20",
         "timer a look",
@@ -177,37 +176,38 @@ class Branches(Story):
         if name in uncounted(world):
             return Label("hasn’t counted")
         if self.is_open(name, world):
-            return Label(f"waiting for {self.name(_PAYERS[name])}", "wait")
+            return Label(f"waiting for {self.name(PAYERS[name])}", "wait")
         return Label("count is final", "good")
 
     def figure(self, name: str, world: World) -> str:
-        """Return the money in a branch's till or, once it has counted, its count, with any payments added since."""
+        """Return the money in a branch's till."""
         node: Any = world.nodes[name]
-        if node.recorded is None:
-            return f"Till: ${node.balance}"
-        return f"${node.recorded} + ${node.in_flight}" if node.in_flight else f"Counted ${node.recorded}"
+        return f"Till: ${node.balance}"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return what a payee will do with its next envelope."""
-        if not _payer(name, world):
-            return None
-        if name in uncounted(world):
-            plan = f"Will count when any {_MARKER} arrives"
-        elif self.is_open(name, world):
-            plan = self.keeps_adding(name)
-        else:
-            plan = "Leaves any more money out of its count"
-        return [Entry(plan, shade=[*self.names].index(name), is_firm=False)]
+        """Return a branch's count, if it has one, and the rule that the branch is following now."""
+        node: Any = world.nodes[name]
+        plan = Entry(self.plan(name, world), shade=-1, is_firm=False)
+        if node.recorded is None:
+            return [plan]
+        count = f"Count: ${node.recorded}" + (f" + ${node.in_flight}" if node.in_flight else "")
+        return [Entry(count, shade=[*self.names].index(name), is_firm=not self.is_open(name, world)), plan]
 
-    def keeps_adding(self, name: str) -> str:
-        """Return how long a branch that has counted its till will go on adding payments."""
-        return f"Adds money until {self.name(_PAYERS[name])}’s {_MARKER}"
+    def plan(self, name: str, world: World) -> str:
+        """Return when a branch will count or, once it has counted, what it will do with incoming money."""
+        if name in uncounted(world):
+            return "Counts first" if name == "a" else "Counts when any marker arrives"
+        if not _payer(name, world):
+            return "No branch pays it, so it needn’t wait"
+        if self.is_open(name, world):
+            return f"Adds money until {self.name(PAYERS[name])}’s marker arrives"
+        return "Adds no more money"
 
     def message(self, message: Any) -> Label:
         """Return the label of a payment or a marker."""
         if isinstance(message, snapshot.Money):
             return Label(f"${message.amount}", "good")
-        return Label("I’ve counted", symbol="check")
+        return Label("Marker", symbol="check")
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the markers that return to Leeds, whose count is final by then."""
@@ -221,9 +221,9 @@ class Branches(Story):
             case snapshot.Money(amount=amount) if node.recorded is None:
                 return f"{branch} hasn’t counted yet, so the ${amount} simply goes into its till."
             case snapshot.Money(amount=amount) if self.is_open(step.name, step.before):
-                return f"Caught! The ${amount} is ahead of {sender}’s “I’ve counted”, so {branch} adds it to its count."
+                return f"Caught! The ${amount} is ahead of {sender}’s marker, so {branch} adds it to its count."
             case snapshot.Money(amount=amount):
-                return f"{sender} counted this ${amount} before sending it, so {branch} leaves it out of its own count."
+                return f"The ${amount} goes into {branch}’s till but not its count, because {sender} has counted it."
             case snapshot.Marker() | "look" if node.recorded is None:
                 return self.explain_count(step)
             case snapshot.Marker():
@@ -231,34 +231,29 @@ class Branches(Story):
             case (_, amount) if node.recorded is None:
                 return f"The ${amount} slips out of the till before {branch} has counted it."
             case (_, amount):
-                return f"{branch} has already counted this ${amount}, so it travels behind the “I’ve counted” letter."
+                return f"{branch} has already counted this ${amount}, so it travels behind {branch}’s marker."
         return ""
 
     def explain_count(self, step: Happening) -> str:
         """Return what a branch counts, and whether it will add late money."""
         node: Any = step.after.nodes[step.name]
         branch, payer = self.name(step.name), self.names.get(_payer(step.name, step.after))
-        told = "the others" if step.name == "a" else self.told_by(step.name)
-        counts = f"It counts the ${node.recorded} in its till and tells {told}"
+        counts = f"{branch} counts ${node.recorded} and sends its markers"
         if not payer:
-            return f"{counts}. No branch pays {branch}, so its count is final."
+            return f"{counts}. Mail on each route stays in order, so no envelope can pass a marker."
         if self.is_open(step.name, step.after):
-            return f"{counts}, but money from {payer} may still be in the mail."
-        return f"{counts}. Any money that {payer} didn’t count has already arrived."
-
-    def told_by(self, name: str) -> str:
-        """Return Hull for York and York for Hull, because markers to Leeds are hidden."""
-        return self.name("c" if name == "b" else "b")
+            return f"{counts}. Money from {payer} may still be in the mail, so the count stays open."
+        return f"{counts}. Everything that {payer} sent before counting has arrived, so the count is final."
 
     def explain_second_marker(self, step: Happening) -> str:
         """Return what a marker does at a branch that has already counted."""
         branch, sender = self.name(step.name), self.name(str(step.source))
         if self.is_open(step.name, step.after):
-            payer = self.name(_PAYERS[step.name])
-            return f"{branch} has already counted, but its count stays open until {payer}’s letter arrives."
+            payer = self.name(PAYERS[step.name])
+            return f"{branch} has already counted, but its count stays open until {payer}’s marker arrives."
         if not self.is_open(step.name, step.before):
             return f"{branch}’s count is already final, so this goes straight in the bin."
-        return f"Any money that {sender} didn’t count was ahead of this letter, so {branch} can stop adding."
+        return f"Any money that {sender} didn’t count was ahead of this marker, so {branch} can stop adding."
 
     def figures(self, world: World) -> list[tuple[str, str]]:
         """Return the count so far, and the money that the player is keeping out of it."""
@@ -280,9 +275,9 @@ class Branches(Story):
         if len(waiting) == len(self.names):
             return Stake("The audit hasn’t started yet.", "good", figures, coins)
         if len(waiting) > 1:
-            return Stake("York and Hull will count as soon as they hear the news.", "wait", figures, coins)
+            return Stake("York and Hull will count as soon as a marker arrives.", "wait", figures, coins)
         if waiting:
-            note = f"{self.name(waiting[0])} will count when it hears from either branch."
+            note = f"{self.name(waiting[0])} will count when either branch’s marker arrives."
             return Stake(note, "wait", figures, coins)
         return Stake(self.last_wait(world), "wait", figures, coins)
 
@@ -310,11 +305,11 @@ class Branches(Story):
 
     def last_wait(self, world: World) -> str:
         """Return what keeps the audit open once every branch has counted."""
-        name = next(name for name in _PAYERS if self.is_open(name, world))
-        return f"{self.name(name)} is still waiting for {self.name(_PAYERS[name])}’s “I’ve counted”."
+        name = next(name for name in PAYERS if self.is_open(name, world))
+        return f"{self.name(name)} is still waiting for {self.name(PAYERS[name])}’s marker."
 
     def mistake(self, world: World) -> str:
-        """Describe a payment that has been missed for good or counted twice. Only a sabotaged protocol does that."""
+        """Describe a payment that has been missed for good or counted twice. Only a faulty protocol does that."""
         return ""
 
     def harm(self, world: World) -> str:
@@ -325,12 +320,20 @@ class Branches(Story):
         return f"${gap} vanished" if gap > 0 else f"${-gap} out of thin air"
 
 
+def _still_to_count(world: World) -> str:
+    """Return where the money is that the audit hasn't reached yet."""
+    if waiting := uncounted(world):
+        return f"{Branches.names[waiting[0]]}’s till" if len(waiting) == 1 else f"{len(waiting)} tills"
+    missed = sum(each.amount for each in _hidden(world))
+    return f"${missed} in the mail" if missed else "nothing"
+
+
 class _SoundAudit(Branches):
     """The first round, whose stake doesn't dare the player to fool the audit."""
 
     def figures(self, world: World) -> list[tuple[str, str]]:
-        counted, _ = super().figures(world)
-        return [counted, ("In the mail", f"${sum(each.amount for each in _payments(world))}")]
+        found = snapshot.adds_up(world)
+        return [("Counted so far", f"${found} of ${TOTAL}"), ("Still to count", _still_to_count(world))]
 
     def tempting_double(self, world: World) -> str:
         return ""

@@ -126,7 +126,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     ],
     "Nobody eats alone": [("Cat", "Same restaurant! Now for the bill.")],
     "Every dollar counted once": [("Head office", "$300 again. Why do we even ask?")],
-    "Money off the books": [("Head office", "You took the money and wrote down nothing?")],
+    "In the till, but not in the count": [("Head office", "That isn’t what the engineer told us.")],
     "Every till missed the $10": [("Head office", "Gossip always travels faster than money.")],
     "$10 vanished": [("Head office", "Has anyone looked behind the sofa?")],
     "$10 out of thin air": [("Head office", "A record quarter, and we didn’t sell a thing.")],
