@@ -16,6 +16,7 @@ from distlib.browser._board.designs import (
     scores_lock,
     seat,
     short_log,
+    slow_move,
     tickets,
     vote_then_save,
 )
@@ -35,6 +36,7 @@ _FAMILIES = (
     scores_lock,
     seat,
     short_log,
+    slow_move,
     tickets,
     vote_then_save,
 )
