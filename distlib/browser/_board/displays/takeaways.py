@@ -13,6 +13,12 @@ class Takeaway(NamedTuple):
 
 
 TAKEAWAYS = {
+    "cover-careful": Takeaway(
+        "Two-phase commit",
+        "This is how a transaction that spans several databases stays all or nothing. You’ve met both its strength and "
+        "its weakness: no crash can lose the money, but one crash can leave everybody waiting. Each of the puzzles has "
+        "another protocol for you to break.",
+    ),
     "one yes": Takeaway(
         "Atomic commit",
         "Replace the banks with any two databases, and the payment with a transaction that changes both. Two-phase "
@@ -85,7 +91,7 @@ TAKEAWAYS = {
         "Fencing tokens",
         "A server can pause for longer than its lease, and wake up believing that it still holds the lock. Only the "
         "storage can stop it, by remembering the newest token that it has seen and rejecting any request with an older "
-        "one.",
+        "one. To stop a retry from counting twice, also give each update an ID.",
     ),
     "a promise in memory": Takeaway(
         "Paxos",
@@ -108,8 +114,8 @@ TAKEAWAYS = {
     "a majority with a liar": Takeaway(
         "Byzantine faults",
         "Mal stands for a server that has been hacked or has gone haywire. A majority copes with crashes, but "
-        "surviving one liar on an unreliable network takes four servers and a quorum of three. PBFT and many "
-        "blockchains are built on that arithmetic.",
+        "surviving one liar on an unreliable network takes four servers and a quorum of three. Each further liar "
+        "takes three more servers, so f liars take 3f + 1. PBFT and many blockchains are built on that arithmetic.",
     ),
     "back from the dead": Takeaway(
         "Tombstones",
