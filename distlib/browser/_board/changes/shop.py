@@ -1,4 +1,4 @@
-"""Three ways to sabotage the shop and its warehouse."""
+"""Two shortcuts that cost the shop a bike."""
 
 from __future__ import annotations
 
@@ -8,30 +8,13 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.shop import BikeShop, outbox, with_phone
+from distlib.browser._board.displays.shop import BikeShop, outbox
 from distlib.node import CancelTimer, Save, Send, SetTimer, World
 from distlib.runtimes.trace import Kind
 
 lb: Any = import_module("distlib.transactions.log_based")
 shops: Any = import_module("distlib.transactions.log_based.mistakes")
-
-
-class _TrustingShop(shops.DirectShop):  # type: ignore[misc]
-    """A shop that doesn't deduplicate orders, and so notifies the warehouse every time it receives one."""
-
-    def on_order(self, customer: str, number: int) -> Any:
-        return shops.DirectShop.on_order(replace(self, orders=self.orders - {f"{customer} {number}"}), customer, number)
-
-
-class _Trusting(BikeShop):
-    triumph = "Still no free bikes"
-
-    def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        _, parcels = outbox.saved(world)
-        return stake._replace(note="One order, one bike.", tone="good") if parcels else stake
 
 
 @dataclass(frozen=True)
@@ -163,55 +146,34 @@ class _Refunding(BikeShop):
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a shop and its warehouse": (
         Change(
-            title="Pass on every order",
-            boast="Pass them all on, then. The warehouse enjoys getting post.",
-            last_word="Shout “Ship #1” all day. There’s only one #1.",
-            symbol="shop",
-            rule="The shop still charges Mia only once, but it sends “Ship #1” for every duplicate of her order.",
-            why=(
-                "Every duplicate still says #1, and the warehouse ships each number only once. Deduplicating like "
-                "this makes it idempotent. The shop’s check saves work, but the warehouse’s check saves bikes."
-            ),
-            display=_Trusting(),
-            arguments={"nodes": with_phone(lb.business(shop=_TrustingShop))},
-            rematch=(
-                Move("deliver customer>shop Order", "The shop saves the order, and tells the warehouse to ship."),
-                Move("deliver shop>warehouse Deliver", "One bike leaves. Now for the free one."),
-                Move("timer customer", "The phone hasn’t heard back, so it sends a duplicate."),
-                Move("deliver customer>shop Order", "The shop falls for it, and tells the warehouse to ship again!"),
-                Move(
-                    "deliver shop>warehouse Deliver",
-                    "The warehouse has already shipped #1, so the second bike stays on the shelf.",
-                ),
-            ),
-        ),
-        Change(
-            title="Keep the list in memory",
-            boast="Fine, memory is faster. And when did a warehouse last crash?",
-            last_word="It knew that a bike had left. Asking whose seemed nosy.",
-            symbol="memory",
-            rule="The warehouse remembers shipped orders in memory. Its disk only counts the bikes it has shipped.",
-            hint="What would make the warehouse forget order #1? “Resend” can deliver a duplicate of “Ship #1”.",
-            why=(
-                "The crash erased the warehouse’s list, so it took a duplicate of “Ship #1” for a new order and "
-                "shipped a second bike. The record that catches duplicates must survive crashes."
-            ),
-            display=_Counting(),
-            arguments={"nodes": lb.business(shop=shops.DirectShop, warehouse=_CountingWarehouse)},
-        ),
-        Change(
-            title="Let orders expire",
-            boast="Refunds? Go ahead. If we’ve heard nothing, nothing has happened.",
+            title="Refund slow orders",
+            boast="No more waiting by the door. No answer, no bike, money back!",
             last_word="It turns out that a quiet warehouse can still be a busy one.",
             symbol="timer",
-            rule="If the warehouse doesn’t answer in time, the shop deletes the order and refunds Mia.",
+            rule="Nobody pays for a lost order: if the warehouse doesn’t answer in time, the shop refunds Mia.",
             hint="Suppose the shop hears nothing from the warehouse. Does that mean that no bike will leave?",
             why=(
                 "The shop heard nothing and refunded Mia, but the warehouse shipped her bike anyway. A timeout "
                 "tells you that you have no answer, not that nothing happened."
             ),
+            star=2,
             display=_Refunding(),
             arguments={"nodes": lb.business(shop=_RefundingShop), "crashes": 0},
+        ),
+        Change(
+            title="Speed up the warehouse",
+            boast="No more refunds. But I’ve made the warehouse a hundred times faster.",
+            last_word="It knew that a bike had left. Asking whose seemed nosy.",
+            symbol="memory",
+            rule="The warehouse now spots duplicates with a fast list in memory. Its disk just counts the bikes.",
+            hint="What would make the warehouse forget order #1? “Resend” can deliver a duplicate of “Ship #1”.",
+            why=(
+                "The crash erased the warehouse’s list, so it took a duplicate of “Ship #1” for a new order and "
+                "shipped a second bike. The record that catches duplicates must survive crashes."
+            ),
+            star=1,
+            display=_Counting(),
+            arguments={"nodes": lb.business(shop=shops.DirectShop, warehouse=_CountingWarehouse)},
         ),
     )
 }

@@ -67,7 +67,8 @@ class BikeShop(Story):
     title = "A shop and its warehouse"
     story = (
         "Mia is buying one bike, and wouldn’t mind two. If her phone gets no reply, it says “Failed” and retries. "
-        "The shop charges Mia, sends “Ship #1” and confirms, and both machines skip orders already on their disks."
+        "The shop charges Mia, sends “Ship #1” to the warehouse, and confirms. The shop and the warehouse both "
+        "ignore duplicates."
     )
     goal = "Get Mia a bike that she doesn’t pay for."
     normal = "When nothing fails, Mia pays for one bike and the warehouse ships one bike."
@@ -172,10 +173,14 @@ class BikeShop(Story):
         if name == "warehouse":
             return [Entry(_STOCK[shipped], shade=2, is_firm=shipped < 2, symbol="bike")]
         if not shipped:
-            is_robbed = paid and not _is_on_its_way(world)
-            return [Entry("Never sent" if is_robbed else "No bike yet", is_firm=False, symbol="bike")]
+            return [Entry("Never sent" if self.is_abandoned(world) else "No bike yet", is_firm=False, symbol="bike")]
         own, free = Entry("Mia’s bike", symbol="bike"), Entry("Free bike!", shade=4, symbol="bike")
         return [own if number < paid else free for number in range(shipped)]
+
+    def is_abandoned(self, world: World) -> bool:
+        """Return whether Mia has paid for a bike that the warehouse will never be asked to ship."""
+        orders, _ = outbox.saved(world)
+        return bool(orders) and not _is_on_its_way(world)
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the shop's record of the order, or the warehouse's record of the shipment."""
