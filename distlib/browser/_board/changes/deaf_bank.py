@@ -1,20 +1,17 @@
-"""Ways to sabotage the banks that ignore a decision that arrives before `Prepare`."""
+"""The engineer's shortcuts for the banks that ignore a decision that arrives before `Prepare`."""
 
 from __future__ import annotations
 
-from dataclasses import replace
-from typing import Any, Self
+from typing import Any
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.payments import LAST_VOTE_IN_FLIGHT, adds_up, before_voting, voting
-from distlib.browser._board.changes.script import Move
+from distlib.browser._board.changes.payments import adds_up, before_voting, voting
 from distlib.browser._board.display import Happening
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
-from distlib.browser._board.displays.deaf_bank import DeafPayment
-from distlib.browser._board.displays.payments import Payment, bank_states, contradiction
-from distlib.node import Save, Send, Step, World
+from distlib.browser._board.displays.deaf_bank import DeafPayment, Wishes
+from distlib.browser._board.displays.payments import bank_states, contradiction
+from distlib.node import Send, World
 from distlib.puzzles import banks as mistakes
-from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
 
 _RUMOUR = ("p1", "p2", tpc.Decision(TRANSFER, tpc.ABORTED))
@@ -24,7 +21,7 @@ class _OffhandBank(mistakes.CarelessBank, mistakes.DeafBank):  # type: ignore[mi
     """A deaf bank that tells a peer that an unknown transfer has been aborted, but doesn't log the abort."""
 
 
-class _Offhand(Payment):
+class _Offhand(Wishes):
     asked = OWNERS
     verdict = "{moved} told {idle} “Abort”, and then voted yes."
 
@@ -69,7 +66,7 @@ def _after_timeout() -> dict[str, Any]:
     return {**game, "always": {"all or nothing": adds_up}, "crashes": 0, "timers": 0}
 
 
-class _Sociable(Payment):
+class _Sociable(Wishes):
     verdict = "{idle} obeyed “Abort”, but {moved} had counted two yes votes."
 
     def is_redundant(self, target: str, message: Any) -> bool:
@@ -91,73 +88,38 @@ class _Sociable(Payment):
         return DeafPayment().warning(world)
 
 
-class _ForgetfulBank(mistakes.DeafBank):  # type: ignore[misc]
-    """A deaf bank that erases a prepared transfer when it is told to abort, instead of logging the abort."""
-
-    def on_decision(self, source: str, transfer: str, state: str) -> Step[Self]:
-        node, effects = super().on_decision(source, transfer, state)
-        if state != tpc.ABORTED or not effects:
-            return node, effects
-        log = self.log - {transfer}
-        return replace(self, log=log), tuple(Save(log) if isinstance(each, Save) else each for each in effects)
-
-
 _DEAF_BANK = (
     Change(
         title="Skip the middleman",
         symbol="bolt",
-        rule="Banks also send their yes to each other. A bank that has voted commits when it gets the other’s yes.",
+        star=0,
+        rule="To save a trip, banks send their yes to each other too. A bank with both yes votes commits right away.",
         so_far="The coordinator sent “Prepare”, timed out and sent “Abort”. The banks have heard neither.",
         hint="Can you get both banks to vote yes, even though the payment is off? Then choose what each hears next.",
         why=(
             "Both banks voted yes to a payment that was already aborted, and one took that for a commit. Only the "
             "coordinator may decide to commit, which is why a deaf bank’s yes was harmless before."
         ),
-        boast="Two yes votes mean “Commit”. Why wait for me to say so?",
-        last_word="It seems that I had a vote too.",
+        boast="Two yes votes mean “Commit”. I’ve cut a third off Bob’s wait!",
+        last_word="It seems that the coordinator had a vote too.",
         display=_Sociable(),
         arguments=_after_timeout(),
     ),
     Change(
         title="Let the banks gossip",
         symbol="send",
-        rule="Banks can now ask each other for news. One that hasn’t voted answers “Abort”, but keeps no record of it.",
+        star=1,
+        rule="A waiting bank can ask the other for news. A bank with no file answers “Abort”, with no paperwork.",
         so_far="The coordinator has a yes from Bob’s bank. The “Prepare” for Alice’s bank is still in flight.",
         hint="Suppose Alice’s bank tells Bob’s bank “Abort”. What stops it from voting yes afterwards?",
         why=(
             "Bob’s bank cancelled on the word of Alice’s bank, which kept no record and then voted yes. Before it "
             "votes, a bank may ignore an “Abort” that it receives, but it must stand by one that it sends."
         ),
-        boast="Let them talk. A chat between branches needs no form.",
+        boast="No more frozen money! One quick chat, and not a single form to fill in.",
         last_word="It said “Abort”, filed nothing and voted yes. This is why we have forms.",
         display=_Offhand(),
         arguments={**voting(tpc.Coordinator, _OffhandBank, counted=["p2"]), "crashes": 0, "timers": {"p1": 0}},
-    ),
-    Change(
-        title="Forget cancelled payments",
-        symbol="disk",
-        rule="A bank that is told to abort erases the payment from its disk, as if it had never voted.",
-        so_far=LAST_VOTE_IN_FLIGHT,
-        why=(
-            "Alice’s bank forgot and voted yes again, but the coordinator remembered the abort, so no money moved. "
-            "The bank’s own record would only have spared it a pointless promise."
-        ),
-        boast="Shred them if you must. Cancelled files only gather dust.",
-        last_word="The coordinator keeps the original. You only shredded the carbon copy.",
-        display=Payment(),
-        arguments={"nodes": chapter.banks(2, bank=_ForgetfulBank)},
-        rematch=(
-            Move("deliver customer"),
-            Move("deliver coordinator>p1 Prepare"),
-            Move("deliver coordinator>p2 Prepare"),
-            Move("deliver p2>coordinator Vote"),
-            Move("timer coordinator", "Alice’s vote is late, so it aborts."),
-            Move("deliver coordinator>p1 Decision", "It cancels, and erases every trace of the payment."),
-            Move("deliver coordinator>p1 Prepare", "A duplicate “Prepare” looks brand new, so it votes yes again!"),
-            Move("deliver p1>coordinator Vote", "That’s a yes from both banks, but the coordinator’s abort is final."),
-            Move("deliver coordinator>p2 Decision", "It cancels and forgets too."),
-            Move("deliver coordinator>p1 Decision", "Alice’s bank promised twice, but never paid a cent."),
-        ),
     ),
 )
 

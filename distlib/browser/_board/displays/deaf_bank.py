@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping
+from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from itertools import permutations
 from typing import Any
 
-from distlib.browser._board.display import Display, Experiment, Guarantee, Happening, Label, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
-from distlib.browser._board.displays.payments import REQUEST, SETTING, Payment, bank_states, change_in, has_sent_yes
+from distlib.browser._board.displays.payments import REQUEST, Payment, bank_states, change_in
 from distlib.node import World
 from distlib.puzzles import banks as mistakes
 from distlib.runtimes.trace import Kind
+
+BIKE, TICKET = 80, 140
+"""The prices of what Alice and Bob want to buy, in dollars."""
 
 
 def _is_frozen(world: World) -> bool:
@@ -37,8 +39,19 @@ def _has_ignored_abort(name: str, world: World) -> bool:
     return getattr(world.nodes[name], "has_ignored_abort", False)
 
 
-def _has_voted_both_ways(bank: str, world: World) -> bool:
-    return has_sent_yes(bank, world) and (bank, "coordinator", tpc.Vote(TRANSFER, "no")) in world.in_flight
+def _is_declined(world: World) -> bool:
+    """Return whether Alice's money is frozen for a payment that has been aborted."""
+    return state_of("p1", world) == tpc.IN_DOUBT and state_of("coordinator", world) == tpc.ABORTED
+
+
+def _freezes_after_abort(step: Happening) -> bool:
+    """Return whether Alice's bank votes yes after ignoring an abort."""
+    return step.name == "p1" and _has_ignored_abort("p1", step.before) and change_in(step) == ("", tpc.IN_DOUBT)
+
+
+def _aborts_without_timeout(step: Happening) -> bool:
+    """Return whether a message makes the coordinator abort."""
+    return step.name == "coordinator" and step.kind is Kind.DELIVER and change_in(step) == ("", tpc.ABORTED)
 
 
 def _is_idle(world: World) -> bool:
@@ -51,17 +64,46 @@ def _ignores_decision(step: Happening) -> bool:
     return step.kind is Kind.DELIVER and isinstance(step.subject, tpc.Decision) and not state_of(step.name, step.after)
 
 
-class DeafPayment(Payment):
+class Wishes(Payment):
+    """Shows on each bank's card what its customer wants to buy, and whether the money for it is available."""
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name not in OWNERS:
+            return None
+        outlook, is_affordable = self._bike(world) if name == "p1" else self._ticket(world)
+        item, price = ("bike", BIKE) if name == "p1" else ("ticket", TICKET)
+        return [Entry(outlook, f"${price} {item}", is_firm=is_affordable, symbol=item)]
+
+    def _bike(self, world: World) -> tuple[str, bool]:
+        if state_of("p1", world) == tpc.IN_DOUBT:
+            return "Card declined" if _is_declined(world) else "Only $60 free", False
+        return ("Can buy", True) if self.balance("p1", world) >= BIKE else ("$20 short", False)
+
+    def _ticket(self, world: World) -> tuple[str, bool]:
+        if self.balance("p2", world) >= TICKET:
+            return "Can buy", True
+        is_off = tpc.ABORTED in (state_of("coordinator", world), state_of("p2", world))
+        return "No concert" if is_off else "$40 short", False
+
+    def disk(self, name: str, saved: Any) -> str:
+        is_frozen = name == "p1" and saved and TRANSFER in saved and saved[TRANSFER].state == tpc.IN_DOUBT
+        return "$40 frozen" if is_frozen else super().disk(name, saved)
+
+
+class DeafPayment(Wishes):
     """The story of the banks that ignore a decision that arrives before `Prepare`."""
 
     title = "A deaf bank"
-    story = SETTING + "These banks love paperwork: “Prepare” opens a file, and only payments on file get attention."
+    story = (
+        "Alice is sending Bob $40 for a concert ticket. If the payment is aborted, she’ll buy a bike instead. "
+        "These banks love paperwork: “Prepare” opens a file, and only payments on file get attention."
+    )
     goal = "Get a bank to ignore “Abort”, and then to move the money."
     boast = "No “Prepare”, no file. No file, nothing to abort. We have procedures here."
     last_word = "Vote all you like. No money moves without a “Commit”, properly stamped."
     scenery = "village"
     prelude = (REQUEST,)
-    opening = "The coordinator has sent each bank a “Prepare”, which asks for its vote."
+    opening = "The coordinator has sent each bank a “Prepare”. If Alice’s bank votes yes, it freezes her $40."
     asked = ("coordinator",)
     experiments = (
         Experiment(
@@ -85,27 +127,27 @@ class DeafPayment(Payment):
     )
     guarantees = (
         Guarantee(
-            "After an “Abort”, a bank never votes yes.",
-            lambda step: _has_ignored_abort(step.name, step.before) and change_in(step) == ("", tpc.IN_DOUBT),
+            "Once her bank gets “Abort”, Alice can shop.",
+            _freezes_after_abort,
             hint="Make the coordinator give up early. Can its “Abort” overtake its “Prepare”?",
-            headline="A yes after an “Abort”",
+            headline="Alice’s card is declined",
             why=(
-                "“Abort” overtook “Prepare” and found no file, so the bank binned it and then voted yes. It is "
-                "now in doubt, and it will stay that way until it asks the coordinator for news."
+                "“Abort” overtook “Prepare” and found no file, so Alice’s bank binned it. The bank then voted yes and "
+                "froze $40 for a dead payment. Alice can’t buy her bike until the bank hears “Abort” again."
             ),
             last_word="It hadn’t been asked yet. You can’t expect it to listen as well.",
         ),
         Guarantee("No money moves once a payment is aborted."),
         Guarantee(
-            "A bank never votes both yes and no.",
-            lambda step: any(_has_voted_both_ways(bank, step.after) for bank in OWNERS),
-            hint="Get a bank to vote yes and then cancel. What would it say if the same question reached it again?",
-            headline="First yes, then no",
+            "Only a timeout can cost Bob his ticket.",
+            _aborts_without_timeout,
+            hint="The coordinator counts votes in memory. What could it tell a waiting bank if it lost count?",
+            headline="Bob misses the concert",
             why=(
-                "The bank voted yes and was told to abort. When a duplicate “Prepare” arrived, it checked its file, "
-                "found “cancelled” and sent “No”. That does no harm, because the coordinator has already decided."
+                "No bank refused, and the coordinator never timed out. But the crash erased its count, and when a "
+                "bank asked for news, it found no file and aborted. That’s always safe, but Bob doesn’t get paid."
             ),
-            last_word="It isn’t contradicting itself. It’s keeping up with events.",
+            last_word="No file, no payment. He can listen from the car park.",
         ),
     )
     hint = "Two yes votes normally mean “Commit”. Can you collect both, or make the coordinator forget its abort?"
@@ -124,14 +166,16 @@ class DeafPayment(Payment):
     def status(self, name: str, world: World) -> Label:
         if _has_ignored_abort(name, world):
             return Label("ignored “Abort”", "wait")
-        if _has_voted_both_ways(name, world):  # the headline covers the envelopes, so the card has to show this
-            return Label("said yes, then no", "bad")
         is_deaf = name in OWNERS and not state_of(name, world)
         return Label("no file yet") if is_deaf else super().status(name, world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if _ignores_decision(step):
             return "It has no file on this payment, so the decision goes straight in the bin."
+        if _aborts_without_timeout(step) and isinstance(step.subject, tpc.Ask):
+            return "“What payment?” It has no file on this one, so it plays safe and aborts."
+        if step.name == "coordinator" and step.kind is Kind.START and not after:
+            return "It has forgotten the whole payment. What will it tell a bank that asks for news?"
         if state_of("coordinator", step.before) != tpc.ABORTED:
             return ""
         if step.name not in OWNERS:
@@ -139,6 +183,8 @@ class DeafPayment(Payment):
         if (before, after) == ("", tpc.IN_DOUBT):
             if bank_states(step.after) == {tpc.IN_DOUBT}:
                 return "It votes yes too. Two yes votes normally mean “Commit”…"
+            if step.name == "p1":
+                return "It solemnly votes yes, and freezes $40 for an aborted payment."
             return "It solemnly votes yes to an aborted payment."
         return "Now that it has a file, it listens, and cancels its half." if before != after == tpc.ABORTED else ""
 
@@ -158,26 +204,19 @@ class DeafPayment(Payment):
     def warning(self, world: World) -> str:
         if state_of("coordinator", world) != tpc.ABORTED:
             return super().warning(world)
-        if _is_frozen(world):
-            return "Alice’s $40 is on hold, and neither bank knows that the payment is off."
-        for bank, other in permutations(OWNERS):
-            match state_of(bank, world), state_of(other, world):
-                case "", "":
-                    return "The payment is off, but neither bank knows."
-                case tpc.IN_DOUBT, "":
-                    return "One bank has voted yes to an aborted payment."
-                case tpc.IN_DOUBT, tpc.IN_DOUBT:
-                    return "Both banks have promised to go ahead with an aborted payment!"
-                case tpc.ABORTED, "":
-                    return f"One bank has cancelled, but {OWNERS[other]}’s bank could still vote yes."
-                case tpc.ABORTED, tpc.IN_DOUBT:
-                    return f"One bank has cancelled, but {OWNERS[other]}’s bank is ready to go ahead!"
-        return ""
+        if _is_declined(world):
+            return "The payment is off, but Alice’s $40 is frozen. No bike!"
+        if state_of("p2", world) == tpc.IN_DOUBT:
+            return "The payment is off, but Bob’s bank still expects $40."
+        unaware = [bank for bank in OWNERS if not state_of(bank, world)]
+        if len(unaware) == 1:
+            return f"The payment is off, but {OWNERS[unaware[0]]}’s bank could still vote yes."
+        return "The payment is off, but neither bank knows." if unaware else ""
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         if bank_states(world) == {tpc.ABORTED} and state_of("coordinator", world) == tpc.ABORTED:
-            return stake._replace(note="Both banks have cancelled, and no money has moved.")
+            return stake._replace(note="No money has moved, and Alice can buy her bike.")
         return stake
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
