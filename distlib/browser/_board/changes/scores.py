@@ -6,15 +6,12 @@ from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.changes.script import Move
 from distlib.browser._board.displays.scores import Fan, Scores, site
 from distlib.node import CancelTimer, Send, World
 
 runs: Any = import_module("distlib.caching.fault_tolerance.runs")
 
 
-ANN_LOCKS = (Move("timer r1 come"), Move("timer r2 come"), Move("deliver r1>cache Get"))
-"""The opening of a rematch, in which both fans request the page and Ann is put in charge."""
 BOTH_HAVE_ASKED = "Ann and Bob have both opened the page, and their requests are in flight to the empty cache."
 """What has happened when each breakable game starts."""
 
@@ -38,6 +35,16 @@ class Lease(site.LeasingCache):  # type: ignore[misc]
 
     def on_fill(self, reader: str, page: str) -> Any:
         return type(self)(pages=frozenset({page})), (CancelTimer(page),)
+
+
+class CasualReader(site.Reader):  # type: ignore[misc]
+    """A reader that asks only once, and leaves without cancelling its query."""
+
+    def on_wait(self, cache: str) -> Any:
+        return self, ()
+
+    def leave(self) -> Any:
+        return replace(self, state="gone"), ()
 
 
 def with_fans(cache: Any, ann: Any = Fan, bob: Any = runs.StubbornReader) -> dict[str, Any]:

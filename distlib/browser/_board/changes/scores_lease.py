@@ -1,4 +1,4 @@
-"""Three ways to weaken the cache whose lock is a lease."""
+"""Two shortcuts for the cache whose lock is a lease."""
 
 from __future__ import annotations
 
@@ -7,17 +7,16 @@ from typing import Any
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.scores import (
-    ANN_LOCKS,
     BOTH_HAVE_ASKED,
+    CasualReader,
     ChangedScores,
     Lease,
     both_asking,
     runs,
     with_fans,
 )
-from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.scores import FANS, Fan, Leased, site
+from distlib.browser._board.displays.scores import FANS, Leased, site
 from distlib.node import CancelTimer, Message, Send, World
 
 
@@ -86,16 +85,6 @@ class _HopefulReader(runs.PatientReader):  # type: ignore[misc]
         return super().on_message(source, site.Wait() if isinstance(message, _Refusal) else message)
 
 
-class _CasualReader(site.Reader):  # type: ignore[misc]
-    """A reader that asks only once, and leaves without cancelling its query."""
-
-    def on_wait(self, cache: str) -> Any:
-        return self, ()
-
-    def leave(self) -> Any:
-        return replace(self, state="gone"), ()
-
-
 class _TidyReader(runs.StubbornReader):  # type: ignore[misc]
     """A reader that keeps retrying, and cancels its timer once it is served."""
 
@@ -110,24 +99,9 @@ class _InstantDatabase(site.Database):  # type: ignore[misc]
         return self, (Send(reader, site.Row(page)),)
 
 
-class _Selfish:
-    """A mixin that stops a reader from writing the database's answer to the cache."""
-
-    def on_row(self: Any, database: str, page: str) -> Any:
-        return self.on_hit(database) if self.state == "waiting" else (self, ())
-
-
-class _SelfishReader(_Selfish, Fan):
-    """A reader that may time out and never fills the cache."""
-
-
-class _SelfishStubbornReader(_Selfish, runs.StubbornReader):  # type: ignore[misc]
-    """A reader that keeps retrying and never fills the cache."""
-
-
 def _with_duplicates(cache: Any) -> dict[str, Any]:
     """Return a game that allows duplicates, with simpler fans and a simpler database to keep it small."""
-    nodes = {**with_fans(cache, _CasualReader, _TidyReader)["nodes"], "database": _InstantDatabase()}
+    nodes = {**with_fans(cache, CasualReader, _TidyReader)["nodes"], "database": _InstantDatabase()}
     return {"nodes": nodes, "start": {fan: nodes[fan].on_timer("come") for fan in FANS}}
 
 
@@ -137,21 +111,12 @@ def _with_bans() -> dict[str, Any]:
     return {**game, "nodes": {**game["nodes"], "database": _StrictDatabase()}}
 
 
-class _Expiring(ChangedScores):
+class _Instant(ChangedScores):
+    """Shows a game whose leases expire, and whose database answers immediately."""
+
     goal = Leased.goal
     lock_button = Leased.lock_button
     when_time_passes = Leased.when_time_passes
-
-
-class _Unfilled(_Expiring):
-    triumph = "Saved by the lease again"
-
-    def harm(self, world: World) -> str:
-        return ""
-
-
-class _Instant(_Expiring):
-    """Shows a game whose database answers immediately."""
 
     def explain(self, step: Happening) -> str:
         if isinstance(step.subject, site.Fetch):
@@ -249,69 +214,39 @@ class _Banning(_Instant):
         return "Everybody is banned" if is_stuck else ""
 
 
-_SABOTAGE = (
-    Change(
-        title="Never fill the cache",
-        boast="A cache with nothing in it? Well, it will never be out of date.",
-        last_word="You’ve ruined my cache, and Bob still got his score. I call that robust.",
-        symbol="cross",
-        rule="The fan in charge fetches the score, but never passes it on to the cache.",
-        so_far="Ann has fetched the score and kept it to herself. The cache is still locked, so Bob must wait.",
-        why=(
-            "Every lease still expires, so Bob can always get a turn and fetch the score himself. Only the database "
-            "suffers, because it now gets a query from every fan."
-        ),
-        display=_Unfilled(),
-        arguments=with_fans(Lease(), _SelfishReader, _SelfishStubbornReader),
-        rematch=(
-            *ANN_LOCKS,
-            Move("deliver cache>r1 Miss"),
-            Move("deliver r1>database Fetch"),
-            Move("timer database slice"),
-            Move("deliver r2>cache Get"),
-            Move("deliver cache>r2 Wait"),
-            Move("deliver database>r1 Row"),
-            Move("timer cache", "Ann’s lease expires. The clock needs no help from her."),
-            Move("deliver r2>cache Get", "Bob has kept asking, and this time he is put in charge."),
-            Move("deliver cache>r2 Miss"),
-            Move("deliver r2>database Fetch"),
-            Move("timer database slice", "The database has now looked up the same score twice."),
-            Move(
-                "deliver database>r2 Row",
-                "Bob fetched the score himself. The cache is useless, but it can’t keep him out.",
-            ),
-        ),
-    ),
+_SHORTCUTS = (
     Change(
         title="Trust a sign of life",
-        boast="Why not? Anyone who asks twice must still be there.",
+        boast="Why keep timing a fan who is obviously still there? I’ve saved a timer.",
         last_word="It seems I gave a job for life to an echo.",
         symbol="timer",
-        rule="If the fan in charge asks again, that fan must still be there, so the lease never expires.",
+        rule="A second request from the fan in charge is a sign of life, so the cache stops the lease’s clock.",
         so_far=BOTH_HAVE_ASKED,
         hint="Ann asks only once. Could “Resend” make the cache hear her twice?",
         why=(
             "The cache mistook a duplicate of Ann’s request for a heartbeat, a sign that she was still there. "
             "A heartbeat may extend a lease, but must never make it permanent."
         ),
+        star=1,
         display=_Trusting(),
         arguments=_with_duplicates(_TrustingLease()),
     ),
     Change(
         title="Allow one lease each",
-        boast="Ban away. I’ve bought a perfect network, so all you can do is be slow.",
+        boast="No more leases wasted on slowcoaches. I’ve even bought a perfect network.",
         last_word="They weren’t slow, were they? You were.",
         symbol="shield",
-        rule="When a fan’s lease expires, the cache bans that fan and tells the database to do the same.",
+        rule="Only quick fans deserve a lease. If a fan lets one expire, the cache and the database ban that fan.",
         so_far="Both fans have asked for the score. Neither will give up, and you can’t lose or resend messages.",
         hint="Any fan who isn’t banned can fill the cache for both. What if every query is just a little too slow?",
         why=(
             "Neither fan did anything wrong: you merely delayed their messages. A timeout can’t tell a slow "
             "client from a dead one, so a client that misses a deadline must be allowed to retry."
         ),
+        star=2,
         display=_Banning(),
         arguments=_with_bans(),
     ),
 )
 
-CHANGES: dict[str, tuple[Change, ...]] = {"a page for two, for a while": _SABOTAGE}
+CHANGES: dict[str, tuple[Change, ...]] = {"a page for two, for a while": _SHORTCUTS}

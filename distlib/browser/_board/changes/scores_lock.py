@@ -99,7 +99,7 @@ class _Unlocking(ChangedScores):
 
     def explain(self, step: Happening) -> str:
         if step.subject == "patience":
-            return "You outlast her again, but this time she tells the cache to unlock before she goes for tea."
+            return "You keep Ann waiting until she gives up. This time she sends “Unlock” before going for tea."
         if not isinstance(step.subject, _Unlock):
             return super().explain(step)
         if self.holder(step.before) == "Ann":
@@ -180,7 +180,7 @@ _PATCHES = (
     ),
     Change(
         title="Give Bob a wake-up call",
-        boast="Take two. An early “Unlock” counts now, and Bob gets five-star service.",
+        boast="I’ve kept “Unlock” and fixed it. And Bob now gets five-star service.",
         last_word="I did wake him. It’s hardly my fault that he wasn’t asleep yet.",
         star=1,
         symbol="timer",

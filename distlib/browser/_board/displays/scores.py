@@ -156,14 +156,14 @@ class Scores(Story):
     symbols: ClassVar = dict.fromkeys(FANS, "person")
     timers: ClassVar = {
         "come": "Open the page",
-        "patience": "Let her give up",
+        "patience": "Keep her waiting",
         "again": "Ask again",
         "slice": "Finish query",
     }
     normal_timers = (("r1", "come"), ("database", "slice"), ("r2", "come"))
     lock_button = ""
     when_time_passes = ""
-    when_ann_gives_up = "You outlast her: she gives up and goes for tea, without telling anyone."
+    when_ann_gives_up = "You keep Ann waiting so long that she gives up and goes for tea, without telling anyone."
     when_stuck = "The cache will wait for Ann forever, and so will Bob."
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -300,7 +300,7 @@ class Scores(Story):
             case "slice":
                 return "The query was dropped, so there is no answer to send."
             case "patience" if node.has_queried:
-                return "You outlast her: she gives up, tries to cancel her query, and goes for tea."
+                return "You keep Ann waiting so long that she tries to cancel her query, and goes for tea."
             case "patience":
                 return self.when_ann_gives_up
             case "page 1" if node.leases:
@@ -414,8 +414,8 @@ class Leased(Scores):
 
     title = "A page for two, for a while"
     story = (
-        "Ann and Bob want the football score. To spare the database, the cache puts one fan in charge of fetching it. "
-        "The fan in charge might leave, so the job has a time limit, called a lease."
+        "Ann and Bob open the same web page to see the football score. To spare the database, the cache puts one fan "
+        "in charge of fetching it. That fan might leave, so the job lasts only for a while: it’s a lease."
     )
     prelude = ("timer r1 come", "timer r2 come")
     opening = "Both fans have asked the empty cache for the score. The first request to arrive wins the lease."
@@ -476,10 +476,9 @@ class Leased(Scores):
     when_time_passes = "Time’s up. The cache unlocks, and the next fan who asks will be put in charge."
 
     def status(self, name: str, world: World) -> Label:
-        if name in FANS and _is_fetching(name, world) and _has_expired(FANS[name], world):
-            return Label("lease expired", "wait")
-        if FANS.get(name) == self.holder(world) and _node(name, world).state == "waiting":
-            return Label("has the lease", "wait")
+        # Only the cache knows who holds the lease, so a fan's card says what the fan is doing.
+        if name in FANS and _is_fetching(name, world):
+            return Label("fetching the score", "wait")
         return super().status(name, world)
 
     def _is_up_for_grabs(self, world: World) -> bool:
@@ -521,6 +520,9 @@ class Leased(Scores):
         if self._is_up_for_grabs(world):
             has_left = _node("r1", world).state == "gone"
             return "Ann has left, but Bob can take over." if has_left else "The next fan who asks gets a new lease."
+        holder = _node("cache", world).holder
+        if holder and _node(holder, world).state == "waiting" and not _has_queried(holder, world):
+            return f"{FANS[holder]} has the lease, but hasn’t heard yet."
         if self.holder(world) == "Bob":
             return "Bob is in charge until his lease expires."
         if self.holder(world) == "Ann" and _node("r1", world).state == "waiting":
