@@ -1,107 +1,177 @@
-"""Two hotfixes for the banks that cancel when both of them are in doubt."""
+"""Two hotfixes for the couple who call off their wedding when both of them are in doubt."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from typing import Any
 
-from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import voting
-from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import tpc
-from distlib.browser._board.displays.payments import ComparingNotes
-from distlib.node import Send, SetTimer
+from distlib.browser._board.display import Entry, Happening, Label
+from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
+from distlib.browser._board.displays.wedding import COUPLE, REGISTRAR, Wedding, has_said_yes, those_who_are
+from distlib.node import Map, Message, Send, SetTimer, World
 from distlib.runtimes.trace import Kind
 
+_OLD_FLAMES = {"p1": "Dan", "p2": "Cat"}
 
-class _ReportingCoordinator(RequestedCoordinator):
+
+@dataclass(frozen=True)
+class _NotYet(Message):
+    """The coordinator's report that it hasn't decided."""
+
+
+class _Partner(tpc.Bank):  # type: ignore[misc]
+    """A participant that asks only the coordinator for the decision, and aborts if there is none yet."""
+
+    def ask(self, transfer: str) -> Any:
+        return Send(REGISTRAR, tpc.Ask(transfer)), SetTimer(transfer, self.timeout)
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if isinstance(message, _NotYet):
+            return self.settle(TRANSFER, tpc.ABORTED)
+        return super().on_message(source, message)
+
+
+class _ReportingRegistrar(tpc.Coordinator):  # type: ignore[misc]
     """A coordinator that reports that it hasn't decided yet, and carries on counting."""
 
-    def on_request(self, bank: str, transfer: str) -> Any:
-        return self, (Send(bank, GoAhead(transfer)),)
+    def on_ask(self, partner: str, transfer: str) -> Any:
+        return (self, (Send(partner, _NotYet()),)) if transfer in self.missing else super().on_ask(partner, transfer)
 
 
-class _CheckingBank(PoliteBank):
-    """A bank that has learnt that its only peer is in doubt too, and so checks with the coordinator."""
+class _RomanticRegistrar(tpc.Coordinator):  # type: ignore[misc]
+    """A coordinator that presumes a commit when it is asked about a transaction of which it knows nothing."""
 
-    def ask(self, transfer: str) -> Any:
-        return Send("coordinator", MayICancel(transfer)), SetTimer(transfer, self.timeout)
+    def on_start(self, saved: Any) -> Any:
+        return replace(self, log=saved or Map()), ()
 
-
-class _OptimisticBank(tpc.Bank):  # type: ignore[misc]
-    """A bank that commits when it learns that its only peer is in doubt too.
-
-    Its questions to the coordinator are always lost. Without crashes, the coordinator would ignore them or repeat its
-    decision, which the player can resend anyway.
-    """
-
-    def ask(self, transfer: str) -> Any:
-        lost = Send("coordinator", tpc.Ask(transfer))
-        return tuple(effect for effect in super().ask(transfer) if effect != lost)
-
-    def on_ask(self, bank: str, transfer: str) -> Any:
-        return self.settle(transfer, tpc.COMMITTED) if transfer in self.in_doubt() else super().on_ask(bank, transfer)
+    def on_ask(self, partner: str, transfer: str) -> Any:
+        if transfer in self.missing or transfer in self.log:
+            return super().on_ask(partner, transfer)
+        return self.decide(transfer, tpc.COMMITTED)
 
 
-class _StatusCheck(Request):
-    bank_timer = "Ask the coordinator"
-    request, reply = Label("Decided?"), Label("Not yet")
-    verdict = "{idle} trusted a stale “Not yet”, but {moved} heard “Commit”."
-    coordinator_timer = ""
-
-    def twist(self, step: Happening, before: str, after: str) -> str:
-        if step.kind is Kind.TIMER:
-            return "Both banks were in doubt, so it checks whether the coordinator has decided."
-        if step.kind is Kind.DELIVER:
-            match step.subject:
-                case MayICancel() if not before:
-                    return "It truthfully answers “Not yet”, and carries on counting votes."
-                case GoAhead() if before == tpc.IN_DOUBT:
-                    return "The coordinator itself says that nothing is decided, so the bank cancels its half."
-        return super().twist(step, before, after)
+def _has_consent(world: World) -> bool:
+    """Check that no participant has committed without voting yes."""
+    return all(has_said_yes(name, world) for name in COUPLE if state_of(name, world) == tpc.COMMITTED)
 
 
-class _Optimism(ComparingNotes):
-    verdict = "{moved} guessed “Commit”, but {idle} heard “Abort”."
+class _Presumption(Wedding):
+    goal = "Marry Bob off without his “I do”."
+    asks_registrar = True
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if name != REGISTRAR:
+            return None
+        return [("", f"{COUPLE[partner]} must answer") for partner in node.missing.get(TRANSFER, ())]
+
+    def status(self, name: str, world: World) -> Label:
+        if name == "p2" and self.harm(world):
+            return Label("“I’m what?”", "bad")
+        return super().status(name, world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        if isinstance(step.subject, tpc.Ask) and (before, after) == (tpc.IN_DOUBT, tpc.COMMITTED):
-            return "Both banks have voted yes, so it does the coordinator’s arithmetic and commits."
+        if step.name == REGISTRAR and isinstance(step.subject, tpc.Ask) and (before, after) == ("", tpc.COMMITTED):
+            return "No answer is due, as far as the registrar remembers, and nothing is cancelled. Congratulations!"
+        if step.name == "p2" and (before, after) == ("", tpc.COMMITTED):
+            return "Bob was expecting the gas bill."
         return ""
+
+    def warning(self, world: World) -> str:
+        if has_said_yes("p2", world):
+            return "Bob has said “I do”, so it’s too late to surprise him."
+        if state_of(REGISTRAR, world) == tpc.COMMITTED:
+            return "The register says “Married”. Somebody should tell Bob."
+        return super().warning(world)
+
+    def harm(self, world: World) -> str:
+        return "" if _has_consent(world) else "Nobody asked Bob"
+
+    def verdict(self, world: World) -> str:
+        return "Bob is married, and he never said “I do”."
+
+
+class _Rebound(Wedding):
+    goal = "Get somebody married twice."
+    asks_registrar = True
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name not in COUPLE or state_of(name, world) != tpc.ABORTED:
+            return super().entries(name, world)
+        return [Entry(f"{COUPLE[name]} + {_OLD_FLAMES[name]}", shade=1, symbol="rings")]
+
+    def status(self, name: str, world: World) -> Label:
+        if name not in COUPLE or state_of(name, world) != tpc.ABORTED:
+            return super().status(name, world)
+        return Label("married twice", "bad") if self.harm(world) else Label("moved on", "good")
+
+    def message(self, message: Any) -> Label:
+        return Label("Not yet", symbol="timer") if isinstance(message, _NotYet) else super().message(message)
+
+    def twist(self, step: Happening, before: str, after: str) -> str:
+        if step.kind is not Kind.DELIVER:
+            return ""
+        if isinstance(step.subject, tpc.Ask) and not before:
+            return "The registrar truthfully answers “Not yet”, and goes on opening the post."
+        if step.name in COUPLE and (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
+            return f"{COUPLE[step.name]} grieves for a whole afternoon, and then marries {_OLD_FLAMES[step.name]}."
+        return ""
+
+    def warning(self, world: World) -> str:
+        if those_who_are(tpc.ABORTED, world):
+            return "There has been another wedding. Nobody told this registrar."
+        return super().warning(world)
+
+    def harm(self, world: World) -> str:
+        remarried = those_who_are(tpc.ABORTED, world)
+        if not remarried or state_of(REGISTRAR, world) != tpc.COMMITTED:
+            return ""
+        return "Ann has two husbands" if "Ann" in remarried else "Bob has two wives"
+
+    def verdict(self, world: World) -> str:
+        return "“Not yet” went stale, and the first wedding went ahead."
 
 
 _EVERYBODY_IN_DOUBT = (
     Change(
-        title="Commit instead",
-        symbol="bolt",
-        rule="If both banks are in doubt, both must have voted yes. A bank that learns this now commits.",
-        so_far="Both banks have voted yes, but Bob’s vote is slow, and the coordinator is getting impatient.",
-        why=(
-            "A bank committed, but the coordinator timed out and aborted. Two yes votes allow a commit without "
-            "guaranteeing one, so banks that are in doubt can’t safely guess either way."
+        title="Assume the best",
+        symbol="rings",
+        rule=(
+            "Anyone in doubt now asks the registrar. Unless the wedding is cancelled or an answer is still due, the "
+            "registrar tells them both “Married”."
         ),
-        hint="What if Bob’s yes is late? Can the coordinator still abort?",
-        boast="I hear your feedback. No more cancelling: two banks in doubt means two yeses!",
-        last_word="Both banks were on board. Nobody checked whether the coordinator had given up.",
+        so_far="The registrar has Ann’s “I do”, and has made a mental note to wait for Bob’s.",
+        why=(
+            "The crash erased the registrar’s memory of the missing answer, so an unfinished wedding looked like a "
+            "finished one. A coordinator that presumes a commit must first record on disk that a vote has begun."
+        ),
+        hint="The registrar is waiting for Bob, but hasn’t written that down. What would a crash do?",
+        boast="No more cold feet. Most weddings go ahead, so I’ve made that the default.",
+        last_word="Bob can always unsubscribe.",
         star=1,
-        display=_Optimism(),
-        arguments={**voting(tpc.Coordinator, _OptimisticBank, voted=["p2"], counted=["p1"]), "crashes": 0},
+        display=_Presumption(),
+        arguments={**voting(_RomanticRegistrar, _Partner, counted=["p1"]), "always": {"consent": _has_consent}},
     ),
     Change(
-        title="Check before cancelling",
+        title="Check before moving on",
         symbol="lens",
-        rule="When both banks are in doubt, they check with the coordinator, and cancel only if it hasn’t decided yet.",
-        so_far="The banks have already compared notes, and both are in doubt. Alice’s yes is still in flight.",
-        why=(
-            "“Not yet” was true when it was sent, but the coordinator went on to commit. An answer describes the past, "
-            "so it is safe to act on only if it can’t change."
+        rule=(
+            "The registrar now sticks to the facts: “Married” or “Not yet”. Anyone who is told “Not yet” is officially "
+            "single, and free to marry somebody else."
         ),
-        hint="Suppose the coordinator says “Not yet”. How long does that stay true?",
-        boast="We’ve had a rethink. Now we loop in the coordinator before we cancel.",
+        so_far="Both have said “I do”, but Ann’s is still in the post. Her old flame Dan has sent flowers.",
+        why=(
+            "“Not yet” was true when it was sent, but the registrar went on to marry them. An answer describes the "
+            "past, so it is safe to act on only if it can’t change."
+        ),
+        hint="Suppose the registrar says “Not yet”. How long does that stay true?",
+        boast="No guesses and no defaults. You get the truth, on headed paper.",
         last_word="It said “Not yet”. As a team, we chose to hear “Never”.",
         star=2,
-        display=_StatusCheck(),
-        arguments={**voting(_ReportingCoordinator, _CheckingBank, voted=["p1"], counted=["p2"]), "crashes": 0},
+        display=_Rebound(),
+        arguments={**voting(_ReportingRegistrar, _Partner, voted=["p1"], counted=["p2"]), "crashes": 0},
     ),
 )
 

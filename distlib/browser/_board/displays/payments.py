@@ -30,8 +30,6 @@ _ALICE_SAYS = {
     tpc.ABORTED: Label("“Oh, come on”", "wait"),
 }
 """Alice's remark for each state of the payment at her own bank."""
-OLD_YES = Label("Old yes", symbol="thumb")
-"""A yes that was sent before the game began."""
 
 
 def has_sent_yes(bank: str, world: World) -> bool:
@@ -54,16 +52,6 @@ def change_in(step: Happening) -> tuple[str, str]:
 
 def bank_states(world: World) -> set[str]:
     return {state_of(bank, world) for bank in OWNERS}
-
-
-def _has_announced_an_abort(world: World) -> bool:
-    announced = (message for source, _, message in world.in_flight if source == "coordinator")
-    return tpc.Decision(TRANSFER, tpc.ABORTED) in announced
-
-
-def _has_forgotten_an_abort(world: World) -> bool:
-    """Return whether the coordinator has announced an abort of which it has no record."""
-    return not state_of("coordinator", world) and _has_announced_an_abort(world)
 
 
 def _forgotten_vote(world: World) -> str:
@@ -396,165 +384,6 @@ class _ImpatientBank(Payment):
         return super().warning(world)
 
 
-class ComparingNotes(Payment):
-    """Shows banks whose request for the decision reveals that they are in doubt, and may get no reply."""
-
-    asked: Collection[str] = OWNERS
-    question = Label("I’m in doubt")
-
-    def timer(self, name: str, timer: Hashable) -> str:
-        return (self.bank_timer or "Compare notes") if name in OWNERS else super().timer(name, timer)
-
-    def explain(self, step: Happening) -> str:
-        if step.name in OWNERS and step.kind is Kind.TIMER and not self.bank_timer:
-            return "It is tired of waiting, so it tells the other bank that it is in doubt."
-        return super().explain(step)
-
-
-class _AgreeingBanks(ComparingNotes):
-    title = "Everybody in doubt"
-    plays_on = True
-    story = SETTING + (
-        "After voting yes, a bank is “in doubt” until it hears the decision. "
-        "These banks play it safe: they compare notes, and cancel if both are in doubt."
-    )
-    coordinator_timer = ""
-    boast = "I believe in teamwork. If neither bank has heard a decision, there isn’t one."
-    last_word = "It was such a good meeting. Perhaps we should have invited the coordinator."
-    scenery = "mountains"
-    prelude = (REQUEST, _ALICE_VOTES, "deliver p1>coordinator Vote")
-    opening = "The coordinator has counted a yes from Alice’s bank, which is now in doubt."
-    verdict = "{idle} guessed “Abort”, but {moved} heard “Commit”."
-    experiments = (
-        Experiment(
-            "News to me",
-            "Get a bank to hear about the payment from the other bank first.",
-            "A bank that hasn’t voted may safely cancel, because nobody can commit without it.",
-            lambda step: (
-                step.name in OWNERS and isinstance(step.subject, tpc.Ask) and change_in(step) == ("", tpc.ABORTED)
-            ),
-        ),
-        Experiment(
-            "Peer pressure",
-            "Get one in-doubt bank to talk the other into breaking its promise.",
-            "One bank broke its promise on the word of another that knew no more than it did.",
-            lambda step: isinstance(step.subject, tpc.Ask) and change_in(step) == (tpc.IN_DOUBT, tpc.ABORTED),
-        ),
-        Experiment(
-            "Mutiny",
-            "Get both banks to vote yes and then cancel, before the coordinator decides.",
-            "The banks have called it off between themselves. Nobody has told the coordinator.",
-            lambda step: (
-                _is_unanimous(step.after)
-                and bank_states(step.after) == {tpc.ABORTED}
-                and not state_of("coordinator", step.after)
-            ),
-        ),
-    )
-    hint = "Suppose neither bank has heard a decision. Does that mean that the coordinator hasn’t made one?"
-    why = (
-        "A bank cancelled because the other was in doubt too. But neither of them could know what the coordinator "
-        "would do, and it committed. Banks that are all in doubt have to wait, which is called blocking."
-    )
-
-    def twist(self, step: Happening, before: str, after: str) -> str:
-        if isinstance(step.subject, tpc.Ask) and (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
-            return "“So am I! Then surely nothing was committed.” It cancels its half."
-        return ""
-
-    def warning(self, world: World) -> str:
-        return _broken_promise(world) or super().warning(world)
-
-
-class _ShortLog(PaymentWithApp):
-    title = "A short log"
-    story = SETTING + "This coordinator saves commits to disk, but keeps aborts only in memory."
-    verdict = "The coordinator told {idle} “Abort”, forgot, and told {moved} “Commit”."
-    boast = "An abort means that nothing happened. I’m not paying to store nothing."
-    last_word = "One forgotten abort: $40. But think what I saved on disk space."
-    scenery = "city"
-    prelude = (REQUEST, _ALICE_VOTES, _BOB_VOTES)
-    opening = "Both banks voted yes long ago, but the votes are still in flight. The coordinator is about to time out."
-    goal = HastyBanks.goal
-    experiments = (
-        Experiment(
-            "Mental note",
-            "Get the coordinator to announce a decision without writing it down.",
-            "The abort never reaches the disk, which saves the coordinator a write.",
-            lambda step: step.name == "coordinator" and _has_announced_an_abort(step.after),
-        ),
-        Experiment(
-            "Clean slate",
-            "Get the coordinator to forget an abort that it has announced.",
-            "The coordinator has no record that this payment ever existed.",
-            lambda step: step.kind is Kind.START and step.name == "coordinator" and _has_forgotten_an_abort(step.after),
-        ),
-        Experiment(
-            "Groundhog Day",
-            "Get the coordinator to call a second vote on the same payment.",
-            "It is counting votes for a payment that it has already aborted.",
-            lambda step: (
-                isinstance(step.subject, tpc.Begin) and not step.is_ignored and _has_forgotten_an_abort(step.before)
-            ),
-        ),
-    )
-    hint = "A commit needs two yes votes, yet one bank must abort. Could it vote yes first and hear “Abort” later?"
-    why = (
-        "The coordinator aborted, crashed and forgot. A duplicate of Alice’s request then looked new and started a "
-        "second vote, in which an old yes still counted, so this time the coordinator committed."
-    )
-
-    def offer(self, source: str, target: str, message: Any) -> str:
-        return "Retry “Pay Bob”" if isinstance(message, tpc.Begin) else ""
-
-    def figure(self, name: str, world: World) -> str:
-        has_button = name == "customer" and not self.harm(world)
-        return "" if has_button else super().figure(name, world)
-
-    def message(self, message: Any) -> Label:
-        label = OLD_YES if message == tpc.Vote(TRANSFER, "yes") else super().message(message)
-        return label._replace(detail="never saved") if message == tpc.Decision(TRANSFER, tpc.ABORTED) else label
-
-    def is_redundant(self, target: str, message: Any) -> bool:
-        # Both banks have voted, so another "Prepare" could only produce a no, or a yes that the player already has.
-        return isinstance(message, tpc.Prepare) or super().is_redundant(target, message)
-
-    def status(self, name: str, world: World) -> Label:
-        is_recounting = getattr(world.nodes[name], "missing", None) and _has_forgotten_an_abort(world)
-        if is_recounting:
-            return Label("counting again", "wait")
-        is_idle = name == "coordinator" and _has_forgotten_an_abort(world)
-        return Label("no vote open") if is_idle else super().status(name, world)
-
-    def pauses(self, step: Happening) -> bool:
-        return is_decision(step) and state_of(step.name, step.after) == tpc.ABORTED
-
-    def twist(self, step: Happening, before: str, after: str) -> str:
-        if step.name != "coordinator" or before:
-            return ""
-        if after == tpc.ABORTED:
-            return "It decides to abort, and doesn’t bother to write that down."
-        if not _has_forgotten_an_abort(step.before) or (step.is_ignored and not isinstance(step.subject, tpc.Vote)):
-            return ""
-        if step.is_ignored:
-            return "Voting is closed, so it ignores this vote. You can resend it once “Pay Bob” has arrived again."
-        match step.subject:
-            case tpc.Begin():
-                return "It has no record of this payment, so it takes the duplicate for a new one and reopens voting."
-            case tpc.Vote(answer="yes") if after == tpc.COMMITTED:
-                return "That makes two yes votes, so it commits a payment that it has already aborted!"
-            case tpc.Vote(answer="yes") if state_of(str(step.source), step.before) == tpc.ABORTED:
-                return "This yes is stale, because that bank has since cancelled, but the coordinator counts it!"
-            case tpc.Vote(answer="yes"):
-                return "It counts the yes, although it has already announced that this payment is off."
-        return "It has no idea that it has announced an abort." if step.kind is Kind.START else ""
-
-    def warning(self, world: World) -> str:
-        if getattr(world.nodes["coordinator"], "missing", None) and _has_forgotten_an_abort(world):
-            return "Voting is open again, for a payment that was aborted!"
-        return contradiction(world) or super().warning(world)
-
-
 def contradiction(world: World) -> str:
     """Return a warning if both decisions have been announced, and otherwise an empty string."""
     decisions = {message.state for *_, message in world.in_flight if isinstance(message, tpc.Decision)}
@@ -574,6 +403,4 @@ DISPLAYS: dict[str, Display] = {
     "one yes": _OneYes(),
     "vote, then save": _VoteThenSave(),
     "a bank times out": _ImpatientBank(),
-    "everybody in doubt": _AgreeingBanks(),
-    "a short log": _ShortLog(),
 }

@@ -16,11 +16,28 @@ from distlib.browser._board.displays import (
     seat,
     shop,
     tickets,
+    trip,
+    wedding,
 )
 
 DISPLAYS: dict[str, Display] = {
     name: display
-    for family in (payments, deaf_bank, shop, essay, scores, branches, tickets, seat, chat, audit, liar, photo)
+    for family in (
+        payments,
+        deaf_bank,
+        shop,
+        essay,
+        scores,
+        branches,
+        tickets,
+        seat,
+        chat,
+        audit,
+        liar,
+        photo,
+        trip,
+        wedding,
+    )
     for name, display in family.DISPLAYS.items()
 }
 

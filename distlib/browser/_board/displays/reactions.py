@@ -29,6 +29,18 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Bob", "You keep saying it’s on its way."),
         ("Bob", "I’ve refreshed my balance eleven times."),
     ],
+    "A flight, but no bed": [
+        ("Alice", "I did ask for a sea view. I didn’t mean from a bench."),
+        ("Alice", "Seven nights, and I’m sharing with a seagull."),
+        ("Alice", "There’s a honeymoon going on in my room."),
+    ],
+    "A bed, but no flight": [
+        ("Alice", "My room has a lovely view, I’m told."),
+        ("Alice", "It’s only 2,000 miles. I’ll swim."),
+        ("Alice", "There’s a cello in my seat."),
+    ],
+    "A holiday on paper": [("Alice", "I’ll lie on the confirmation and think of the sea.")],
+    "A flight and a bed": [("Alice", "Wish you were here. Not the engineer.")],
     "Every dollar is safe": [
         ("Alice", "Was something going on? I didn’t notice."),
         ("Bank manager", "Another dull day, just how I like it."),
@@ -46,6 +58,12 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Alice paid twice": [("Alice", "I like Bob, but not that much.")],
     "Bob was paid twice": [("Bob", "Feel free to send that message a third time.")],
     "“Cancelled”, but Alice paid": [("Alice", "If it was cancelled, why is Bob thanking me?")],
+    "Ann is married. Bob isn’t.": [("Ann", "I’d like you to meet my husband. He’s single.")],
+    "Bob is married. Ann isn’t.": [("Bob", "My wife says that she’s never been married.")],
+    "Married, and neither knows": [("Ann", "Why is the tax office congratulating us?")],
+    "Nobody asked Bob": [("Bob", "I would have said yes. But it’s nice to be asked.")],
+    "Ann has two husbands": [("Ann", "Bob, Dan. Dan, Bob. You have a lot in common.")],
+    "Bob has two wives": [("Bob", "That’s two anniversaries to forget.")],
     "Ann’s essay is gone": [
         ("Ann", "It said “Saved”. I have a screenshot!"),
         ("Ann", "My tutor will never believe the network ate it."),
