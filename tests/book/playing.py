@@ -76,10 +76,10 @@ def open_solved_puzzles(page: Page) -> None:
     page.reload()
 
 
-def skip_the_hotfixes(board: Locator) -> None:
+def skip_to_the_blueprint(board: Locator) -> None:
     """Go from a puzzle's first win to its blueprint."""
     press(board, "round 2")
-    for title in ("Hotfix", "Second try"):
+    for title in ("Round 2", "Round 3"):
         expect(board.locator(".db-title:visible")).to_contain_text(title)
         board.get_by_role("button", name="Skip round").click()
     board.locator(".db-designer").wait_for()

@@ -10,7 +10,8 @@ from playwright.sync_api import expect
 from distlib.browser._board import games
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from distlib.browser._board.displays.takeaways import TAKEAWAYS
-from tests.book.playing import board_of, open_solved_puzzles, press, ship, skip_the_hotfixes
+from distlib.puzzles import PUZZLES
+from tests.book.playing import board_of, open_solved_puzzles, press, ship, skip_to_the_blueprint
 from tests.book.reader import barriers
 
 pytestmark = pytest.mark.browser
@@ -36,14 +37,14 @@ def covers_blueprint(page, address="/book/index.html"):
 def puzzles_blueprint_on_a_phone(page, name):
     board = board_of(page, name)
     board.locator("[data-do=enter]").click()
-    skip_the_hotfixes(board)
+    skip_to_the_blueprint(board)
     return board
 
 
 def test_every_blueprint_can_be_failed_and_then_solved_by_keyboard_on_a_phones_screen(page):
     page.set_viewport_size(PHONE)
     open_solved_puzzles(page)
-    for name in [name for name in BLUEPRINTS if name in TAKEAWAYS]:
+    for name in [name for name in BLUEPRINTS if name in PUZZLES]:
         board = puzzles_blueprint_on_a_phone(page, name)
         screen = board.locator("dialog")
         failing = max((each for each in designs(name) if each["verdict"] != "holds"), key=lambda each: len(each["why"]))

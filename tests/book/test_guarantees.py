@@ -122,7 +122,7 @@ def test_the_covers_tabs_cover_neither_the_guarantees_nor_a_to_do_list(page):
     page.goto("/book/index.html")
     page.evaluate("book.store.set('solved cover-hasty', true)")
     page.reload()
-    page.get_by_role("button", name="Rounds 3–4").click()
+    page.get_by_role("button", name="Round 3").click()
     guarantees, tabs = (page.locator(part).bounding_box() for part in (".db-guarantees", ".board-levels"))
     assert guarantees["y"] + guarantees["height"] <= tabs["y"]
     press(page.locator(".board-place"), "timer coordinator")

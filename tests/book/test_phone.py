@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from distlib.browser._board.displays.puzzles import DISPLAYS
-from tests.book.playing import copied_link, press, replay_to_the_end, skip_the_hotfixes, win_by_keyboard
+from tests.book.playing import copied_link, press, replay_to_the_end, skip_to_the_blueprint, win_by_keyboard
 from tests.book.reader import barriers
 
 pytestmark = pytest.mark.browser
@@ -139,7 +139,7 @@ def test_a_puzzle_that_is_won_on_a_phone_is_remembered_and_leads_to_the_next(pho
     board = enter(phone, "one-yes")
     press(board, "deliver coordinator>p1", "deliver p1")
     press(board, "deliver coordinator>p1", "deliver coordinator>p2 Decision")
-    skip_the_hotfixes(board)
+    skip_to_the_blueprint(board)
     board.get_by_role("button", name="Next puzzle").click()
     expect(phone.locator("[data-boards=a-shop-and-its-warehouse] [data-do=enter]")).to_be_in_viewport()
     expect(phone.locator("dialog:modal")).to_have_count(0)
@@ -165,19 +165,30 @@ def test_the_cover_takes_over_the_screen_only_when_the_player_takes_a_turn(phone
     expect(board.locator(".db-layout")).to_be_in_viewport(ratio=0.99)
 
 
-def test_a_to_do_list_that_covers_the_commentary_can_be_tapped_and_does_not_hide_a_hint(phone):
+def test_a_cramped_to_do_list_goes_above_a_card_in_the_upper_row_and_leaves_the_commentary_visible(phone):
     phone.set_viewport_size({"width": 390, "height": 740})
     phone.goto("/book/index.html")
     board = phone.locator(".board-place")
     board.get_by_role("button", name="Your turn").click()
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
+    expect(board.locator(".db-todo")).to_be_in_viewport(ratio=1)
+    todo, card = (board.locator(part).bounding_box() for part in (".db-todo", ".db-working"))
+    assert 0 <= card["y"] - todo["y"] - todo["height"] < 20
+    expect(board.locator(".db-note")).to_have_css("opacity", "1")
+
+
+def test_a_to_do_list_that_covers_the_commentary_can_be_tapped_and_does_not_hide_a_hint(phone):
+    phone.set_viewport_size({"width": 390, "height": 740})
+    phone.goto("/book/puzzles.html")
+    board = enter(phone, "vote-then-save")
+    press(board, "deliver coordinator>p1")
     expect(board.locator(".db-todo")).to_have_attribute("data-place", "note")
     press(board, "hint")
     expect(board.locator(".db-note")).to_have_css("opacity", "1")
     hint, todo = (board.locator(part).bounding_box() for part in (".db-note", ".db-todo"))
     assert hint["y"] + hint["height"] <= todo["y"]
     press(board, "next", "plug")
-    expect(board.get_by_role("group", name="Coordinator", exact=True)).to_contain_text("Crashed")
+    expect(board.get_by_role("group", name="Alice’s bank", exact=True)).to_contain_text("Crashed")
 
 
 def test_a_photo_does_not_cover_the_button_on_its_card(phone):

@@ -174,7 +174,7 @@ def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_
     board = page.locator(".board-place")
     page.evaluate("book.store.set('solved cover-hasty', true)")  # a returning reader can choose between the games
     page.reload()
-    board.get_by_role("button", name="Rounds 3–4").click()
+    board.get_by_role("button", name="Round 3").click()
     board.locator(".db-guarantees").wait_for()
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("deciding")

@@ -59,7 +59,7 @@ book.levels = {};
   const tabs = (place, current) => {
     const list = Object.assign(document.createElement("div"), { className: "board-levels" });
     namesOf(place).forEach((name, number) => {
-      const button = Object.assign(document.createElement("button"), { textContent: ["Rounds 1–2", "Rounds 3–4"][number] });
+      const button = Object.assign(document.createElement("button"), { textContent: ["Rounds 1–2", "Round 3"][number] });
       button.ariaCurrent = name === current;
       button.onclick = async () => {
         (await show(place, name))?.view.bringIntoView();
@@ -84,7 +84,7 @@ book.levels = {};
     if (book.Screen.isWanted && !screens.has(place)) {
       const screen = new book.Screen(place);
       screens.set(place, screen);
-      const isMove = (target) => target.closest("[data-do=accept], [data-do=leave], [data-mode=play] [data-do], :is(.db-workshop, .db-designer) [data-do]");
+      const isMove = (target) => target.closest("[data-do=accept], [data-do=leave], [data-mode=play] [data-do], .db-designer [data-do]");
       screen.host.addEventListener("click", ({ target }) => isMove(target) && screen.open(), true);
     }
     const host = screens.get(place)?.host ?? place;

@@ -38,19 +38,16 @@ def levels(name: str) -> Iterator[Json]:
     level = {**first.level(), "scenes": required_scenes(first), "search": search(first)}
     level["guarantees"] = _guarantees(first.display, level["scenes"])
     later = [{**change.level(arguments(name)), "scenery": level["scenery"]} for change in changes]
-    cards = [change.card(position) for position, change in enumerate(changes)]
-    level |= {"changes": cards, "hasBlueprint": name in BLUEPRINTS}
+    level |= {"changes": [{"star": change.star} for change in changes], "hasBlueprint": name in BLUEPRINTS}
     if name in TAKEAWAYS:
         level["takeaway"] = TAKEAWAYS[name]._asdict()
     # A game has three challenges, and each takes the next turn, so that a player doesn't hear the same remark twice.
     turn = 3 * [*CHANGES].index(name) if changes else 0
     yield with_reactions(level, turn)
-    for changed in later:
-        turn += "scenes" in changed
-        yield with_reactions(changed, turn)
+    yield from (with_reactions(changed, turn + place) for place, changed in enumerate(later, 1))
     if name in BLUEPRINTS:
         blueprint = BLUEPRINTS[name].level(arguments(name))
-        designs = [with_reactions(design, turn + place) for place, design in enumerate(blueprint["designs"], 1)]
+        designs = [with_reactions(design, turn + place) for place, design in enumerate(blueprint["designs"], 3)]
         yield {**blueprint, "designs": designs}
 
 

@@ -18,7 +18,7 @@ SCRIPTS = (
     *("words", "dom", "faces", "scenery", "cast", "cards", "trays", "mail", "diagram"),
     *("steady", "todo", "view", "watch"),
     *("run", "adviser", "experiments", "guarantees", "opponent", "panels", "recovery", "play"),
-    *("search", "rematch", "rounds", "sabotage", "attack", "designer", "repair"),
+    *("search", "attack", "designer", "rounds"),
 )
 """The scripts in `static/board`, in the order in which they must run."""
 STYLES = ("board", "faces", "scenery", "opponent", "guarantees", "rounds", "designer")

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from distlib.browser._board.board import Board
-from distlib.browser._board.changes.script import Move, scripted_frames
+from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Display
 from distlib.browser._board.precomputed import required_scenes
 from distlib.browser._board.scene import Json
@@ -57,18 +57,10 @@ class Change:
         display.guarantees = ()
         return Board(display=display, **{**original, **self.arguments})
 
-    def card(self, position: int) -> Json:
-        """Return what the player sees before choosing this change, and the number of its star."""
-        star = position if self.star is None else self.star
-        return {"title": self.title, "text": self.rule, "symbol": self.symbol, "star": star}
-
     def level(self, original: Mapping[str, Any]) -> Json:
-        """Return the level, with the model checker's result and either every scene or the frames of the rematch."""
+        """Return the level, with the model checker's result and every scene."""
         board = self.board(original)
-        level = {**board.level(), "search": search(board), "isChange": True}
-        if level["search"]["distance"] is None:
-            return {**level, "rematch": [*scripted_frames(board, self.rematch)]}
-        return {**level, "scenes": required_scenes(board)}
+        return {**board.level(), "search": search(board), "isChange": True, "scenes": required_scenes(board)}
 
 
 def finished_search(board: Board) -> Ahead:

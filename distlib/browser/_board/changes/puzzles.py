@@ -1,4 +1,4 @@
-"""The changes that each puzzle, and the cover's stress test, offers in its later rounds."""
+"""The changes that the engineer makes in each puzzle's second and third rounds."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from distlib.browser._board.changes import (
     bank_timeout,
     branches,
     chat,
-    cover,
     deaf_bank,
     essay,
     in_doubt,
@@ -25,7 +24,6 @@ from distlib.browser._board.changes import (
 from distlib.browser._board.changes.change import Change
 
 _FAMILIES = (
-    cover,
     one_yes,
     short_log,
     deaf_bank,

@@ -22,17 +22,15 @@ class Move(NamedTuple):
 
 
 def scripted_frames(board: Board, script: Sequence[Move]) -> Iterator[Json]:
-    """Yield the event of each scripted move, the scene after it, and the scene that it would give without a crash."""
+    """Yield the event of each scripted move, with the scene and the run after it."""
     run, is_shown = "", False
     keeps_messages = board.space.network == "set"
     for wanted in script:
         scene = board.scene(run)
         event, step = _scripted(scene, wanted, keeps_messages=keeps_messages)
-        _, whole_step = _scripted(scene, wanted._replace(crash_after=None), keeps_messages=keeps_messages)
         is_shown |= bool(wanted.note)
-        after, uncut = (_picture(board.scene(run + each)) for each in (step, whole_step))
         run += step
-        yield {"event": event, "scene": after, "uncut": uncut, "isShown": is_shown, "run": run}
+        yield {"event": event, "scene": _picture(board.scene(run)), "isShown": is_shown, "run": run}
 
 
 def attack_frames(board: Board, script: Sequence[Move] = ()) -> tuple[list[Json], str]:

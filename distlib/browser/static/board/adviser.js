@@ -44,15 +44,6 @@ dsBoard.Adviser = class {
     return best;
   }
 
-  /* Return the steps of a precomputed game's shortest win. */
-  async shortestWin() {
-    const { source } = this.run;
-    const { distance } = await source.advice("");
-    let steps = "";
-    for (let taken = 0; taken < distance; taken++) steps += (await source.advice(steps)).step;
-    return steps;
-  }
-
   /* Return the advice once the protocol is broken, and only the harm remains to be done. */
   towardsHarm() {
     const { wayToHarm, job } = this.run;

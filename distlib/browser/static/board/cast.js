@@ -46,7 +46,7 @@
       if (event.timer?.isNamed && event.timer.text) return [say(isChosen ? "chose" : "acted", { ...fields, timer: event.timer.text }), " ", event.note || this.result(event)];
       let key = SENTENCES.get(event.kind);
       if (event.kind === "duplicate" && event.envelope.offer) key = event.isBroadcast ? "broadcast" : "offered";
-      if (event.kind === "deliver") key = event.isIgnored ? "ignored" : "delivered";
+      if (event.kind === "deliver") key = event.isIgnored && !event.note ? "ignored" : "delivered";
       if (event.kind === "lose") key = scene.nodes.find(({ id }) => id === event.node).isUp ? "lost" : "lostToCrash";
       return [key ? say(key, fields) : event.label, " ", event.note];
     }

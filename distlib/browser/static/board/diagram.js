@@ -52,7 +52,6 @@
     const lane = width / cast.ids.length;
     const x = (id) => lane * (cast.ids.indexOf(id) + 0.5);
     const y = (row) => 14 + pitch * row;
-    const height = Math.max(y(last) + pitch, element.clientHeight - 76);
     const [lanes, arrows, marks, labels, lines] = [[], [], [], [], []];
     ruler.font = `700 11.5px ${getComputedStyle(element).fontFamily}`; // as in board.css
     const hue = (id) => ({ "data-hue": cast.hue(id) });
@@ -111,13 +110,16 @@
       marks.push(svg("path.crash-mark", { d: `M${x(node) - 6},${y(row + 0.35) - 6}l12,12m0,-12l-12,12` }));
       label(point(node, row + 0.35), text("crashed"), side, ".alarm");
     });
-    for (const id of downSince.keys()) down(id, height);
     const pending = flying.filter(({ message }) => !message.isRedundant);
-    for (const { message, row } of pending) {
-      const end = shortOf(message, 0.3, y(last) + 0.6 * pitch);
+    let height = Math.max(y(last) + pitch, element.clientHeight - 76);
+    for (const [place, { message, row }] of pending.entries()) {
+      const earlier = pending.slice(0, place).filter((other) => other.message.to === message.to).length; // each ends below the last
+      const end = shortOf(message, 0.3, y(last) + 0.6 * pitch + Math.min(earlier, MOST_LABELLED) * (LINE + 4));
+      height = Math.max(height, end.y + LINE);
       arrow(message, row, end, ".pending");
       if (pending.length <= MOST_LABELLED) labels.push({ ...end, words: message.text, side: 1, look: ".saved", isOptional: true });
     }
+    for (const id of downSince.keys()) down(id, height);
 
     const flaw = frames.slice(0, last + 1).findIndex(({ isFlaw }) => isFlaw);
     if (flaw > 0) labels.unshift({ x: 0, y: y(flaw) - pitch / 2 + 12, words: text("theFlaw"), side: 1, look: ".alarm" });

@@ -33,7 +33,8 @@
     return kind === "deliver" && oldest && oldest.id !== envelope.id ? "overtake" : undefined;
   };
 
-  const complaint = ({ run: { frames }, experiments, isHuntingMedals }) => {
+  const complaint = ({ run, experiments, isHuntingMedals }) => {
+    const frames = run.frames.slice(run.start); // the prelude isn't the player's doing
     const tricks = frames.slice(1).map((frame, place) => trickOf(frames[place], frame, isHuntingMedals ? experiments : null));
     const latest = tricks.slice(-MOVES_TO_READ).findLast(Boolean);
     if (!latest) return undefined;

@@ -29,7 +29,7 @@
     );
 
   /* Return what has happened before the player's first move, or null. */
-  dsBoard.soFar = ({ isChange, prelude, prompt }) => ((isChange || prelude) && prompt ? el(".said", {}, el("b", {}, text("soFar")), " ", prompt) : null);
+  const soFar = ({ isChange, prelude, prompt }) => ((isChange || prelude) && prompt ? el(".said", {}, el("b", {}, text("soFar")), " ", prompt) : null);
 
   const secondRound = ({ rounds }, look) => {
     const entrance = rounds?.entrance();
@@ -75,7 +75,7 @@
   };
 
   /* Return an envelope of a run whose next event is settled. Only that event's envelope can be pressed, which calls `go`. */
-  dsBoard.scriptedEnvelope = (view, message, { kind, envelope }, go) => {
+  const scriptedEnvelope = (view, message, { kind, envelope }, go) => {
     const about = view.cast.about(message, { inFull: true });
     const picture = { role: "img", "aria-label": text("inFlight", about) };
     if (message.id !== envelope?.id) return el(".letter.spent", picture, view.face(message));
@@ -84,23 +84,21 @@
     return el("button.letter", { type: "button", "data-do": "finale", "aria-label": text("deliver", about), click: go }, view.face(message));
   };
 
-  /* Return the to-do list of a handler in progress, with the buttons that carry it out. */
-  dsBoard.todoList = (cast, { event, done }, ...buttons) => [
-    el(".caption", {}, text("todo", { node: cast.name(event.node) })),
-    cast.list(event.effects, done),
-    el(".choice", {}, buttons),
-  ];
-
-  const todo = (game) => [
-    dsBoard.todoList(
-      game.view.cast,
-      game.run.job,
+  /* Return the to-do list of the handler in progress, with the buttons that carry it out. */
+  const todo = (game) => {
+    const { run, view } = game;
+    const { event, done } = run.job;
+    const buttons = [
       offer(game, "next", () => game.advance(1), { look: "primary" }, text("nextLine")),
       offer(game, "all", () => game.advance(Infinity), {}, text("allLines")),
-      offer(game, "plug", () => game.unplug(), { look: "danger", symbol: "plug", isOff: !game.run.cuts.length }, text("unplug")),
-    ),
-    game.run.isMidway && game.run.picture.flying.length > 0 && el(".aside", {}, text("othersWait")),
-  ];
+      offer(game, "plug", () => game.unplug(), { look: "danger", symbol: "plug", isOff: !run.cuts.length }, text("unplug")),
+    ];
+    return [
+      el(".caption", {}, text("todo", { node: view.cast.name(event.node) })),
+      view.cast.list(event.effects, done),
+      el(".choice", {}, buttons),
+    ];
+  };
 
   const tools = (game, isOver) => {
     const { run, level, options } = game;
@@ -109,7 +107,7 @@
     const isAtStart = run.isAtStart && !game.proof;
     const mayHunt = game.isSolved && !game.isHuntingMedals && game.experiments.list.length > 0 && (game.hasEnded || isAtStart);
     const back = [
-      options.back && !(options.back.isSkip && game.hasEnded) && button("back", options.back.go, { symbol: options.back.isSkip ? "skip" : "previous" }, options.back.label),
+      options.skip && !game.hasEnded && button("skip round", options.skip, { symbol: "skip" }, text("skipRound")),
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
       mayHunt ? tool("hunt", () => game.huntMedals(), "medal", "untried") : tool("reset", () => game.startOver(), "reset", "startOver", isAtStart),
     ];
@@ -164,7 +162,7 @@
 
   const breachNote = ({ breach, guarantees }) => [
     el(".headline", {}, text(guarantees.haveTargets ? "firstBreach" : "secondBreach")),
-    el(".facts", {}, el("s", {}, breach.text)),
+    el(".facts", {}, text("disproved"), " ", el("s", {}, breach.text)),
     el(".said", {}, breach.why),
   ];
 
@@ -219,7 +217,7 @@
     const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
     const item = (symbol, word) => el(`span.${word}`, {}, icon(symbol), text(word));
     const mayLose = run.keepsMessages || has("lose");
-    const mayDeliver = dsBoard.soFar(level) && run.now.flying.length > 0; // otherwise the prompt says how
+    const mayDeliver = soFar(level) && run.now.flying.length > 0; // otherwise the prompt says how
     return el(".key", {}, mayDeliver && el("span", {}, text("begin")), mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), run.keepsMessages && item("send", "keyResend"));
   };
 
@@ -237,12 +235,13 @@
     if (job) {
       const isLesson = !run.isMidway && run.frames.filter((frame) => frame.job).length < LESSONS;
       const said = el(".said", {}, view.cast.narrate({ event: job.event, scene: now.scene }, true));
-      return [said, isLesson && el(".facts.lesson", {}, say("lineByLine")), guidance(game)];
+      const waiting = run.isMidway && run.picture.flying.length > 0 && el(".facts", {}, text("othersWait"));
+      return [said, isLesson && el(".facts.lesson", {}, say("lineByLine")), waiting, guidance(game)];
     }
     if (run.isAtStart && !game.proof) {
       const normal = level.normalRun.length > 0 && button("normal", () => game.showNormalRun().play(), { symbol: "play" }, text("normalRun"));
       const opening = level.prelude && !run.headStart ? {} : level; // a hunt for medals may skip the prelude
-      const prompt = dsBoard.soFar(opening) ?? el(".said", {}, el("b", {}, opening.prompt || text(now.flying.length ? "begin" : "beginWithoutMail")));
+      const prompt = soFar(opening) ?? el(".said", {}, el("b", {}, opening.prompt || text(now.flying.length ? "begin" : "beginWithoutMail")));
       const guided = guidance(game);
       const shortcut = game.isDecided && game.rounds && el(".actions", {}, secondRound(game));
       return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || key(game)];
@@ -269,7 +268,7 @@
     const { scene, flying } = run.picture;
     const isOver = Boolean(won || proof || breach);
     const { finale } = run.now;
-    const finalEnvelope = (message) => dsBoard.scriptedEnvelope(view, message, finale.event, () => game.act(() => game.deliverFinale()));
+    const finalEnvelope = (message) => scriptedEnvelope(view, message, finale.event, () => game.act(() => game.deliverFinale()));
     const isFresh = run.isAtStart;
     const reaction = hasEnded && game.level.reactions?.find(({ title }) => title === headlineOf(game));
     const reacting = (node) => (reaction && node.portrait === reaction.portrait ? { ...node, mood: reaction.mood } : node);

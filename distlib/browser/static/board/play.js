@@ -30,7 +30,7 @@
       this.isBorrowed = false; // whether the run on the board is somebody else's
       this.isDecided = this.isSolved; // whether the player knows if the protocol can be broken
       this.movesMade = 0; // including those that have been undone
-      this.rounds = options.load && level.changes ? new dsBoard[level.hasBlueprint ? "Repair" : "Sabotage"](this) : null;
+      this.rounds = options.load && level.changes ? new dsBoard.Rounds(this) : null;
     }
 
     /* The steps taken so far, as a link encodes them. */
@@ -484,11 +484,6 @@
       return playFrames(this.view, run.frames, { hasDiagram: false, caption: level.normal, exit, goal: dsBoard.goalOf(level), pace: 0.8 });
     }
 
-    /* Replay the model checker's shortest win. */
-    async demonstrate() {
-      await this.restore(`.${await this.adviser.shortestWin()}`);
-    }
-
     /* Restore a run from a link. Steps after a dot haven't been taken yet, so they are offered as a replay. */
     async restore(steps) {
       const [taken, later] = String(steps).split(".");
@@ -521,7 +516,7 @@
    * starred        the numbers of the stars that changes have earned before; without it, there are no stars
    * rounds         the Rounds that have opened this game, if it is a later round
    * par            the length of the shortest win, if the player is to be told that there is one
-   * back           a button that leaves such a game; if it `isSkip`, a win removes it
+   * skip           a function that leaves such a game unfinished
    *
    * Once its consequences have been shown, a win dispatches the event "boardwon", whose detail says whether
    * it `isSolved` without hints. An experiment dispatches "boardticked", with the new `ticks`, and a star in a later

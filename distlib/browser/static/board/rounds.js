@@ -1,26 +1,49 @@
-/* The rounds that follow a game's first: loading their levels, putting them in its place, and keeping their stars.
- *
- * repair.js has the rounds of a protocol that can be broken, and sabotage.js has those of a correct one. */
+/* The rounds that follow a game's first. The engineer changes the protocol twice, and the player breaks each change for a
+ * star. The player then designs a fix (designer.js), and a closing screen sums up. A game may lack any of these. */
 "use strict";
 (() => {
   const { el, button, text, isStill } = dsBoard;
+  const BANNER_MILLISECONDS = 2200;
+
+  /* The sentences of the two changes, which patch a protocol that has been broken, or weaken one that is correct. */
+  const HOTFIXES = [
+    { invitation: "breakHotfix", banner: "deployed" },
+    { invitation: "breakAgain", banner: "deployedAgain" },
+  ];
+  const SHORTCUTS = [
+    { invitation: "breakShortcut", banner: "optimized" },
+    { invitation: "breakAgain", banner: "optimizedAgain" },
+  ];
 
   dsBoard.Rounds = class {
     /* `game` is the first round. Its `options.load` takes the number of a later level, and returns a promise of it. */
     constructor(game) {
       const { level, options } = game;
       this.game = game;
-      this.changes = level.changes.map((change) => {
-        const hasStar = Boolean(options.starred?.includes(change.star));
-        return { ...change, isPlayed: hasStar, isBroken: hasStar, hasStar };
-      });
-      this.number = (options.round ?? 1) + 1;
+      this.changes = level.changes.map((change) => ({ ...change, hasStar: Boolean(options.starred?.includes(change.star)) }));
+      this.words = level.search.distance === null ? SHORTCUTS : HOTFIXES;
       this.host = el("");
     }
 
     get stars() {
       const { options, isSolved } = this.game;
       return options.starred && Number(isSolved) + this.changes.filter(({ hasStar }) => hasStar).length;
+    }
+
+    get designTitle() {
+      return text(this.changes.length ? "finalRound" : "fixIt");
+    }
+
+    /* The button that leads on from a design that holds. */
+    get sequel() {
+      return this.game.options.sequel ?? { label: text("finishPuzzle"), go: () => this.finish() };
+    }
+
+    /* Return the button that leads on from the first round or, if its position is given, from a change. */
+    entrance(after = -1) {
+      const next = this.changes.findIndex(({ hasStar }, place) => !hasStar && place > after);
+      if (next >= 0) return { label: text(this.words[next].invitation), go: () => this.deploy(next) };
+      return this.game.level.hasBlueprint ? { label: this.designTitle, go: () => this.design() } : this.sequel;
     }
 
     /* Return a later level. If it can't be loaded, say so and offer to call `retry`, and return undefined. */
@@ -42,63 +65,76 @@
     /* Show a screen that has no stage, and give the focus to the element that a selector matches. */
     show(screen, label, selector) {
       this.mount(el(".board", { role: "group", "aria-label": label }, screen));
-      this.reveal(screen, selector);
-    }
-
-    reveal(screen, selector) {
       screen.scrollIntoView({ block: "nearest", behavior: isStill() ? "instant" : "smooth" });
-      screen.querySelector(selector)?.focus({ preventScroll: true });
+      screen.querySelector(selector).focus({ preventScroll: true });
     }
 
-    /* Go back to the first round. */
-    leave() {
-      const { view } = this.game;
-      this.host.replaceWith(view.root.parentNode);
-      this.game.draw(); // its stars and its invitation may have changed
-      view.bringIntoView();
-      view.control("round 2")?.focus({ preventScroll: true });
-    }
-
+    /* Return the button that leads back to the first round. */
     backButton() {
-      return button("back", () => this.leave(), { symbol: "previous" }, text("round", { number: this.number - 1 }));
+      const { view, options } = this.game;
+      const leave = () => {
+        this.host.replaceWith(view.root.parentNode);
+        this.game.draw(); // its stars and its invitation may have changed
+        view.bringIntoView();
+        view.control("round 2")?.focus({ preventScroll: true });
+      };
+      return button("back", leave, { symbol: "previous" }, text("round", { number: options.round ?? 1 }));
     }
 
     /* Record that the player has broken a change, which earns a star if it `isSolved` without the gold ring. */
     credit(change, { isSolved }) {
-      change.isPlayed = change.isBroken = true;
-      change.hasStar ||= isSolved && this.stars !== undefined;
+      change.hasStar ||= isSolved;
       const detail = this.changes.flatMap(({ hasStar, star }) => (hasStar ? [star] : []));
       this.host.dispatchEvent(new CustomEvent("boardstarred", { bubbles: true, detail }));
     }
 
-    /* Open the level of a change that can be broken, and return that game. */
-    play(change, level, exits) {
+    /* Open the change at a position as a round of its own. */
+    async deploy(position) {
+      const change = this.changes[position];
+      const level = await this.load(position + 1, () => this.deploy(position));
+      if (!level) return;
       const place = this.mount(el(""));
       place.addEventListener("boardwon", (event) => {
         event.stopPropagation(); // it would count as a win of the first round
         this.credit(change, event.detail);
       });
-      return this.enter(dsBoard.play(place, level, { ...exits, isPuzzle: true, par: level.search.distance, rounds: this }));
+      const onward = this.entrance(position);
+      const options = { onward, skip: onward.go, isPuzzle: true, par: level.search.distance, rounds: this };
+      const { view } = dsBoard.play(place, { ...level, title: text("roundTitle", { number: position + 2, title: level.title }) }, options);
+      view.bringIntoView();
+      place.querySelector("button.db-letter, .db-card button")?.focus({ preventScroll: true });
+      if (isStill()) return;
+      const banner = el(".banner", { "aria-hidden": true }, text(this.words[position].banner), el("b", {}, level.title));
+      const unfolding = { opacity: [0, 1, 1, 0], scale: ["1 0", "1", "1", "1 0"], offset: [0, 0.1, 0.88, 1] };
+      view.stage.parentNode.append(banner);
+      banner.animate(unfolding, BANNER_MILLISECONDS).onfinish = () => banner.remove();
     }
 
-    enter(game) {
-      game.view.bringIntoView();
-      game.view.root.querySelector(".db-pointed, button.db-letter, .db-card button")?.focus({ preventScroll: true });
-      return game;
+    async design() {
+      const blueprint = await this.load(this.changes.length + 1, () => this.design());
+      if (!blueprint) return;
+      this.designer ??= new dsBoard.Designer(this, blueprint);
+      this.designer.show();
     }
 
-    /* Show the closing screen. `remark` is the key of the engineer's last words, and `replays` lead back to the rounds. */
-    finish(remark, replays) {
+    /* Show the closing screen, from which every round can be played again. */
+    finish() {
       const { level, options } = this.game;
       const { stars } = this;
-      const title = text(level.takeaway ? "puzzleComplete" : "roundComplete", this);
-      const engineer = el(".opponent", {}, dsBoard.drawEngineer({ mood: "sheepish", words: text(remark) }));
-      const cast = el(".actors", { "aria-hidden": true }, dsBoard.actorsOf(level, "happy"));
-      const scene = el(".interval", {}, dsBoard.scenery(level.scenery), el(".verdict.held", {}, title), stars !== undefined && dsBoard.drawStars(stars), cast, engineer);
-      const { takeaway } = level;
-      const lesson = takeaway && el(".takeaway", {}, el(".caption", {}, text("takeaway")), el(".title", {}, takeaway.title), el(".said", {}, takeaway.text));
-      const screen = el(".closing", {}, scene, lesson, dsBoard.exits(options), el(".tools", {}, this.backButton(), replays));
-      this.show(screen, title, "[data-do=onward]");
+      const { takeaway, hasBlueprint } = level;
+      const scene = el(
+        ".finale",
+        {},
+        dsBoard.scenery(level.scenery),
+        el(".verdict.held", {}, text("puzzleComplete")),
+        stars !== undefined && dsBoard.drawStars(stars),
+        el(".actors", { "aria-hidden": true }, dsBoard.actorsOf(level, "happy")),
+        el(".opponent", {}, dsBoard.drawEngineer({ mood: "sheepish", words: text(hasBlueprint ? "afterDesign" : "afterCover") })),
+      );
+      const lesson = el(".takeaway", {}, el(".caption", {}, text("takeaway")), el(".term", {}, takeaway.title), el(".said", {}, takeaway.text));
+      const replay = (_, place) => button(`change ${place}`, () => this.deploy(place), {}, text("round", { number: place + 2 }));
+      const replays = [this.backButton(), this.changes.map(replay), hasBlueprint && button("design", () => this.design(), {}, text("redesign"))];
+      this.show(el(".closing", {}, scene, lesson, dsBoard.exits(options), el(".tools", {}, replays)), text("puzzleComplete"), "[data-do=onward]");
       dsBoard.confetti(scene);
     }
   };

@@ -141,7 +141,7 @@
       const leave = (action, look, label = exit.label) => button(action, () => view.player.leave(), { look, symbol: "next" }, label);
       const isInvited = isAtEnd && exit?.isInvitation;
       const time = Number.isFinite(event?.seconds) && ` · ${clock(event.seconds)}`;
-      const story = event && !isInvited ? this.narrate(frame) : (this.caption ?? say("pressPlay"));
+      const story = event && !isInvited ? this.narrate(frame) : (this.caption ?? say(isPlaying ? "starting" : "pressPlay"));
       const said = el(".said", {}, story, isAtEnd && !exit && view.level.why && [" ", el("b", {}, view.level.why)]);
       const heading = exit?.isInvitation ? text("normalFirst") : frames.slice(0, index + 1).findLast(({ phase }) => phase)?.phase.title;
       const hasList = event?.effects.length > 0 && this.hasDiagram;
