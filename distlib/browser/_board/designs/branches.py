@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
+from distlib.browser._board.changes.branches import checkpointing
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.branches import PAYERS, TOTAL, Branches, snapshot, uncounted
 from distlib.fault_tolerance.checkpointing.protocol import Branch, Marker
-from distlib.fault_tolerance.checkpointing.runs import bank
 from distlib.node import Send, Step, World
 
 
@@ -183,7 +183,7 @@ def _ending(count: str, send: str) -> str:
 def _draft(count: str, send: str) -> Draft:
     nodes = {
         name: replace(node, count=count, send=send, payer=PAYERS.get(name, ""))
-        for name, node in bank(_TillBranch).items()
+        for name, node in checkpointing.bank(_TillBranch).items()
     }
     arguments = {"nodes": nodes, "always": {"adds up": _tills_add_up}}
     return Draft(display=_Tills(), arguments=arguments, **_ENDINGS[_ending(count, send)])

@@ -90,8 +90,8 @@ class Branches(Story):
     title = "Money in flight"
     story = (
         "Three bank branches audit their $300 while they keep paying each other. "
-        "Each branch counts its till, then mails the others a marker that says “I’ve counted”. "
-        "Leeds goes first, and the others count as soon as any marker reaches them."
+        "A branch counts its till, then mails the others a marker that says “I’ve counted”. Leeds goes first. "
+        "York and Hull count when any marker arrives."
     )
     goal = "Fool the audit: get a final count that isn’t $300."
     opening = "Send some money, start the audit, and choose which envelope arrives first."
@@ -196,11 +196,11 @@ class Branches(Story):
     def plan(self, name: str, world: World) -> str:
         """Return when a branch will count or, once it has counted, what it will do with incoming money."""
         if name in uncounted(world):
-            return "Counts first" if name == "a" else "Counts when any marker arrives"
+            return "Counts first" if name == "a" else "Counts at any marker"
         if not _payer(name, world):
-            return "No branch pays it, so it needn’t wait"
+            return "No payments to wait for"
         if self.is_open(name, world):
-            return f"Adds money until {self.name(PAYERS[name])}’s marker arrives"
+            return f"Adds until {self.name(PAYERS[name])}’s marker"
         return "Adds no more money"
 
     def message(self, message: Any) -> Label:
@@ -324,8 +324,10 @@ def _still_to_count(world: World) -> str:
     """Return where the money is that the audit hasn't reached yet."""
     if waiting := uncounted(world):
         return f"{Branches.names[waiting[0]]}’s till" if len(waiting) == 1 else f"{len(waiting)} tills"
-    missed = sum(each.amount for each in _hidden(world))
-    return f"${missed} in the mail" if missed else "nothing"
+    hidden = _hidden(world)
+    if len(hidden) == 1:
+        return f"{Branches.names[hidden[0].payer]}’s ${hidden[0].amount}"
+    return "2 payments" if hidden else "nothing"
 
 
 class _SoundAudit(Branches):
@@ -333,7 +335,7 @@ class _SoundAudit(Branches):
 
     def figures(self, world: World) -> list[tuple[str, str]]:
         found = snapshot.adds_up(world)
-        return [("Counted so far", f"${found} of ${TOTAL}"), ("Still to count", _still_to_count(world))]
+        return [("Counted", f"${found} of ${TOTAL}"), ("To come", _still_to_count(world))]
 
     def tempting_double(self, world: World) -> str:
         return ""
