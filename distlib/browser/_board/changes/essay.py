@@ -1,13 +1,11 @@
-"""Two hotfixes for the server that deletes a file as it sends it, and three ways to sabotage the careful move."""
+"""Two hotfixes for the server that deletes a file as it sends it, and two shortcuts in the careful move."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.essay import Essay, TrustedSave, disks_with_essay, sharding, was_sent
 from distlib.node import CancelTimer, Save, Send, SetTimer, Step, World
@@ -66,20 +64,6 @@ class _DualWriter(sharding.Client):  # type: ignore[misc]
         return self, (Send("s1", sharding.Write(self.word)), *self.ask())
 
 
-@dataclass(frozen=True)
-class _EarlyDirectory(sharding.Directory):  # type: ignore[misc]
-    """A directory that gives out the new address as soon as it has started the migration."""
-
-    has_started: bool = False
-
-    def on_timer(self, move: str) -> Step[Self]:
-        node, effects = super().on_timer(move)
-        return replace(node, has_started=True), effects
-
-    def on_where(self, client: str) -> Step[Self]:
-        return self, (Send(client, sharding.At(self.places[1 if self.has_started else 0])),)
-
-
 def _saving_to_both_servers() -> dict[str, Any]:
     """Return a game in which the client writes to both servers, and only the new one replies."""
     nodes = runs.chunk(server=_SilentServer)
@@ -107,7 +91,7 @@ def _blank_file_in_flight(server: Any) -> dict[str, Any]:
 class _ImpatientMove(TrustedSave):
     cause = "The receipt was for the blank file, but the old server wiped the essay."
     can_ann_retry = False
-    timers: ClassVar = {**Essay.timers, "unfreeze": "Stop waiting"}
+    timers: ClassVar = {**Essay.timers, "unfreeze": "Unfreeze"}
 
     def message(self, message: Any) -> Label:
         return Label("Receipt") if isinstance(message, sharding.Taken) else super().message(message)
@@ -124,7 +108,7 @@ class _ImpatientMove(TrustedSave):
             case "unfreeze":
                 return "No receipt yet, and Ann has a deadline. It unfreezes its copy and accepts saves again."
             case sharding.Write() if step.is_ignored and node.copy.state == sharding.STOPPED:
-                return "Its copy is frozen, so it refuses the save. You can resend it later."
+                return "Its copy is frozen, so it ignores the save. You can resend it later."
             case sharding.Write() if step.is_ignored:
                 return "It no longer has the file, so it promises Ann nothing."
             case sharding.Give() if node.copy.state == sharding.NONE:
@@ -218,16 +202,6 @@ class _Overwriting(Essay):
         return "It installs the file again, replacing one blank file with another."
 
 
-class _EarlyAddress(Essay):
-    triumph = "The essay survives"
-
-    def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
-        if name == "directory":
-            return Label("points to new server" if node.has_started else "points to old server")
-        return super().status(name, world)
-
-
 # The changes ----------------------------------------------------------------------------------------------------------
 
 _HOTFIXES = (
@@ -257,8 +231,8 @@ _HOTFIXES = (
         star=2,
         symbol="timer",
         rule=(
-            "The old server wipes its copy only when the new server’s receipt arrives, and refuses saves until then, "
-            "or until it times out."
+            "The old server freezes its copy, sends the file, and wipes its disk when a receipt arrives. "
+            "If the receipt is slow, it unfreezes so that Ann can save."
         ),
         why=(
             "The old server stopped waiting and accepted the essay, but the blank file had already left. "
@@ -273,13 +247,14 @@ _HOTFIXES = (
     ),
 )
 
-_SABOTAGES = (
+_SHORTCUTS = (
     Change(
-        title="Don’t freeze the file",
-        boast="Fine, skip the freeze. Who saves a file in the middle of a move?",
-        last_word="Ann does. Ann saves a file in the middle of a move.",
+        title="Stay open during the move",
+        boast="You wanted zero downtime? I took out the freeze. Marketing is thrilled.",
+        last_word="The service was up the whole time it was losing her essay.",
+        star=0,
         symbol="lock",
-        rule="After sending the file, the old server keeps accepting saves until it is told to delete its copy.",
+        rule="The old server never freezes. It accepts saves right up until it is told to delete its copy.",
         why=(
             "Ann saved after the file had left, so her essay stayed behind and was wiped with the old copy. "
             "Freezing the file ensures that the version that moves is the final one."
@@ -289,45 +264,21 @@ _SABOTAGES = (
         arguments={"nodes": runs.chunk(server=mistakes.PlainServer), "timers": _NO_CLIENT_RETRIES},
     ),
     Change(
-        title="Redirect Ann right away",
-        boast="Send her early, then. The file will be along in a minute.",
-        last_word="She knocked, nobody was in, and she knocked again. All as designed.",
-        symbol="hub",
-        rule="The directory sends Ann to the new server as soon as the move starts, before the file has arrived.",
-        so_far="The blank file is in flight. Ann’s save is delayed, so she is asking which server to use.",
-        why=(
-            "A server accepts saves only while it is in charge of the file, so a wrong address costs Ann a retry, "
-            "never her essay. The directory normally waits just to save her a wasted trip."
-        ),
-        display=_EarlyAddress(),
-        arguments={"nodes": runs.chunk() | {"directory": _EarlyDirectory()}},
-        rematch=(
-            Move("timer directory"),
-            Move("deliver directory>s1"),
-            Move("timer client"),
-            Move("deliver client>directory", "The blank file is still in flight, but Ann is sent to the new server."),
-            Move("deliver directory>client", "Off goes the essay, to a server that has nowhere to put it."),
-            Move("deliver client>s2", "The new server isn’t in charge yet, so it promises Ann nothing."),
-            Move("deliver s1>s2", "There is no essay on its disk to overwrite."),
-            Move("deliver client>s2", "The new server is in charge now, so this time the essay goes to disk."),
-            Move("deliver s2>client", "Ann sees “Saved”, and it’s true. All you cost her was a retry."),
-        ),
-    ),
-    Change(
-        title="Don’t check for duplicates",
-        boast="Take it out. It’s the same file twice, so what could it change?",
-        last_word="Ah. The file was the same, but the disk had moved on.",
+        title="Install without checking",
+        boast="The freeze is back. But I found a check that never fires, and deleted it.",
+        last_word="So that’s what the check was for. It might have left a comment.",
+        star=2,
         symbol="page",
-        rule="The new server installs the file every time it arrives, without checking for an existing copy.",
+        rule="The new server installs the file as soon as it arrives, without stopping to look at its own disk.",
         so_far="The blank file is in flight. Ann’s save timed out, so she is asking which server to use.",
         why=(
             "The new server installed a duplicate of the blank file, right over Ann’s essay. A duplicate must have no "
             "effect, however late it arrives."
         ),
-        hint="You can deliver an envelope twice. When would “Blank file” do the most damage?",
+        hint="You can deliver an envelope twice. When would the blank file do the most damage?",
         display=_Overwriting(),
         arguments=_blank_file_in_flight(mistakes.GullibleServer),
     ),
 )
 
-CHANGES: dict[str, tuple[Change, ...]] = {"a file moves": _HOTFIXES, "a file moves slowly": _SABOTAGES}
+CHANGES: dict[str, tuple[Change, ...]] = {"a file moves": _HOTFIXES, "a file moves slowly": _SHORTCUTS}

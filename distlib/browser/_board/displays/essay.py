@@ -101,7 +101,8 @@ class Essay(Story):
             return Label("points to new server")
         if name == "directory":
             return Label("moving the file" if _has_move_started(world) else "points to old server")
-        texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: "no file"}
+        idle = "retired" if name == "s1" else "expects the file"
+        texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: idle}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
 
     def mood(self, world: World) -> str:
@@ -126,15 +127,16 @@ class Essay(Story):
             return [Entry("Ann’s essay", symbol="page")]
         server: Any = world.nodes[name]
         if server.copy.state == sharding.NONE or (name == "s2" and not world.saved[name]):
-            return [Entry("Empty disk", is_firm=False, symbol="disk")]
-        return [Entry("Blank file", is_firm=False, symbol="page")]
+            return [Entry("No file", is_firm=False, symbol="ban")]
+        return [Entry("Blank page", shade=1, symbol="page")]
 
     def disk(self, name: str, saved: Any) -> str:
         """Return what a server has written, for its to-do list. The directory's status already shows its disk."""
-        if not isinstance(saved, sharding.Copy):
+        if not isinstance(saved, sharding.Copy) or saved.state == sharding.NONE:
             return ""
-        contents = "Ann’s essay" if saved.text else "the blank file"
-        return {sharding.NONE: "“file wiped”", sharding.STOPPED: "“file frozen”"}.get(saved.state, contents)
+        if saved.state == sharding.STOPPED:
+            return "“file frozen”"
+        return "Ann’s essay" if saved.text else "the blank file"
 
     def beside_log(self, name: str, saved: Any) -> str | None:
         """Let a server's picture stand for its whole disk."""
@@ -143,8 +145,10 @@ class Essay(Story):
     def message(self, message: Any) -> Label:
         """Return the label of an envelope."""
         match message:
+            case sharding.Take() if message.text:
+                return Label("File with essay", "good", symbol="parcel")
             case sharding.Take():
-                return Label("File with essay", "good", symbol="page") if message.text else Label("Blank file")
+                return Label("File, still blank", symbol="parcel")
             case sharding.Answer():  # a save and a read get the very same reply, so their labels must suit it
                 return Label("Essay saved", "good", symbol="check") if message.text else Label("Nothing found")
             case sharding.At():
@@ -165,7 +169,7 @@ class Essay(Story):
         node: Any = step.after.nodes[step.name]
         match step.subject:
             case sharding.Write() | sharding.Read() if step.is_ignored:
-                return "It isn’t in charge of the file, so Ann will have to retry."
+                return "It isn’t in charge of the file, so it doesn’t even reply. Ann will have to retry."
             case sharding.Give() | sharding.Drop() if step.is_ignored:
                 return "It no longer has the file."
             case _ if step.is_ignored:
@@ -294,6 +298,15 @@ class _EagerMove(TrustedSave):
         "network may lose any envelope. Keep your copy until you get an acknowledgement."
     )
 
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Hide Ann's button until the file has left, because she has no reason to ask for its address before that."""
+        return "" if name == "client" and not was_sent(world, sharding.Take) else super().action(name, timer, world)
+
+    def figure(self, name: str, world: World) -> str:
+        """Show Ann's screen while her button is hidden."""
+        is_waiting = name == "client" and not was_sent(world, sharding.Take)
+        return super().figure(name, world) or ("Saving…" if is_waiting else "")
+
     def outlook(self, world: World) -> tuple[str, str]:
         """Say so if the move can no longer put the essay at risk."""
         if any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight):
@@ -310,7 +323,7 @@ class _SlowMove(Essay):
         Experiment(
             "Cold shoulder",
             "Get “Save essay” to the old server just after it has sent the file.",
-            "The old server’s copy is frozen, so it refuses the save.",
+            "The old server’s copy is frozen, so it ignores the save.",
             lambda step: _is_save_at_old_server(step, sharding.STOPPED),
         ),
         Experiment(
@@ -329,13 +342,13 @@ class _SlowMove(Essay):
     guarantees = (
         Guarantee("Once Ann sees “Saved”, her essay is safe."),
         Guarantee(
-            "Ann can save at any time during the move.",
+            "Zero downtime: Ann can save at any moment.",
             lambda step: isinstance(step.subject, sharding.Write) and step.is_ignored,
             hint="Delay “Save essay” for a while. What happens to the old server once it has sent the file?",
             headline="Nobody will take it",
             why=(
-                "The old server freezes its copy as it sends the file, because a later save would be left behind. "
-                "Until Ann finds the new server, she can’t save at all. The move gives up availability for safety."
+                "The frozen server ignores saves, which would be left behind, so Ann stares at “Saving…” until she "
+                "finds the new server. Freezing is deliberate, but it is still downtime: the price of a safe move."
             ),
             last_word="It isn’t an outage. It’s a brief, unscheduled period of reflection.",
         ),
@@ -346,7 +359,7 @@ class _SlowMove(Essay):
             headline="Sent to the wrong door",
             why=(
                 "“Use old server” was true when the directory sent it, but stale by the time it arrived. Ann can’t "
-                "tell which answer is newer, so the old server must refuse her, and she has to ask again."
+                "tell which answer is newer, so she sends her essay to a server that will ignore it."
             ),
             last_word="The address was perfectly correct when I posted it.",
         ),
@@ -356,7 +369,7 @@ class _SlowMove(Essay):
         "The old server keeps its copy until the file is on the new server’s disk. That copy is frozen, so Ann "
         "can’t save anything that would be left behind, and the new server ignores a duplicate of the file."
     )
-    boast = "The old server wipes nothing until it’s told to. I like an obedient server."
+    boast = "No data loss, no downtime, no wrong turns. I’ve already told Marketing."
     last_word = "Freeze, copy, confirm, wipe. Dull, isn’t it? I’m very proud."
     scenery = "library"
     triumph = "The essay survives"
@@ -365,7 +378,7 @@ class _SlowMove(Essay):
         """Describe a near miss."""
         match step.subject:
             case sharding.Write() if _is_save_at_old_server(step, sharding.STOPPED):
-                return "Its copy froze when the file left, so it promises Ann nothing."
+                return "Its copy is frozen, so it ignores the save. It doesn’t even send Ann an error."
             case sharding.Take() if _brings_blank_file(step) and disks_with_essay(step.before):
                 return "It is about to overwrite the essay, but notices that this file is a duplicate. So close!"
             case sharding.Drop() if disks_with_essay(step.before)[1:] and not step.is_ignored:
