@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import Any, ClassVar, Self
+from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
@@ -12,78 +12,61 @@ from distlib.browser._board.displays.chat import DISHES, Chat, diners, dinner_of
 from distlib.consistency.broadcast.ordering import LamportMember
 from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
-from distlib.node import CancelTimer, Message, Send, SetTimer, Step, World
+from distlib.node import Effects, Message, Send, Step, World
 
 
 @dataclass(frozen=True)
 class _Plan(Message):
-    """Announces the post that the organizer or her deputy has picked."""
+    """Announces the best post that the organizer has received so far."""
 
     post: Post
 
 
 @dataclass(frozen=True)
-class _Question(Message):
-    """Asks the organizer whether she has picked a post."""
+class _Go(Message):
+    """Tells a guest to follow the latest plan, once this many plans have arrived."""
+
+    plans: int
 
 
 @dataclass(frozen=True)
-class _NotYet(Message):
-    """Tells the deputy that the organizer hasn't picked a post."""
-
-
 class _Guest(LamportMember):
-    """A member that sends its post to the organizer, and delivers the post in the first plan it receives."""
+    """A member that sends its post to the organizer, and delivers the last plan to arrive once it has them all."""
+
+    plans: tuple[Post, ...] = ()
+    expected: int | None = None
 
     def is_ready(self, post: Post) -> bool:
-        return False  # only a plan delivers a post
+        return False  # only the organizer's word delivers a post
 
     def broadcast(self, post: Post) -> Step[Self]:
         return self.hold(post), (Send("ann", post),)
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        return self.deliver(message.post) if isinstance(message, _Plan) and not self.delivered else (self, ())
-
-    def pick(self, post: Post) -> Step[Self]:
-        """Deliver a post, and tell the other members to do the same."""
-        node, effects = self.deliver(post)
-        return node, (*effects, *self.to_others(_Plan(post)))
+        if isinstance(message, _Go):
+            node = replace(self, expected=message.plans)
+        else:
+            node = replace(self, plans=(*self.plans, message.post), held=(message.post,))
+        return node.deliver(node.plans[-1]) if len(node.plans) == node.expected else (node, ())
 
 
 class _Organizer(_Guest):
-    """A member that picks the first post it receives."""
+    """A member that announces each post that beats the earlier ones, and says “Go” once it has everyone's post."""
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        if self.delivered:
-            return self, ()
-        if isinstance(message, _Question):
-            return self, (Send(source, _NotYet()),)
-        return self.pick(message) if isinstance(message, Post) else super().on_message(source, message)
-
-
-@dataclass(frozen=True)
-class _Deputy(_Guest):
-    """A member that checks with the organizer after a timeout, and picks its own post if she hasn't picked one."""
-
-    has_asked: bool = False
-
-    def broadcast(self, post: Post) -> Step[Self]:
-        return self.hold(post), (SetTimer("ask", (60, 60)),)
-
-    def on_timer(self, name: Hashable) -> Step[Self]:
-        return replace(self, has_asked=True), (Send("ann", _Question()),)
-
-    def on_message(self, source: str, message: Any) -> Step[Self]:
-        if isinstance(message, _NotYet) and not self.delivered:
-            return self.pick(self.held[0])
-        node, effects = super().on_message(source, message)
-        return node, effects if self.has_asked else (*effects, CancelTimer("ask"))
+        node = self.hold(message)
+        texts: Effects = ()
+        if message == node.held[0]:
+            node, texts = replace(node, plans=(*self.plans, message)), self.to_others(_Plan(message))
+        if len(node.held) < len(self.others):
+            return node, texts
+        node, effects = node.deliver(node.held[0])
+        return node, (*texts, *self.to_others(_Go(len(node.plans))), *effects)
 
 
 def _with_an_organizer() -> dict[str, Any]:
-    """Return the arguments for a game in which Ann is the organizer, and Cat is her deputy."""
-    roles: dict[str, type[_Guest]] = {"ann": _Organizer, "bob": _Guest, "cat": _Deputy}
-    return {"nodes": {name: group(role, RACE)[name] for name, role in roles.items()}}
+    """Return the arguments for a game in which Ann is the organizer."""
+    return {"nodes": {**group(_Guest, RACE), "ann": group(_Organizer, RACE)["ann"]}}
 
 
 def _once_bob_has_sushi(nodes: dict[str, Any]) -> dict[str, Any]:
@@ -126,58 +109,62 @@ class _VotingMember(LamportMember):
 
 
 class _Organizing(Chat):
-    """Shows who is in charge, and what each friend is waiting for."""
+    """Shows Ann's plans, and what she and Bob are waiting for."""
 
     lonely_dish = "Sushi"
-    timers: ClassVar = {"ask": "Get hungry"}
+    offline = "cat"
 
     def status(self, name: str, world: World) -> Label:
-        phone = world.nodes[name]
-        if dinner_of(phone):
+        phone: Any = world.nodes[name]
+        if dinner_of(phone) or name == self.offline:
             return super().status(name, world)
-        if isinstance(phone, _Deputy):
-            return Label("needs Ann’s answer", "wait") if phone.has_asked else Label("loyal deputy")
-        return Label("needs an idea" if isinstance(phone, _Organizer) else "needs a plan")
+        if isinstance(phone, _Organizer):
+            return Label("needs 1 more idea" if phone.held else "needs 2 ideas", "wait")
+        if phone.expected:
+            return Label(f"has {len(phone.plans)} of {_plans(phone.expected)}", "wait")
+        return Label("waiting for “Go”", "wait")
 
     def message(self, message: Any) -> Label:
-        if isinstance(message, _Question):
-            return Label("Picked yet?", symbol="question")
-        if isinstance(message, _NotYet):
-            return Label("Not yet", symbol="timer")
+        if isinstance(message, _Go):
+            return Label(f"Go after {_plans(message.plans)}", symbol="check")
         if isinstance(message, _Plan):
             idea = super().message(message.post)
-            return idea._replace(text=f"{idea.text} it is!")
+            return idea._replace(text=f"Plan: {idea.text}")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
+        old: Any = step.before.nodes[step.name]
+        new: Any = step.after.nodes[step.name]
         friend = step.name.title()
-        if step.source is None:
-            return "Cat would never go behind Ann’s back, so she asks first."
-        if dinner_of(step.before.nodes[step.name]):
-            if isinstance(step.subject, _Question):
-                return "Ann has picked, and has already texted Cat to say so."
-            return f"Too late: {friend} is already reading the menu."
-        if isinstance(step.subject, _Question):
-            return "Ann has no ideas yet, and truthfully says so."
-        if isinstance(step.subject, _NotYet):
-            return "Straight from the organizer! Cat takes charge and, after careful thought, picks sushi."
-        if isinstance(step.subject, _Plan):
-            return f"A plan is a plan. {friend} leaves for {DISHES[step.subject.post.sender].lower()}."
-        return "Ann picks pizza, tells the others, and leaves."
+        if isinstance(new, _Organizer):
+            if not old.held:
+                return "It’s the best idea so far, so Ann makes it the plan."
+            if new.plans == old.plans:
+                return "Sushi doesn’t beat pizza, so the plan stands. Ann texts “Go” and leaves."
+            return "Pizza beats sushi, so Ann texts a new plan, then “Go”, and leaves."
+        if dinner := dinner_of(new):
+            return f"Nothing is missing, and the last plan to arrive said {dinner.lower()}. Off {friend} goes."
+        if isinstance(step.subject, _Go):
+            return f"That trick won’t work twice: {friend} counts the plans, and waits for the rest."
+        return f"{friend} takes this for the latest plan, and starts craving {DISHES[new.held[0].sender].lower()}."
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        pizza, sushi = diners(world, "Pizza"), diners(world, "Sushi")
-        if pizza and sushi:
-            return stake._replace(note="One dinner, two organizers.")
-        if "Cat" in pizza or "Ann" in sushi:
-            return stake._replace(note="Ann and Cat agree, so the evening is safe.", tone="good")
-        if sushi:
-            return stake._replace(note="Cat has taken charge, and Ann doesn’t know…", tone="wait")
-        if any(isinstance(text, _NotYet) for _, _, text in world.in_flight):
-            return stake._replace(note="“Not yet” was true when Ann sent it…", tone="wait")
-        note = "Ann has picked, so she’ll never say “Not yet”." if pizza else "Ann is in charge, and nobody has left."
-        return stake._replace(note=note, tone="good")
+        ann: Any = world.nodes["ann"]
+        bob: Any = world.nodes["bob"]
+        if self.harm(world):
+            return stake._replace(note="Every text arrived, but the old plan came last.")
+        if has_seen(ann, "bob") and len(ann.plans) == 1:
+            return stake._replace(note="Pizza is Ann’s only plan, so sushi can’t win.", tone="good")
+        if bob.plans and bob.plans[0].sender == "cat":
+            return stake._replace(note="Bob will get Ann’s plans in the right order.", tone="good")
+        if len(ann.plans) > 1:
+            return stake._replace(note="Ann has changed her mind…", tone="wait")
+        return stake._replace(note="Ann is in charge, and nobody has left.", tone="good")
+
+
+def _plans(count: int) -> str:
+    return "1 plan" if count == 1 else f"{count} plans"
 
 
 class _Votes(Chat):
@@ -248,31 +235,31 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="Friends text “I’m in” for the best idea so far. Anyone who gets an “I’m in” leaves for that place.",
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(
-                "One friend backed sushi and then switched to pizza, so she counted in both majorities. A majority "
-                "(a quorum) settles a question only if each voter votes once."
+                "Order still mattered: one friend saw sushi before pizza, voted for each in turn, and so counted in "
+                "both majorities. A majority settles a question only if each voter votes once."
             ),
-            boast="No more “Got it”. One friend suggests, one agrees: that’s two out of three.",
+            boast="Who cares which text comes first? Two friends out of three can’t be wrong.",
             last_word="One friend, two votes. I may have skimmed the chapter on democracy.",
             star=2,
             display=_Votes(),
             arguments=_once_bob_has_sushi(group(_VotingMember, RACE)),
-            so_far="Bob has seen “Sushi”, but pizza still beats sushi.",
+            so_far="Cat has a signal again. Bob has seen “Sushi”, but pizza still beats sushi.",
         ),
         Change(
             title="Appoint an organizer",
             symbol="crown",
-            rule="Ann picks the first idea she gets. Her deputy, Cat, picks only if Ann says that she hasn’t yet.",
-            hint="Ann never lies. But how long does “Not yet” stay true?",
+            rule="Ann texts a new plan whenever she gets a better idea. Bob waits for them all and follows the latest.",
+            hint="How can you make Ann send two plans? And how does Bob tell which one is the latest?",
             why=(
-                "“Not yet” was true when Ann sent it, but it wasn’t a promise, so both friends picked. Two leaders "
-                "at the same time means split brain. A deputy may take over only once the old leader can’t act."
+                "Ann’s new plan overtook her old one, so the stale plan reached Bob last. Counting texts shows that "
+                "none is missing, but not the order in which they were sent."
             ),
-            boast="Forget democracy. One boss, and a deputy who always checks with her first.",
-            last_word="She said “not yet”. I heard “be my guest”.",
+            boast="Ann’s the boss, and her “Go” says how many plans to wait for. Overtake that!",
+            last_word="Bob suggested pizza, won, and is eating sushi. But he missed no texts.",
             star=0,
             display=_Organizing(),
             arguments=_with_an_organizer(),
-            so_far="Bob has sent Ann his idea. Cat is keeping hers in reserve.",
+            so_far="Both ideas are on their way to Ann, and Cat has lost her signal again. Pizza still beats sushi.",
         ),
     )
 }

@@ -204,7 +204,7 @@ def _draft(numbers: str, gap: str, leave: str) -> Draft:
 BLUEPRINTS = {
     "everyone has acknowledged": Blueprint(
         goal="Get all three friends to the same restaurant.",
-        premise="We’re back to “Got it”, but every text now carries a number, so that phones can work out the order.",
+        premise="Everyone is online, and we’re back to “Got it”. Every text now carries a number to show its order.",
         decisions=(
             Decision(
                 "numbers",

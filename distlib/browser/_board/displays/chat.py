@@ -32,14 +32,14 @@ def _pizza_comes_from_behind(step: Happening) -> bool:
     return step.name == "ann" and _leaves_for(step) == "Pizza" and has_seen(phone, "cat")
 
 
-def _has_only_acknowledgements(step: Happening) -> bool:
-    """Return whether a phone has now heard from both friends, but holds no suggestion."""
-    phone = step.after.nodes[step.name]
-    return not _awaited(phone) and not any(has_seen(phone, friend) for friend in DISHES)
+def _has_only_a_reply(step: Happening) -> bool:
+    """Return whether Ann has heard from Bob, but holds no suggestion."""
+    phone = step.after.nodes["ann"]
+    return _is_misled(phone) and not has_seen(phone, "cat")
 
 
-def _bob_misses_the_sushi(step: Happening) -> bool:
-    return step.name == "bob" and bool(_leaves_for(step)) and not has_seen(step.after.nodes["bob"], "cat")
+def _bob_leaves_before_ann_sees_sushi(step: Happening) -> bool:
+    return step.name == "bob" and bool(_leaves_for(step)) and not has_seen(step.after.nodes["ann"], "cat")
 
 
 class Chat(Story):
@@ -47,17 +47,15 @@ class Chat(Story):
 
     title = "Everyone has acknowledged"
     story = (
-        "Bob texts “Pizza”, Cat texts “Sushi”, and phones answer each idea with “Got it”. Anyone who sees both ideas "
-        "picks pizza. Each friend leaves for dinner after hearing from the other two."
+        "Bob texts “Pizza”. Cat texts “Sushi”, then loses her signal. Phones answer each idea by telling the whole "
+        "group “Got it”. Friends leave once they’ve heard from both others, and pizza beats sushi."
     )
     goal = "Send the friends to different restaurants."
-    normal = "Everyone gets “Pizza” before leaving, so all three friends meet at the pizzeria."
+    normal = "Ann gets “Pizza” before leaving, so she meets Bob at the pizzeria."
     normal_moves = (
         f"deliver bob>ann {_PIZZA}",
         "deliver ann>bob Ack(time 2)",
-        "deliver ann>cat Ack(time 2)",
         f"deliver cat>ann {_SUSHI}",
-        f"deliver bob>cat {_PIZZA}",
         f"deliver cat>bob {_SUSHI}",
     )
     experiments = (
@@ -69,15 +67,15 @@ class Chat(Story):
         ),
         Experiment(
             "What sushi?",
-            "Get Bob to leave without ever seeing “Sushi”.",
-            "Cat’s “Got it” overtook her “Sushi”, and Bob didn’t wait for more.",
-            _bob_misses_the_sushi,
+            "Get Bob to leave before Ann has seen “Sushi”.",
+            "Ann’s “Got it” was about pizza, but any text counts as hearing from her.",
+            _bob_leaves_before_ann_sees_sushi,
         ),
         Experiment(
             "Got what?",
-            "Let Ann hear from both friends, and still have no idea what’s for dinner.",
-            "Ann has two replies to texts that she has never seen. She’ll take the first offer.",
-            _has_only_acknowledgements,
+            "Get a “Got it” to Ann before she has seen any idea.",
+            "Ann has the reply to a text that she has never seen.",
+            _has_only_a_reply,
         ),
     )
     hint = "Can Ann hear from Bob without hearing about pizza?"
@@ -92,12 +90,16 @@ class Chat(Story):
     symbols: ClassVar = dict.fromkeys(names, "person")
     lonely_dish = ""
     """If the friends split 1–1, the headline says that whoever chose this dish eats alone. Empty by default."""
+    offline = ""
+    """The friend who has no signal, if any. The texts to that friend are delayed until after the game."""
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if dinner := dinner_of(node):
             is_alone = self.harm(world) and len(diners(world, dinner)) == 1
             return Label("table for one", "bad") if is_alone else Label("out to dinner", "good")
+        if name == self.offline:
+            return Label("no signal")
         missing = _awaited(node)
         if not missing:
             return Label("waiting for an idea", "wait")
@@ -123,8 +125,8 @@ class Chat(Story):
         return Label("Got it", symbol="check")
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide Ann's second acknowledgement, the only one with a timestamp above 2. Her first does the same job."""
-        return isinstance(message, Ack) and message.time > 2
+        """Hide the texts to an offline friend, and Ann's second acknowledgement, which adds nothing to her first."""
+        return target == self.offline or (isinstance(message, Ack) and message.time > 2)
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
@@ -139,7 +141,7 @@ class Chat(Story):
             return f"{news} {friend} grabs her coat and waits for any idea."
         waiting = f"{friend} still needs a text from {_awaited(new)[0]}."
         if isinstance(step.subject, Post):
-            return f"The phone politely tells everyone “Got it”. {waiting}"
+            return f"The phone tells the whole group “Got it”. {waiting}"
         if step.source in old.heard:
             return f"That’s nothing new. {waiting}"
         if news := overtaking(step):
@@ -166,15 +168,15 @@ def _outlook(world: World) -> tuple[str, str]:
     if pizza and sushi:
         return f"{sushi[0]} got Bob’s “Got it” before his “Pizza”.", "bad"
     if sushi:
-        return "Sushi is on. Now get someone to the pizzeria!", "wait"
+        return "Sushi is on. Now get Bob to the pizzeria!", "wait"
     if misled:
         return f"{misled[0]} has heard from Bob, but not about pizza…", "wait"
     if len(pizza) == len(world.nodes):
         return "Pizza for three. Nobody eats alone this time.", "good"
-    if all(has_seen(phone, "bob") for phone in world.nodes.values()):
-        return "Everyone has seen “Pizza”, so sushi can’t win.", "good"
+    if has_seen(world.nodes["ann"], "bob"):
+        return "Ann has seen “Pizza”, so sushi can’t win.", "good"
     if pizza:
-        return "Pizza is on. Will everyone else follow?", "good"
+        return "Pizza is on. Will Ann follow?", "good"
     if has_seen(world.nodes["ann"], "cat") and not has_seen(world.nodes["ann"], "bob"):
         return "Ann has “Sushi”, but still needs a text from Bob.", "good"
     return "Everyone is hungry, and nobody has left yet.", "good"
@@ -235,4 +237,10 @@ def _is_misled(phone: Any) -> bool:
     return "bob" in phone.heard and not has_seen(phone, "bob")
 
 
-DISPLAYS: dict[str, Display] = {"everyone has acknowledged": Chat()}
+class _WithoutCat(Chat):
+    """Leaves dinner to Ann and Bob, which keeps at most three texts in flight."""
+
+    offline = "cat"
+
+
+DISPLAYS: dict[str, Display] = {"everyone has acknowledged": _WithoutCat()}

@@ -67,8 +67,8 @@ class BikeShop(Story):
     title = "A shop and its warehouse"
     story = (
         "Mia is buying one bike, and wouldn’t mind two. If her phone gets no reply, it says “Failed” and retries. "
-        "The shop charges Mia, sends “Ship #1” to the warehouse, and confirms. The shop and the warehouse both "
-        "ignore duplicates."
+        "The shop and the warehouse both recognize duplicates. For a new order, the shop charges Mia, sends "
+        "“Ship #1”, and confirms."
     )
     goal = "Get Mia a bike that she doesn’t pay for."
     normal = "When nothing fails, Mia pays for one bike and the warehouse ships one bike."
