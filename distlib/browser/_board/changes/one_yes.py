@@ -166,14 +166,16 @@ def _every_undo_works(world: World) -> bool:
 
 
 class _Undoing(Shopping):
-    goal = "Make a “Reversal” arrive, but fail."
+    goal = "Leave Bob’s bank unable to return the $40."
     shopper, purchase = "p2", "Buy $120 guitar"
-    verdict = "Alice never paid the $40, but Bob has put it towards a guitar."
+    verdict = "Bob’s bank can’t return the $40, because it went on a guitar."
 
     def balance(self, bank: str, world: World) -> int:
         return _ALICE_IS_BROKE if bank == "p1" else super().balance(bank, world)
 
     def status(self, name: str, world: World) -> Label:
+        if name == "p2" and not _every_undo_works(world):
+            return Label("can’t return $40", "bad")
         return Label("can’t pay $40", "bad") if name == "p1" else super().status(name, world)
 
     def message(self, message: Any) -> Label:
@@ -196,7 +198,7 @@ class _Undoing(Shopping):
             case tpc.Decision() if (before, after) == (tpc.IN_DOUBT, tpc.COMMITTED):
                 return "Bob now has $140, and no reason to doubt it."
             case _Undo() if after == tpc.COMMITTED:
-                return "It reaches for the $40, and finds $20 and a receipt for a guitar."
+                return "It refuses the “Reversal”: Bob has only $20 left, and a receipt for a guitar."
             case _Undo() if before == tpc.COMMITTED:
                 return "It takes the $40 back, just as the engineer planned."
             case _Undo() if before == tpc.IN_DOUBT:
@@ -222,8 +224,8 @@ _ONE_YES = (
         so_far="Today Alice has only $10, so her bank has voted no. Bob’s bank has voted yes.",
         hint="A “Reversal” works as long as the money is still there. When can Bob afford that guitar?",
         why=(
-            "Bob saw the $40 and spent it before the “Reversal” arrived. People act on a commit immediately, so the "
-            "coordinator must hear every vote before it commits."
+            "Bob spent the $40 before the “Reversal” arrived, so his bank couldn’t return it. People act on a commit "
+            "immediately, so the coordinator must hear every vote before it commits."
         ),
         boast="Warm-up over! If a bank ever does say no, I’ll just take the money back.",
         last_word="I asked for my $40 back. He offered to play me something.",

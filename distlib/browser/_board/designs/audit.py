@@ -1,4 +1,4 @@
-"""The audit's blueprint: which halves of a payment are postdated, and what a bank tells the auditor, and when."""
+"""The audit's blueprint: how the halves of a payment are timestamped, and what a bank tells the auditor, and when."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from distlib.browser._board.displays.audit import Audit, given_answers
 from distlib.node import Map, Send, Step, World
 from distlib.transactions.isolation import runs
 from distlib.transactions.isolation.protocol import OPENING, Ok
-from distlib.transactions.isolation.sharded import CommitAt, PreparedAt, Shard, Writer, read_finished
+from distlib.transactions.isolation.sharded import CommitAt, PreparedAt, ReadAt, Shard, Writer, read_finished
 
 _NODES: dict[str, Any] = runs.shards()
 _AUDIT_TIMESTAMP = _NODES["reader"].timestamp
@@ -42,22 +42,35 @@ class _SplittingWriter(Writer):
         return node, tuple(Send(voter, CommitAt(own)) for voter, own in node.votes.items() if commits)
 
 
-class _Postdated(Audit):
-    """Shows which messages are postdated, and the old balance that a bank keeps for the auditor."""
+def _clock_time(timestamp: int) -> str:
+    """Return a timestamp as a time of day, given that the audit reads at noon."""
+    return "12:01" if timestamp > _AUDIT_TIMESTAMP else "11:59"
+
+
+class _Stamped(Audit):
+    """Shows the payment's timestamps, and the old balance that a bank keeps for the auditor."""
 
     triumph = "The books balance"
 
+    def status(self, name: str, world: World) -> Label:
+        node = world.nodes[name]
+        if isinstance(node, _Bank) and len(node.versions) > 1:
+            return Label(f"{'paid' if name == 'x' else 'got'} $10 at {_clock_time(max(node.versions))}")
+        return super().status(name, world)
+
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         node = world.nodes[name]
-        is_postdated = isinstance(node, _Bank) and not node.reports_latest and max(node.versions) > _AUDIT_TIMESTAMP
-        if is_postdated and name not in given_answers(world):
-            return [Entry(f"${OPENING}", "old balance", [*world.nodes].index(name))]
+        is_after_noon = isinstance(node, _Bank) and not node.reports_latest and max(node.versions) > _AUDIT_TIMESTAMP
+        if is_after_noon and name not in given_answers(world):
+            return [Entry(f"${OPENING}", "at noon", [*world.nodes].index(name))]
         return super().entries(name, world)
 
     def message(self, message: Any) -> Label:
         label = super().message(message)
-        if isinstance(message, PreparedAt | CommitAt) and message.timestamp > _AUDIT_TIMESTAMP:
-            return label._replace(detail="postdated")
+        if isinstance(message, PreparedAt | CommitAt):
+            return label._replace(detail=f"stamped {_clock_time(message.timestamp)}")
+        if isinstance(message, ReadAt):
+            return label._replace(detail="at noon")
         return label._replace(detail="") if isinstance(message, Ok) else label
 
     def stake(self, world: World) -> Stake:
@@ -76,7 +89,7 @@ def _is_done(world: World) -> bool:
 
 _BOB_IS_READY = (Move("deliver writer>y Prepare"), Move("deliver y>writer"))
 _EARLY_ANSWER = "Bob’s bank is ready. Alice’s bank hasn’t heard of the payment, and has told the auditor $100."
-_BOTH_HALVES = "The app postdates both halves of the payment."
+_BOTH_HALVES = "The stamps are 11:59 and 12:01, so the app tells both banks to use 12:01."
 
 
 def _old_trick(dating: str, answer: str, ending: str = "") -> tuple[Move, ...]:
@@ -85,7 +98,7 @@ def _old_trick(dating: str, answer: str, ending: str = "") -> tuple[Move, ...]:
         *_BOB_IS_READY,
         Move("deliver reader>x"),
         Move("deliver x>reader"),
-        Move("deliver writer>x Prepare", "Your old trick! It has already answered, so it asks for a later date."),
+        Move("deliver writer>x Prepare", "Your old trick! It has already answered, so it stamps the payment 12:01."),
         Move("deliver x>writer", dating),
         Move("deliver writer>x Commit", "Alice is down to $90, but the auditor has her at $100."),
         Move("deliver writer>y Commit", "Bob now has $110. Will the auditor count the $10 twice?"),
@@ -97,30 +110,32 @@ def _old_trick(dating: str, answer: str, ending: str = "") -> tuple[Move, ...]:
 _MID_PAYMENT = (
     *_BOB_IS_READY,
     Move("deliver writer>x Prepare"),
-    Move("deliver x>writer", "Neither bank has been audited yet, so the app postdates nothing."),
+    Move("deliver x>writer", "Neither bank has been audited yet, so both stamps say 11:59."),
     Move("deliver reader>y", "No money has moved here yet, so it answers right away: $100."),
-    Move("deliver writer>y Commit", "Bob gets $10 that belongs in the audit, but his bank has already answered."),
+    Move("deliver writer>y Commit", "Bob gets $10 stamped before noon, but his bank has already answered."),
     Move("deliver writer>x Commit", "Alice is down to $90."),
-    Move("deliver reader>x", "The payment isn’t postdated, so it answers $90."),
+    Move("deliver reader>x", "The payment is stamped before noon, so it answers $90."),
     Move("deliver y>reader"),
     Move("deliver x>reader"),
 )
 
 
-def _draft(postdated: str, midway: str, balance: str) -> Draft:
+def _draft(stamps: str, midway: str, balance: str) -> Draft:
     banks = {
         name: _Bank(clock=_NODES[name].clock, waits=midway == "wait", reports_latest=balance == "latest")
         for name in _NODES["reader"].shards
     }
-    writer = _NODES["writer"] if postdated == "both" else _SplittingWriter(_NODES["writer"].writes)
-    protocol: dict[str, Any] = {"display": _Postdated(), "arguments": {"nodes": {**_NODES, **banks, "writer": writer}}}
-    if postdated == "own":
+    writer = _NODES["writer"] if stamps == "both" else _SplittingWriter(_NODES["writer"].writes)
+    protocol: dict[str, Any] = {"display": _Stamped(), "arguments": {"nodes": {**_NODES, **banks, "writer": writer}}}
+    if stamps == "own":
         return Draft(
             so_far=_EARLY_ANSWER,
-            script=_old_trick("The app postdates only Alice’s half.", "Its half isn’t postdated, so it answers $110."),
+            script=_old_trick(
+                "Alice’s bank will use 12:01, and Bob’s 11:59.", "Its stamp is before noon, so it answers $110."
+            ),
             why=(
-                "One payment got two dates. On paper, the $10 reached Bob before the audit and left Alice after it, so "
-                "the auditor counted it twice."
+                "One payment got two stamps. On paper, the $10 reached Bob at 11:59 and left Alice at 12:01, so at "
+                "noon it was in both accounts."
             ),
             last_word="The money arrived before it left. I’m calling it Express Delivery.",
             **protocol,
@@ -128,12 +143,12 @@ def _draft(postdated: str, midway: str, balance: str) -> Draft:
     if balance == "latest":
         return Draft(
             so_far=_EARLY_ANSWER,
-            script=_old_trick(_BOTH_HALVES, "The $10 is postdated, but it reports its freshest balance anyway: $110."),
+            script=_old_trick(_BOTH_HALVES, "The $10 is stamped 12:01, but the bank reports its latest balance: $110."),
             why=(
-                "Both halves were dated after the audit, but Bob’s answer included the $10 anyway. Each balance was "
-                "up to date when it was sent, but the two described different moments."
+                "Both banks stamped the payment 12:01, but Bob’s bank counted it in a noon audit anyway. Each balance "
+                "was up to date when it was sent, but the two described different moments."
             ),
-            last_word="Such lovely dates. I do hope somebody reads them one day.",
+            last_word="Such lovely stamps. I do hope somebody reads them one day.",
             **protocol,
         )
     if midway == "answer":
@@ -141,8 +156,8 @@ def _draft(postdated: str, midway: str, balance: str) -> Draft:
             so_far="Both banks are ready, and neither has heard from the auditor. Alice’s “Ready” is in flight.",
             script=_MID_PAYMENT,
             why=(
-                "Bob’s bank answered after sending “Ready”, when it was too late to ask for a later date. The payment "
-                "belonged in the audit, but only Alice’s answer included it."
+                "Bob’s bank had already stamped the payment 11:59, so the $10 belonged in the noon audit. But it "
+                "answered before the money moved, and only Alice’s answer included the payment."
             ),
             last_word="Even my first version got that bit right. I’m framing this.",
             **protocol,
@@ -151,7 +166,7 @@ def _draft(postdated: str, midway: str, balance: str) -> Draft:
         so_far=_EARLY_ANSWER,
         script=_old_trick(
             _BOTH_HALVES,
-            "The $10 is postdated, so it answers with its old balance: $100.",
+            "The $10 is stamped 12:01, so the bank reports its balance at noon: $100.",
             "The payment went through mid-audit, and the auditor still counts exactly $200.",
         ),
         why=(
@@ -159,7 +174,7 @@ def _draft(postdated: str, midway: str, balance: str) -> Draft:
             "never wait for the audit, so there’s no deadlock. But banks must keep old balances, and the auditor may "
             "have to wait."
         ),
-        last_word="We fixed an audit by changing the dates. Let me be the one to tell Legal.",
+        last_word="We fixed an audit by changing the times. Let me be the one to tell Legal.",
         **protocol,
     )
 
@@ -167,19 +182,22 @@ def _draft(postdated: str, midway: str, balance: str) -> Draft:
 BLUEPRINTS = {
     "an audit without locks": Blueprint(
         goal="Bob must get paid, and the audit must find $200.",
-        premise="You have a new tool: a bank can postdate a payment, so that it counts as happening after the audit.",
+        premise=(
+            "The audit now counts the money as of noon. On getting ready, a bank stamps the payment 11:59, or 12:01 "
+            "if it has already answered the auditor."
+        ),
         decisions=(
             Decision(
-                "postdated",
-                "What if a bank is audited before the payment reaches it?",
+                "stamps",
+                "What if the two banks’ stamps differ?",
                 (
                     Option(
                         "own",
-                        "Postdate that bank’s half",
-                        "Only the bank that has been audited uses the later date.",
+                        "Each bank keeps its stamp",
+                        "A bank knows best when it handled the payment.",
                         "bank",
                     ),
-                    Option("both", "Postdate both halves", "The other bank has to use the later date as well.", "link"),
+                    Option("both", "Both use the later stamp", "One bank has to change its 11:59 to 12:01.", "link"),
                 ),
             ),
             Decision(
@@ -200,7 +218,7 @@ BLUEPRINTS = {
                 "Which balance does a bank report after “Commit”?",
                 (
                     Option(
-                        "dated", "Go by the dates", "It leaves out a payment that is dated after the audit.", "undo"
+                        "dated", "Report the noon balance", "It leaves out a payment that is stamped 12:01.", "undo"
                     ),
                     Option(
                         "latest", "Report the latest balance", "It never gives the auditor a stale figure.", "check"

@@ -133,11 +133,11 @@ def _draft(counts: str, place: str) -> Draft:
                 Move("deliver a>b", "Saving the photo changes the laptop’s album, so it adds 1. That’s version 2."),
                 Move("timer a update", "Ann deletes the photo, which takes the phone to version 2 as well."),
                 Move("timer b gossip", "The laptop sends the old photo under its new number."),
-                Move("deliver b>a", "Version 2 isn’t lower than version 2, so the phone saves the photo."),
+                Move("deliver b>a", "Version 2 is high enough, so the phone saves the photo. That change makes it 3."),
             ),
             why=(
-                "The laptop counted a mere copy as a change, so the old photo got the same number as its deletion. "
-                "Refusing ties wouldn’t help, because the laptop would then refuse the deletion."
+                "The laptop added 1 just for copying the photo, so the old photo looked as new as its deletion: both "
+                "were version 2. The phone took the photo back, and counted that change as version 3."
             ),
             last_word="The laptop got promoted for copying someone’s work. I know the feeling.",
         )

@@ -77,6 +77,7 @@ class _Bob(_Numbered, runs.PatientReader):  # type: ignore[misc]
 class _Cache(site.LeasingCache):  # type: ignore[misc]
     """A cache that numbers its leases, and may stay locked after an expiry until it gets the all-clear."""
 
+    leases: frozenset[str] = frozenset()
     waits_for: str = "database"
     lease: int = 0
     holder: str = ""
@@ -278,7 +279,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
 
 
 def _draft(policy: str, waits_for: str) -> Draft:
-    fans = {"r1": _Ann(), "r2": _Bob()}
+    fans: dict[str, Any] = {"r1": _Ann(), "r2": _Bob()}
     database = _Database(policy=policy, replies=waits_for == "database")
     arguments = {
         "nodes": {**fans, "cache": _Cache(waits_for=waits_for), "database": database},
