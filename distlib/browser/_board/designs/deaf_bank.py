@@ -117,7 +117,8 @@ class _ListeningBanks(Wishes):
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         if not _alice_can_shop(world):
-            return stake._replace(note="The payment is off, but Alice’s $40 is frozen. No bike!")
+            figures = [*stake.figures[:2], ("Frozen", "$40")]
+            return stake._replace(note="The payment is off, but Alice’s $40 is frozen. No bike!", figures=figures)
         if state_of("p1", world) == tpc.ABORTED:
             return stake._replace(note="Nothing is frozen, so Alice can buy her bike.", tone="good")
         return stake._replace(note="Alice’s bank has no file, so it would vote yes.", tone="wait")
@@ -127,7 +128,7 @@ _SO_FAR = (Move(REQUEST), Move("deliver coordinator>p2 Prepare"), Move("timer co
 _BOB_CANCELS = Move("deliver coordinator>p2 Decision")
 _ABORT, _PREPARE = "deliver coordinator>p1 Decision", "deliver coordinator>p1 Prepare"
 _FILED = Move(_ABORT, "“Abort” arrives first. The bank opens a file on disk, and marks it “cancelled”.")
-_CRASH = Move("crash p1", "The engineer pulls the plug on Alice’s bank.")
+_CRASH = Move("crash p1", "The engineer whistles innocently.")
 _FROZEN = Move(_PREPARE, "The old “Prepare” looks brand new. The bank votes yes, and freezes Alice’s $40.")
 
 _ENDINGS: dict[str, dict[str, Any]] = {
@@ -228,7 +229,7 @@ BLUEPRINTS = {
                 "What if “Abort” arrives and there’s no file?",
                 (
                     Option(
-                        "memory", "Remember an early “Abort”", "No money is involved yet, so memory will do.", "memory"
+                        "memory", "Memorize an early “Abort”", "No money is involved yet, so memory will do.", "memory"
                     ),
                     Option(
                         "disk", "File an early “Abort”", "The bank opens a file on disk, just to cancel it.", "disk"

@@ -48,7 +48,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     ],
     "Alice’s card is declined": [("Alice", "I have $100, the bike is $80, and I’m walking home.")],
     "Alice gets her bike": [("Alice", "A bank that listens! I’m off to ring my new bell at it.")],
-    "Bob misses the concert": [("Bank manager", "We did say yes, sir. Our position has evolved.")],
+    "Bob misses the concert": [("Bank manager", "We did mean to pay you, sir. Our position has evolved.")],
     "Two yes votes, no payment": [("Bob", "Everybody agreed to pay me. So where’s my money?")],
     "Both banks are stuck": [("Alice", "My $40 is on hold, and so is my phone call.")],
     "Bob has spent it": [("Bob", "It said $140. I took a screenshot.")],
