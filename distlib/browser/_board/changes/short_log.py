@@ -1,4 +1,4 @@
-"""Two hotfixes for the coordinator that keeps its aborts only in memory."""
+"""Two hotfixes for the travel agent that keeps its aborts only in memory."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.payments import AMOUNTS, ticks
+from distlib.browser._board.changes.payments import AMOUNTS
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import OWNERS, TRANSFER, HastyBanks, state_of, tpc
-from distlib.browser._board.displays.payments import OLD_YES, PaymentWithApp, contradiction
+from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
+from distlib.browser._board.displays.trip import AGENT, COMPANIES, Trip
 from distlib.node import Map, Message, Save, Send, SetTimer, Step, World
 from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
@@ -89,55 +89,38 @@ def _after_abort(coordinator: Any, bank: Any, saved: Map, *, replies: Sequence[A
     default, the aborts are in flight. With `replies`, each bank has cancelled, and has those messages in flight.
     """
     nodes = chapter.banks(2, coordinator=coordinator, bank=bank)
-    restarted, effects = nodes["coordinator"].on_start(saved)
+    restarted, effects = nodes[AGENT].on_start(saved)
     saves = [effect for effect in effects if isinstance(effect, Save)] or [Save(saved)]
-    aborts = [] if replies else [Send(name, _OldAbort(TRANSFER, tpc.ABORTED)) for name in OWNERS]
-    start = {"coordinator": (restarted, (*saves, *aborts))}
-    for name in OWNERS:
+    aborts = [] if replies else [Send(name, _OldAbort(TRANSFER, tpc.ABORTED)) for name in COMPANIES]
+    start = {AGENT: (restarted, (*saves, *aborts))}
+    for name in COMPANIES:
         log = Map({TRANSFER: tpc.Entry(tpc.ABORTED if replies else tpc.IN_DOUBT, AMOUNTS[name])})
-        start[name] = replace(nodes[name], log=log), (Save(log), *(Send("coordinator", each) for each in replies))
+        start[name] = replace(nodes[name], log=log), (Save(log), *(Send(AGENT, each) for each in replies))
     return {"nodes": nodes, "start": start, "timers": 0}
-
-
-class _AfterAbort(PaymentWithApp):
-    """The display of a game that starts after an abort, with a duplicate of Alice's request in flight."""
-
-    def message(self, message: Any) -> Label:
-        label = super().message(message)
-        return label._replace(detail="duplicate") if isinstance(message, tpc.Begin) else label
 
 
 def _is_fresh_yes(message: Any) -> bool:
     return isinstance(message, _NumberedVote) and message.answer == "yes"
 
 
-class _Numbered(_AfterAbort):
-    goal = HastyBanks.goal
-    verdict = "{idle} obeyed the old “Abort”, and {moved} obeyed the new “Commit”."
+class _Numbered(Trip):
+    verdict = "The {cancelled} obeyed the old “Abort”, and the {booked} obeyed the new “Commit”."
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _OldAbort):
-            return Label("Old abort", "bad")
-        return Label("Fresh yes") if _is_fresh_yes(message) else super().message(message)
+            return Label("Old abort", "bad", symbol="ban")
+        return Label("Fresh yes", symbol="thumb") if _is_fresh_yes(message) else super().message(message)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.subject:
-            case tpc.Begin() if not step.is_ignored:
-                return "It has forgotten this payment, so it asks both banks to vote again."
             case _NumberedVote() if (before, after) == ("", tpc.COMMITTED):
-                return "That makes two fresh yes votes, so it commits a payment that it has already aborted!"
+                return "That makes two fresh yes votes, so it commits a trip that it has already aborted!"
             case _NumberedPrepare() if after == tpc.IN_DOUBT:
                 return "It hasn’t heard “Abort”, so it sends a fresh yes."
-            case _NumberedPrepare() if after == tpc.ABORTED:
-                return "It has cancelled, so this time it votes no."
-            case tpc.Decision() if (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
-                return "It can’t tell that this “Abort” is old, so it cancels its half."
         return ""
 
     def warning(self, world: World) -> str:
-        if not state_of("coordinator", world):
-            return "The coordinator has no record of its abort."
-        return contradiction(world) or super().warning(world)
+        return super().warning(world) if state_of(AGENT, world) else "The agent has forgotten its abort."
 
 
 @dataclass(frozen=True)
@@ -152,7 +135,7 @@ class _AcknowledgingBank(tpc.Bank):  # type: ignore[misc]
 
     def on_decision(self, source: str, transfer: str, state: str) -> Step[Self]:
         node, effects = super().on_decision(source, transfer, state)
-        is_due = source == "coordinator" and state == tpc.ABORTED
+        is_due = source == AGENT and state == tpc.ABORTED
         return node, (*effects, Send(source, _Acknowledgement(transfer))) if is_due else effects
 
 
@@ -176,69 +159,59 @@ class _TidyCoordinator(tpc.Coordinator):  # type: ignore[misc]
 
 
 def _awaiting_one_acknowledgement() -> dict[str, Any]:
-    """Return a game in which both banks have cancelled, with their votes and Bob's acknowledgement in flight."""
+    """Return a game in which both banks have cancelled, with their votes and the hotel's acknowledgement in flight."""
     acknowledgement = _Acknowledgement(TRANSFER)
     replies = tpc.Vote(TRANSFER, "yes"), acknowledgement
     game = _after_abort(_TidyCoordinator, _AcknowledgingBank, Map({TRANSFER: tpc.ABORTED}), replies=replies)
-    coordinator, saves = game["start"]["coordinator"]
+    coordinator, saves = game["start"][AGENT]
     bank, (*effects, _) = game["start"]["p1"]
     coordinator, _ = coordinator.on_message("p1", acknowledgement)
-    game["start"] |= {"coordinator": (coordinator, saves), "p1": (bank, tuple(effects))}
+    game["start"] |= {AGENT: (coordinator, saves), "p1": (bank, tuple(effects))}
     return game
 
 
-class _Tidy(_AfterAbort):
-    goal = "Get the coordinator to commit the aborted payment."
+class _Tidy(Trip):
+    goal = "Get the agent to commit the cancelled trip."
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Acknowledgement):
-            return Label("I’ve cancelled")
-        return OLD_YES if message == tpc.Vote(TRANSFER, "yes") else super().message(message)
+            return Label("I’ve cancelled", symbol="check")
+        return Label("Old yes", symbol="thumb") if message == tpc.Vote(TRANSFER, "yes") else super().message(message)
 
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        if name == "coordinator" and node.acknowledged:
-            return [("cancelled", ticks(node.acknowledged))]
-        return super().memory(name, node, changing)
+    def status(self, name: str, world: World) -> Label:
+        acknowledged = getattr(world.nodes[name], "acknowledged", ())
+        awaited = [company for each, company in COMPANIES.items() if each not in acknowledged]
+        return Label(f"awaiting {awaited[0]}", "wait") if acknowledged else super().status(name, world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.subject:
             case _Acknowledgement() if before and not after:
-                return "Both banks have acknowledged the abort, so it erases its only record of the payment."
-            case _Acknowledgement():
+                return "Both have now acknowledged the abort, so it erases its only record of the trip."
+            case _Acknowledgement() if not before:
                 return "It has already erased the abort."
-            case tpc.Begin() if step.is_ignored:
-                return "It still has a record of this payment, so it ignores the duplicate. You can resend it later."
-            case tpc.Begin():
-                return "It has no record of this payment, so it takes the duplicate for a new one and calls a vote."
-            case tpc.Prepare():
-                return "It has cancelled, so this time it votes no."
-            case tpc.Vote(answer="yes") if step.is_ignored:
-                return "It isn’t waiting for this yes. You can resend it once voting reopens."
-            case tpc.Vote(answer="yes") if after == tpc.COMMITTED:
-                return "That makes two stale yes votes, so it commits a payment that both banks have cancelled!"
-            case tpc.Vote(answer="yes"):
-                return "This yes is stale, because that bank has since cancelled, but the coordinator counts it!"
+            case tpc.Vote() if (before, after) == ("", tpc.COMMITTED):
+                return "That makes two old yes votes, so it commits a trip with no seat and no room!"
         return ""
 
     def warning(self, world: World) -> str:
-        if not state_of("coordinator", world):
-            return "The coordinator has erased the abort."
-        return super().warning(world) or "The abort is on disk, for now."
+        if state_of(AGENT, world) == tpc.ABORTED:
+            return "The abort is on disk, for now."
+        return super().warning(world) if state_of(AGENT, world) else "The agent has erased the abort."
 
 
 _SHORT_LOG = (
     Change(
         title="Save aborts, then tidy up",
         symbol="reset",
-        rule="The coordinator writes each abort to disk, and erases it only when both banks have acknowledged it.",
-        so_far="Both yes votes got stuck in the network, so the coordinator aborted, and both banks cancelled.",
-        hint="Once the abort has been erased, how would the coordinator recognize Alice’s request, or an old yes?",
+        rule="The agent saves each abort, and erases it only once the airline and the hotel have acknowledged it.",
+        so_far="The votes were slow, so the agent aborted. Both have cancelled, and the airline has acknowledged.",
+        hint="Once the abort has been erased, how would the agent recognize Alice’s request, or an old yes?",
         why=(
-            "With the abort erased, a duplicate request looked new, and two stale yes votes committed it. Old "
-            "messages can arrive at any time, so the coordinator must keep some record that this payment is over."
+            "With the abort erased, Alice’s retry looked new, and two stale yes votes committed it. Old messages can "
+            "arrive at any time, so the agent must keep some record that this trip is off."
         ),
-        boast="Fine, I save aborts now. Once both banks know, I get my bytes back.",
-        last_word="I erased the only proof that we’d aborted. It was taking up five bytes.",
+        boast="Fine, I save aborts now. But I don’t keep them as souvenirs.",
+        last_word="No flight and no bed. At least they match this time.",
         star=1,
         display=_Tidy(),
         arguments={**_awaiting_one_acknowledgement(), "crashes": 0},
@@ -246,15 +219,15 @@ _SHORT_LOG = (
     Change(
         title="Count only fresh votes",
         symbol="ticket",
-        rule="Aborts still aren’t saved, but after a restart the coordinator counts only fresh yes votes.",
-        so_far="The coordinator has aborted, crashed and forgotten. Neither bank has heard yet.",
+        rule="Aborts go unsaved again, but after a restart the agent counts only fresh yes votes.",
+        so_far="The agent has aborted, crashed and forgotten. The airline and the hotel haven’t heard yet.",
         hint="The old yes votes are harmless now. What else is left over from before the crash?",
         why=(
-            "The votes were fresh, but the old “Abort” was still in flight, and a bank obeyed it after voting yes "
-            "again. The coordinator can’t take back a decision by forgetting it."
+            "The votes were fresh, but the old “Abort” was still in flight, and it cancelled a booking after the new "
+            "yes. The agent can’t take back a decision by forgetting it."
         ),
-        boast="Here’s a cheaper idea: I stamp the votes, so an old yes is worthless.",
-        last_word="I stamped the votes, but not the “Abort”. Stamps don’t grow on trees.",
+        boast="Votes now get stamped, like passports. No old yes gets past my border.",
+        last_word="I checked every vote’s passport. The “Abort” came in as lost luggage.",
         star=0,
         display=_Numbered(),
         arguments={

@@ -1,4 +1,4 @@
-"""The blueprint for a coordinator that saves no aborts: what it stamps on messages, and what the banks do about it."""
+"""The blueprint for a travel agent that saves no aborts: what it stamps on messages, and who ignores which stamps."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from typing import Any, cast
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Label
-from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
-from distlib.browser._board.displays.payments import PaymentWithApp, bank_states
+from distlib.browser._board.displays.banks import TRANSFER, tpc
+from distlib.browser._board.displays.trip import COMPANIES, Trip
 from distlib.node import Map, Message, Save, Send, World
 from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
@@ -90,11 +90,10 @@ class _Bank(tpc.Bank):  # type: ignore[misc]
         return node, _stamped(effects, stamped.stamp, node.oldest)
 
 
-class _Stamps(PaymentWithApp):
+class _Stamps(Trip):
     """Shows any of the designs."""
 
-    triumph = "Saved by the stamp"
-    verdict = "{idle} obeyed an old “Abort”, and {moved} obeyed the new “Commit”."
+    verdict = "The {cancelled} obeyed an old “Abort”, and the {booked} obeyed the new “Commit”."
     shows_restart = False
 
     def message(self, message: Any) -> Label:
@@ -102,6 +101,9 @@ class _Stamps(PaymentWithApp):
             return super().message(message)
         label = super().message(message.message)
         return label._replace(text=f"{label.text} #{message.stamp}", detail="")
+
+    def offer(self, source: str, target: str, message: Any) -> str:
+        return ""
 
     def is_redundant(self, target: str, message: Any) -> bool:
         plain = message.message if isinstance(message, _Stamped) else message
@@ -115,11 +117,6 @@ class _Stamps(PaymentWithApp):
         stamp = f"#{saved[_STAMP]}" if _STAMP in (saved or {}) else ""
         return ", ".join(filter(None, (super().disk(name, saved), stamp)))
 
-    def warning(self, world: World) -> str:
-        if tpc.ABORTED in bank_states(world) and not state_of("coordinator", world):
-            return "Bob’s bank has cancelled, and the coordinator has no idea!"
-        return super().warning(world)
-
 
 def _move(verb: str, bank: str, kind: str, stamp: int, note: str = "") -> Move:
     """Return the move that delivers or loses a stamped message between a bank and the coordinator."""
@@ -129,15 +126,15 @@ def _move(verb: str, bank: str, kind: str, stamp: int, note: str = "") -> Move:
 
 _deliver, _lose = partial(_move, "deliver"), partial(_move, "lose")
 _REQUEST = Move("deliver customer")
-_BOTH_VOTE = (_REQUEST, *(_deliver(bank, "Prepare", 1) for bank in OWNERS))
+_BOTH_VOTE = (_REQUEST, *(_deliver(bank, "Prepare", 1) for bank in COMPANIES))
 _ABORT = (Move("timer coordinator"), _lose("p1", "Decision", 1))
 _RESTART = (Move("crash coordinator"), Move("start coordinator"))
-_ALICE_VOTES_AGAIN = (_REQUEST, _deliver("p1", "Prepare", 2), _deliver("p1", "Vote", 2))
+_AIRLINE_VOTES_AGAIN = (_REQUEST, _deliver("p1", "Prepare", 2), _deliver("p1", "Vote", 2))
 _COMMIT = _deliver("p2", "Vote", 2, "That makes two yes votes with the current stamp, so it commits.")
 _REUSED = {
     "request": (
         "It stamps messages with the request’s number, and Alice’s request is still #1.",
-        "A duplicate has the same number as the original request, so the second round of voting reused the stamp. A "
+        "A retry has the same number as the original request, so the second round of voting reused the stamp. A "
         "yes from before the crash passed for a fresh one.",
         "I sent the same request twice. You kindly gave it the same stamp twice.",
     ),
@@ -153,98 +150,95 @@ _REUSED = {
 
 def _draft(counts: str, guard: str) -> Draft:
     nodes = chapter.banks(2, coordinator=partial(_Coordinator, counts=counts), bank=partial(_Bank, guard=guard))
-    nodes |= {bank: replace(nodes[bank], others=()) for bank in OWNERS}  # they ask only the coordinator
+    nodes |= {bank: replace(nodes[bank], others=()) for bank in COMPANIES}  # they ask only the coordinator
     display = _Stamps()
     display.shows_restart = (counts, guard) == ("restarts", "told")
     draft = partial(Draft, display=display, arguments={"nodes": nodes})
     if counts in _REUSED:
         restart, why, last_word = _REUSED[counts]
-        display.verdict = "{idle} had cancelled, but its old yes made {moved} commit."
+        display.verdict = "The {cancelled} had cancelled, but its old yes got the {booked} to commit."
         return draft(
-            so_far="Both yes votes got stuck in flight, so the coordinator aborted. Only Bob’s bank has heard.",
+            so_far="Both yes votes got stuck in flight, so the agent aborted. Only the hotel has heard.",
             script=(
                 *_BOTH_VOTE,
                 *_ABORT,
                 _deliver("p2", "Decision", 1),
                 Move("crash coordinator", "The engineer copies your trick, and the crash erases the abort."),
                 Move("start coordinator", restart),
-                _REQUEST._replace(
-                    note="A duplicate of Alice’s request starts a second round of voting, also stamped #1."
-                ),
+                _REQUEST._replace(note="Alice’s retry starts a second round of voting, also stamped #1."),
                 _deliver("p1", "Vote", 1, "This yes is old, but its stamp matches, so it counts."),
-                _deliver("p2", "Vote", 1, "So does this one, although Bob’s bank has cancelled. It commits."),
+                _deliver("p2", "Vote", 1, "So does this one, although the hotel has cancelled. The agent commits."),
             ),
             why=why,
             last_word=last_word,
         )
     if guard == "once":
         return draft(
-            so_far="Both “Prepare” messages were lost, so the coordinator aborted. Then it crashed and forgot.",
+            so_far="Both “Prepare” messages were lost, so the agent aborted. Then it crashed and forgot.",
             script=(
                 _REQUEST,
-                *(_lose(bank, "Prepare", 1) for bank in OWNERS),
+                *(_lose(bank, "Prepare", 1) for bank in COMPANIES),
                 *_ABORT,
                 *_RESTART,
-                _REQUEST._replace(note="A duplicate of Alice’s request starts a second round of voting, stamped #2."),
-                _deliver("p1", "Prepare", 2, "It has never voted on this payment, so it votes yes."),
-                _deliver("p2", "Prepare", 2, "Bob’s bank hasn’t voted before either, so it votes yes too."),
+                _REQUEST._replace(note="Alice’s retry starts a second round of voting, stamped #2."),
+                _deliver("p1", "Prepare", 2, "It has never voted on this trip, so it votes yes."),
+                _deliver("p2", "Prepare", 2, "The hotel hasn’t voted before either, so it votes yes too."),
                 _deliver("p1", "Vote", 2, "The stamp is current, so this yes counts."),
                 _COMMIT,
                 _deliver("p2", "Decision", 1, "The old “Abort” finally arrives. No rule says to ignore it."),
             ),
             why=(
-                "No bank voted twice, because both had missed the first round. But that round’s “Abort” was still in "
-                "flight, and Bob’s bank obeyed it after promising to commit."
+                "Neither company voted twice, because both had missed the first round. But that round’s “Abort” was "
+                "still in flight, and the hotel obeyed it after promising Alice a room."
             ),
-            last_word="One bank, one vote. Very democratic. I only delayed the post.",
+            last_word="My “Abort” was like any holiday postcard. It arrived after I did.",
         )
     forgotten = (*_BOTH_VOTE, *_ABORT, _lose("p1", "Vote", 1), *_RESTART)
     if guard == "told":
         return draft(
-            so_far="The coordinator aborted, crashed and forgot. It has started a second round, and has Alice’s yes.",
+            so_far="The agent aborted, crashed and forgot. It has called a second vote, and has the airline’s yes.",
             script=(
                 *forgotten,
                 _lose("p2", "Vote", 1),
                 _deliver("p1", "Recover", 2),
-                *_ALICE_VOTES_AGAIN,
-                _lose("p2", "Recover", 2, "The engineer drops the announcement, so Bob’s bank still accepts #1."),
-                _deliver("p2", "Prepare", 2, "It is still in doubt, so it votes yes again."),
+                *_AIRLINE_VOTES_AGAIN,
+                _lose("p2", "Recover", 2, "The engineer drops the announcement, so the hotel still accepts #1."),
+                _deliver("p2", "Prepare", 2, "It is still holding the room, so it votes yes again."),
                 _COMMIT,
                 _deliver("p2", "Decision", 1, "It never got the announcement, so it obeys the old “Abort”."),
             ),
             why=(
-                "The announcement was lost, but the second round went ahead without it. Bob’s bank made a new promise "
-                "while it was still willing to obey an old “Abort”."
+                "The announcement was lost, but the second round went ahead without it. The hotel promised the room "
+                "again while it was still willing to obey an old “Abort”."
             ),
-            last_word="You sent a memo. I’ve been losing memos since my first day here.",
+            last_word="An announcement? Have you ever heard one at an airport?",
         )
     return draft(
-        so_far="The coordinator aborted, crashed and forgot. It has started a second round, and has Alice’s yes.",
+        so_far="The agent aborted, crashed and forgot. It has called a second vote, and has the airline’s yes.",
         script=(
             *forgotten,
-            *_ALICE_VOTES_AGAIN,
+            *_AIRLINE_VOTES_AGAIN,
             _deliver("p2", "Vote", 1, "The engineer tries your old yes, but its stamp is out of date."),
             _deliver("p2", "Prepare", 2, "It saves the stamp #2, and votes yes again."),
-            _deliver("p2", "Decision", 1, "Now your old “Abort”. It predates the bank’s last yes, so it’s ignored."),
+            _deliver(
+                "p2", "Decision", 1, "Now your old “Abort”. Its #1 is lower than the saved #2, so the hotel ignores it."
+            ),
             _COMMIT,
-            _deliver("p1", "Decision", 2, "Alice pays $40."),
-            _deliver("p2", "Decision", 2, "Bob gets his $40, and the abort never touched the disk."),
+            _deliver("p1", "Decision", 2, "Alice has her seat."),
+            _deliver("p2", "Decision", 2, "Alice has her room too, and the abort never touched the disk."),
         ),
         why=(
             "Your stamp is an epoch number. Every restart raises it, and a new yes fences off all older messages. It "
-            "costs one write per restart and none per abort, but the banks must save it too."
+            "costs one write per restart and none per abort, but the airline and the hotel must save it too."
         ),
-        last_word="So I was right all along: no need to save aborts. You may quote me.",
+        last_word="So I was right not to save aborts. I think I’ve earned a holiday.",
     )
 
 
 BLUEPRINTS = {
     "a short log": Blueprint(
-        goal="Keep the $40 safe, still without saving aborts.",
-        premise=(
-            "The coordinator now stamps its messages with a number, and counts a yes only if it carries the "
-            "current stamp."
-        ),
+        goal="Get Alice a whole holiday, still without saving aborts.",
+        premise=("The agent stamps each message with a number, and counts only votes with its current stamp."),
         decisions=(
             Decision(
                 "counts",
@@ -253,13 +247,13 @@ BLUEPRINTS = {
                     Option(
                         "request",
                         "Stamp with the request’s number",
-                        "Alice’s app gives every payment a number of its own.",
+                        "Alice’s app gives every trip a number of its own.",
                         "ticket",
                     ),
                     Option(
                         "restarts",
                         "Stamp with a count of restarts",
-                        "The coordinator keeps a counter on disk, and adds 1 when it starts.",
+                        "The agent keeps a counter on disk, and adds 1 when it starts.",
                         "power",
                     ),
                     Option(
@@ -272,24 +266,24 @@ BLUEPRINTS = {
             ),
             Decision(
                 "guard",
-                "What protects a bank from an old “Abort”?",
+                "How do the airline and hotel handle old messages?",
                 (
                     Option(
                         "yes",
-                        "After a yes, ignore older stamps",
-                        "A bank ignores any stamp lower than the one on its latest yes.",
+                        "Save the stamp with each yes",
+                        "Once the hotel has said yes to #2, it ignores #1.",
                         "thumb",
                     ),
                     Option(
                         "told",
                         "Announce every restart",
-                        "A bank ignores older stamps once it hears the announcement.",
+                        "Once the hotel has heard “I’m back #2”, it ignores #1.",
                         "send",
                     ),
                     Option(
                         "once",
                         "Never vote twice",
-                        "A bank that has voted on a payment ignores any further “Prepare”.",
+                        "Once the hotel has voted, it ignores another “Prepare”.",
                         "ban",
                     ),
                 ),
