@@ -10,7 +10,7 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import voting
 from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
-from distlib.browser._board.displays.wedding import COUPLE, REGISTRAR, Wedding, has_said_yes, those_who_are
+from distlib.browser._board.displays.wedding import COUPLE, REGISTRAR, Wedding, those_who_are
 from distlib.node import Map, Message, Send, SetTimer, World
 from distlib.runtimes.trace import Kind
 
@@ -54,8 +54,9 @@ class _RomanticRegistrar(tpc.Coordinator):  # type: ignore[misc]
 
 
 def _has_consent(world: World) -> bool:
-    """Check that no participant has committed without voting yes."""
-    return all(has_said_yes(name, world) for name in COUPLE if state_of(name, world) == tpc.COMMITTED)
+    """Check that no participant has committed without voting yes, which would leave a commit with no amount."""
+    logs: list[Any] = [world.saved[name] or {} for name in COUPLE]
+    return all(log.get(TRANSFER) != tpc.Entry(tpc.COMMITTED, 0) for log in logs)
 
 
 class _Presumption(Wedding):
@@ -80,8 +81,8 @@ class _Presumption(Wedding):
         return ""
 
     def warning(self, world: World) -> str:
-        if has_said_yes("p2", world):
-            return "Bob has said “I do”, so it’s too late to surprise him."
+        if state_of("p2", world):
+            return "Bob has agreed. Undo, and surprise him."
         if state_of(REGISTRAR, world) == tpc.COMMITTED:
             return "The register says “Married”. Somebody should tell Bob."
         return super().warning(world)

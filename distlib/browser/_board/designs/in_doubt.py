@@ -181,7 +181,7 @@ def _have_cancelled_alone(world: World) -> bool:
 
 BLUEPRINTS = {
     "everybody in doubt": Blueprint(
-        goal="Never marry just one of them, and don’t keep Ann waiting needlessly.",
+        goal="Never leave just one married, and don’t keep Ann waiting needlessly.",
         premise="The registrar may sleep for years. Ann has said “I do”, and writes to Bob: “I’m in doubt”.",
         decisions=(
             Decision(
@@ -203,7 +203,7 @@ BLUEPRINTS = {
                     Option(
                         "wait",
                         "If unasked, hold on",
-                        "Bob tells Ann to wait, since the wedding may yet happen.",
+                        "Bob tells Ann to wait, as he may yet say “I do”.",
                         "pause",
                     ),
                 ),

@@ -38,7 +38,7 @@ def those_who_are(state: str, world: World) -> list[str]:
     return [person for name, person in COUPLE.items() if state_of(name, world) == state]
 
 
-def has_said_yes(name: str, world: World) -> bool:
+def _has_said_yes(name: str, world: World) -> bool:
     """Return whether a partner has ever sent “I do”, in a game in which any message can be resent."""
     return (name, REGISTRAR, tpc.Vote(TRANSFER, "yes")) in world.in_flight
 
@@ -56,7 +56,7 @@ def _change_in(step: Happening) -> tuple[str, str]:
 class Wedding(Story):
     """Shows the couple and the registrar. A subclass tells the story of what a partner does while in doubt."""
 
-    goal = "Leave one of them married and the other single."
+    goal = "Leave one married and one single."
     scenery = "wedding"
     top: Sequence[str] = (REGISTRAR,)
     names: ClassVar = {**COUPLE, REGISTRAR: "Registrar", "customer": "Ann’s mother"}
@@ -163,7 +163,7 @@ class Wedding(Story):
         if single and decision == tpc.COMMITTED:
             return f"{single[0]} has called it off, but the register says “Married”!"
         for name, person in COUPLE.items():
-            if person in single and has_said_yes(name, world) and not decision and unsure:
+            if person in single and _has_said_yes(name, world) and not decision and unsure:
                 return f"{person} has called it off, but that “I do” still counts!"
         if len(unsure) == len(COUPLE):
             return (
@@ -243,7 +243,7 @@ class _ColdFeet(Wedding):
             "Get both to say “I do” and then call it off, before the registrar decides.",
             "They have called it off between themselves. Nobody has told the registrar.",
             lambda step: (
-                all(has_said_yes(name, step.after) and state_of(name, step.after) == tpc.ABORTED for name in COUPLE)
+                all(_has_said_yes(name, step.after) and state_of(name, step.after) == tpc.ABORTED for name in COUPLE)
                 and not state_of(REGISTRAR, step.after)
             ),
         ),
