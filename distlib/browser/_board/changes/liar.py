@@ -1,4 +1,4 @@
-"""Two hotfixes for the vote in which one voter lies: comparing notes, and a fourth voter."""
+"""Two hotfixes for the vote in which one voter lies: a shared ballot box, and a fourth voter."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.liar import OWNERS, VOTERS, Liar, RememberingVoter, picture
-from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, count
+from distlib.browser._board.displays.liar import OWNERS, VOTERS, Liar, RememberingVoter, payees, picture
+from distlib.fault_tolerance.byzantine.protocol import Vote, Voter
 from distlib.node import Message, Node, Send, Step, World
 from distlib.puzzles import puzzle
 
@@ -17,36 +17,45 @@ _NAME = "a majority with a liar"
 
 
 @dataclass(frozen=True)
-class _Report(Message):
-    """Tells the other server how the liar has just voted."""
-
-    value: str
+class _Look(Message):
+    """A server's request for the vote in the ballot box."""
 
 
 @dataclass(frozen=True)
-class _ComparingVoter(Voter):
-    """A voter that counts the liar's latest vote only if it matches the other server's latest report."""
+class _Seal(Message):
+    """A server's notice to the ballot box that it has paid."""
 
-    heard: str = ""
-    reported: str = ""
+
+@dataclass(frozen=True)
+class _Box(Node[Any, None]):
+    """A register for the liar's vote, which he can overwrite until it is sealed."""
+
+    vote: str = ""
+    is_sealed: bool = False
 
     def on_start(self, saved: None) -> Step[Self]:
-        """Start with both honest votes counted, which keeps their envelopes off the board."""
-        return replace(self, votes=frozenset({("a", "x"), ("b", "y")})), ()
+        return self, ()
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        if source == "liar":
-            reports = tuple(Send(peer, _Report(message.value)) for peer in self.peers)
-            return (self if self.decided else replace(self, heard=message.value).tally()), reports
+        if isinstance(message, _Look):
+            return self, (Send(source, Vote(self.vote)),) if self.vote else ()
+        if isinstance(message, _Seal):
+            return replace(self, is_sealed=True), ()
+        return self if self.is_sealed else replace(self, vote=message.value), ()
+
+
+@dataclass(frozen=True)
+class _BoxVoter(RememberingVoter):
+    """A voter that reads the liar's vote from the ballot box, and seals the box after deciding."""
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, (Send("box", _Look()),)
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
         if self.decided:
             return self, ()
-        return replace(self, reported=message.value).tally(), ()
-
-    def tally(self) -> Self:
-        """Decide on a value if the two reports match and the liar's vote completes a quorum."""
-        if self.heard == self.reported and count(self.votes, self.heard) + 1 >= self.quorum:
-            return replace(self, decided=self.heard, votes=frozenset(), heard="", reported="")
-        return self
+        node, _ = self.on_vote("liar", message.value)
+        return node, (Send("box", _Seal()),)
 
 
 @dataclass(frozen=True)
@@ -57,7 +66,9 @@ class _Forgery(Message):
     value: str
 
 
-_FORGERIES = (Send("b", _Forgery("a", "y")), Send("a", _Forgery("b", "x")), Send("b", _Forgery("c", "y")))
+_FORGERIES = tuple(
+    Send(server, _Forgery(voter, value)) for voter in "bc" for value in OWNERS for server in "ab" if server != voter
+)
 
 
 @dataclass(frozen=True)
@@ -77,11 +88,9 @@ CAT = Sender((Send("a", Vote("x")), Send("b", Vote("x"))))
 class TrustingVoter(RememberingVoter):
     """A voter that counts the first vote cast under each name, regardless of who sent it."""
 
-    has_sent: bool = False
-
     def on_start(self, saved: None) -> Step[Self]:
-        """Count this voter's own vote, and send it to the other server unless it `has_sent` it already."""
-        return (self, ()) if self.has_sent else super().on_start(saved)
+        """Count and send this voter's own vote, unless the game starts after that."""
+        return (self, ()) if self.votes else super().on_start(saved)
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
         voter = _name_on(source, message)
@@ -98,77 +107,74 @@ def _with_servers(kind: type[Voter], **settings: Any) -> dict[str, Any]:
     return {**puzzle(_NAME)["nodes"], "a": kind("a", ("b",), "x", **settings), "b": kind("b", ("a",), "y", **settings)}
 
 
+def _ballot_box() -> dict[str, Any]:
+    """Return the arguments for a game that starts once both servers have counted Ann's vote and Bob's."""
+    servers = _with_servers(_BoxVoter, quorum=2, votes=frozenset({("a", "x"), ("b", "y")}))
+    return {"nodes": {**servers, "box": _Box(), "liar": Sender(tuple(Send("box", Vote(value)) for value in OWNERS))}}
+
+
 def _unsigned_votes() -> dict[str, Any]:
-    """Return the arguments for a game that starts once both servers have counted Ann's vote and Mal's."""
+    """Return the arguments for a game that starts once Ann's vote and Mal's are counted, and Bob's has been lost."""
     counted = frozenset({("a", "x"), ("liar", "y")})
     servers = _with_servers(TrustingVoter, quorum=3, votes=counted)
-    return {"nodes": {**servers, "a": replace(servers["a"], has_sent=True), "c": CAT, "liar": Sender(_FORGERIES)}}
+    bobs_server = replace(servers["b"], votes=counted | {("b", "y")})
+    return {"nodes": {**servers, "b": bobs_server, "c": CAT, "liar": Sender(_FORGERIES)}}
 
 
-def _story(caption: str, value: str) -> Entry:
-    """Return a picture of a vote, or of a question mark if the vote is missing."""
-    return picture(value, caption) if value else Entry(caption, shade=2, is_firm=False, symbol="question")
+class _OneBox(Liar):
+    """Shows the ballot box beside the liar."""
 
-
-class _Comparing(Liar):
-    """Shows what each server has heard from the liar, beside what the other server has reported."""
+    top = ("liar", "box")
+    names: ClassVar = {**Liar.names, "box": "Ballot box"}
+    symbols: ClassVar = {"box": "parcel"}
 
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
-        if not isinstance(node, _ComparingVoter):
-            return super().status(name, world)
-        if node.decided:
-            return Label("stories matched", "good")
-        return Label("smells a rat", "bad") if node.heard and node.reported else Label("needs both stories", "wait")
+        if isinstance(node, _Box):
+            return Label("sealed", "good") if node.is_sealed else Label("open")
+        return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         node = world.nodes[name]
-        if not isinstance(node, _ComparingVoter) or node.decided:
+        if not isinstance(node, _Box):
             return super().entries(name, world)
-        stories = {"Mal’s vote": node.heard, f"{VOTERS[node.peers[0]]}’s report": node.reported}
-        return [_story(caption, value) for caption, value in stories.items()]
+        if node.vote:
+            return [picture(node.vote, f"For {OWNERS[node.vote]}")]
+        return [Entry("Empty", shade=2, is_firm=False, symbol="question")]
+
+    def offer(self, source: str, target: str, message: Any) -> str:
+        return f"Vote for {OWNERS[message.value]}" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
-        if isinstance(message, _Report):
-            return Label(f"Mal said {OWNERS[message.value]}", symbol="mask")
-        return super().message(message)
+        if isinstance(message, _Look):
+            return Label("What’s inside?", symbol="lens")
+        return Label("Seal the box", symbol="lock") if isinstance(message, _Seal) else super().message(message)
 
     def explain(self, step: Happening) -> str:
-        before: Any = step.before.nodes[step.name]
-        after: Any = step.after.nodes[step.name]
-        owner = OWNERS[step.subject.value]
-        if before.decided and step.source == "liar":
-            return f"It has already paid {OWNERS[before.decided]}, but it still passes on whatever Mal says."
-        if before.decided:
-            return super().explain(step)
-        if step.is_ignored:
-            return "That’s nothing new."
-        if self.harm(step.after):
-            return f"The stories match here too! It pays {owner}, and congratulates itself on its diligence."
-        if all(server.decided for server in step.after.of(Voter)):
-            return f"It pays {owner} too. Mal has been consistent, and it has cost him dearly."
-        if after.decided:
-            return f"The stories match, so Mal must be an honest man. The server pays {owner}."
-        if after.heard and after.reported:
-            return "The stories differ, so Mal’s vote doesn’t count. He’d better get them straight."
-        if step.source != "liar":
-            return "That’s only hearsay until Mal tells this server the same."
-        if before.heard not in ("", after.heard):
-            return "It keeps only Mal’s latest story, and passes that on."
-        return "It won’t take Mal’s word alone, so it passes his story on and waits to compare."
+        box: Any = step.before.nodes["box"]
+        match step.subject:
+            case _Look() if box.vote:
+                return f"The box holds a vote for {OWNERS[box.vote]}, and says so."
+            case _Look():
+                return "The box is empty, so it doesn’t answer. “Resend” asks again."
+            case _Seal():
+                return "The box is sealed, so Mal’s vote is final."
+            case Vote() if step.name != "box":
+                return super().explain(step)
+            case Vote() if box.is_sealed:
+                return "Too late: the box is sealed."
+            case Vote(value=value) if box.vote not in ("", value):
+                return f"Mal has had a change of heart. His vote for {OWNERS[box.vote]} goes in the bin."
+        return "Mal’s vote is in the box, for both servers to see."
 
     def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
+        stake, paid = super().stake(world), payees(world)
+        box: Any = world.nodes["box"]
         if self.harm(world):
-            return stake._replace(note="Mal’s stories matched, twice.")
-        paid = [OWNERS[server.decided] for server in world.of(Voter) if server.decided]
-        if len(paid) > 1:
-            return stake._replace(note=f"Both servers paid {paid[0]}. Undo, and keep one waiting.")
-        if paid:
-            return stake._replace(note=f"{paid[0]} has the coin. Can the other server be turned?")
-        if any(server.heard or server.reported for server in world.of(_ComparingVoter)):
-            return stake._replace(note="The servers are checking Mal’s story…", tone="wait")
-        return stake
+            return stake._replace(note="One box, one vote at a time, and two payouts.")
+        if len(paid) == 1 and not box.is_sealed:
+            return stake._replace(note=f"{paid[0]} has the coin, and the box is still open…")
+        return stake._replace(note=f"{paid[0]} has the coin, and the box is sealed.") if len(paid) == 1 else stake
 
 
 class Electorate(Liar):
@@ -193,7 +199,7 @@ class _FourVoters(Electorate):
     top = ("liar", "c")
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return f"Pose as {VOTERS[message.voter]}" if isinstance(message, _Forgery) else ""
+        return f"As {VOTERS[message.voter]}: “{OWNERS[message.value]}!”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Forgery):
@@ -219,39 +225,40 @@ class _FourVoters(Electorate):
             figures = [("Real voters", "4"), ("Played by Mal", "3")]
             return stake._replace(note="Mal was most of the electorate.", figures=figures)
         a, b = world.of(Voter)
-        if ("b", "y") in a.votes or ("c", "x") in b.votes:
-            return stake._replace(note="A real vote got there before Mal’s forgery. Undo!", tone="good")
+        for server, wrong in ((a, {("b", "y"), ("c", "y")}), (b, {("c", "x")})):
+            if server.votes & wrong:
+                return stake._replace(note=f"{OWNERS[server.value]} can’t reach three votes now. Undo!", tone="good")
         return stake
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
     _NAME: (
         Change(
-            title="Compare notes",
-            symbol="lens",
-            rule="The servers swap reports of Mal’s vote, and pay only if his latest vote matches the latest report.",
-            hint="Mal must tell both servers the same story. Must he stick to it?",
+            title="Share one ballot box",
+            symbol="parcel",
+            rule="Mal’s vote goes into one box, which both servers read. A server that pays has the box sealed.",
+            hint="The box holds one vote at a time. Must it hold the same vote when each server looks?",
             why=(
-                "Mal changed his story, and each server paid as soon as it held a matching pair. Telling conflicting "
-                "stories is called equivocation, and servers that remember only the latest one can’t catch it."
+                "Mal replaced his vote after one server had looked, and before the box was sealed. He still told the "
+                "servers different things, which is called equivocation. He just did it one server at a time."
             ),
-            so_far="Ann and Bob have voted for themselves, so Mal’s vote decides. You cast it.",
-            boast="Now the servers gossip. If Mal tells them different things, he gets nowhere.",
-            last_word="I checked that his stories matched. I never asked how many he had.",
+            so_far="Ann and Bob have one vote each, so Mal decides. Both servers are asking what’s in the box.",
+            boast="One box, with room for one vote. Let’s see him be two-faced in there.",
+            last_word="I sealed the box. Admittedly, the horse had voted.",
             star=0,
-            display=_Comparing(),
-            arguments={"nodes": _with_servers(_ComparingVoter, quorum=2)},
+            display=_OneBox(),
+            arguments=_ballot_box(),
         ),
         Change(
             title="Add a fourth voter",
             symbol="hub",
             rule="Cat joins, and winning takes three votes out of four. Only the first vote under each name counts.",
-            hint="Whose votes is each server still missing? Get there before those votes do.",
+            hint="Whose votes is each server still missing, and what would Mal like those votes to say?",
             why=(
                 "The servers believed the name on each vote, so one liar became three voters. A quorum protects you "
                 "only if each message proves who sent it, which is called authentication."
             ),
-            so_far="Mal has voted for Bob, and can’t take it back. He does excellent impressions, though.",
+            so_far="Mal has used his own vote on Bob, but he does excellent impressions. Bob’s envelope got lost.",
             boast="One name, one vote, and three honest voters to one liar. I almost pity him.",
             last_word="I did wonder why Bob was so keen for Ann to win.",
             star=2,

@@ -1,7 +1,7 @@
 """Two hotfixes for the tally that checks fencing tokens only on writes.
 
-Both start in the middle of a run, and their desks give up when refused. That keeps their games small enough to
-compute in advance, and neither attack depends on it.
+Both start in the middle of a run, and their desks write straight after reading and give up when refused. That keeps
+their games small enough to compute in advance, and neither attack depends on it.
 """
 
 from __future__ import annotations
@@ -21,13 +21,14 @@ runs: Any = import_module("distlib.consistency.leader_election.runs")
 
 @dataclass(frozen=True)
 class _OneShotDesk(office.Worker):  # type: ignore[misc]
-    """A worker that gives up if it is refused."""
+    """A worker that writes as soon as it has read, and gives up if it is refused."""
 
     seen: int | None = None  # the value that it has read, for the display
 
     def on_count(self, disk: str, token: int, count: int) -> Any:
-        node, effects = super().on_count(disk, token, count)
-        return replace(node, seen=count) if effects else node, effects
+        if not self.waits_for(office.Read, token):
+            return self, ()
+        return replace(self, seen=count).ask("disk", office.Write(token, count + 1))
 
     def on_refused(self, disk: str, token: int) -> Step[Any]:
         if not self.waits_for(office.Write, token):

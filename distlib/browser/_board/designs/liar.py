@@ -63,6 +63,11 @@ def _nodes(election: str, unsigned: str) -> dict[str, Any]:
     return {**nodes, "liar": Sender(tuple(_lies(voters)))}
 
 
+def _is_shut_out(server: Voter, world: World) -> bool:
+    """Return whether a server has counted every vote without paying, while the other server has paid."""
+    return bool(payees(world)) and not server.decided and len(server.votes) == len(world.nodes)
+
+
 class _SignedVotes(Electorate):
     """Shows any of the designs."""
 
@@ -70,6 +75,12 @@ class _SignedVotes(Electorate):
 
     def __init__(self, election: str) -> None:
         self.top = ("liar", *_ELECTIONS[election][0][2:])
+
+    def status(self, name: str, world: World) -> Label:
+        node = world.nodes[name]
+        if isinstance(node, Voter) and _is_shut_out(node, world):
+            return Label("no second payout", "good")
+        return super().status(name, world)
 
     def offer(self, source: str, target: str, message: Any) -> str:
         return "Fake a vote" if isinstance(message, _Fake) else super().offer(source, target, message)
@@ -84,14 +95,17 @@ class _SignedVotes(Electorate):
         stake, paid = super().stake(world), payees(world)
         if self.harm(world):
             return stake._replace(note="Both servers counted enough signed votes.")
-        if paid and len(world.of(Voter)[1].votes) == len(world.nodes):
-            return stake._replace(note="Mal can force a tie, but never a second payout.", tone="good")
+        if any(_is_shut_out(server, world) for server in world.of(Voter)):
+            return stake._replace(note=f"{paid[0]} has the coin, and nobody else can get it.", tone="good")
         return stake if paid else stake._replace(note="Nobody has been paid.", tone="wait")
 
 
 _RIVALS = (Move("deliver a>b"), Move("deliver b>a"))
 _BOTH_WAYS = (
-    Move("deliver liar>a Vote(value x", "Mal signs a vote for Ann. That makes three, so she gets the coin."),
+    Move(
+        "deliver liar>a Vote(value x",
+        "Mal signs a vote for Ann. That makes three, so she is paid although Bob objects.",
+    ),
     Move("deliver liar>b Vote(value y", "He signs one for Bob too, who now needs just one more."),
 )
 _CAT_IS_LATE = "Ann and Cat back Ann, and Bob backs himself. The engineer is delaying Cat’s vote to Bob’s server."
@@ -155,7 +169,7 @@ def _draft(election: str, unsigned: str) -> Draft:
                 Move("deliver b>a", "That vote is Bob’s, and he still wants his pizza money."),
                 Move("deliver a>b", "Every vote is in, and three to one isn’t enough."),
             ),
-            why="If all four must agree, every voter has a veto. Bob blocks Ann, and Ann blocks Bob.",
+            why="Three voters wanted to pay Ann, and Bob alone blocked them. If all must agree, everyone has a veto.",
             last_word="I didn’t touch a thing. You’ve sabotaged it better than I could.",
             **protocol,
         )
@@ -171,20 +185,20 @@ def _draft(election: str, unsigned: str) -> Draft:
             Move("deliver c>b", "The real Cat tells both servers the same thing, so Bob is stuck on two votes."),
         ),
         why=(
-            "With four voters, any two groups of three share an honest one, whose vote Mal can’t edit or replay. "
-            "These are Byzantine quorums: tolerating f liars takes 3f + 1 voters. Mal can still stall a close vote."
+            "Three votes are enough, so no single voter has a veto. Two payouts would take six votes, and there are "
+            "only five: one from each honest voter, and two from Mal. This is a Byzantine quorum."
         ),
-        last_word="He can stall it, but he can’t rob it. I’ll sign this design. Just my name.",
+        last_word="Mal voted twice and still came up short. I’ll sign this design. Just my name.",
         **protocol,
     )
 
 
 BLUEPRINTS = {
     "a majority with a liar": Blueprint(
-        goal="Pay out the coin, but never twice, whatever Mal does.",
+        goal="Never pay a coin twice, and never let one voter block all the others.",
         premise=(
-            "There’s a new coin to award every week. Votes now carry signatures that Mal can’t fake, although he "
-            "can copy any vote."
+            "There’s a new coin every week, and a tie simply leaves it unpaid. Votes now carry signatures that Mal "
+            "can’t fake, although he can copy any vote."
         ),
         decisions=(
             Decision(
@@ -219,6 +233,6 @@ BLUEPRINTS = {
         ),
         draft=_draft,
         is_done=all_decided,
-        standstill="Safe, but nobody gets paid",
+        standstill="Safe, but Bob has a veto",
     )
 }

@@ -35,12 +35,21 @@ class _Expired(Message):
 
 
 @dataclass(frozen=True)
+class _Unlock(Message):
+    """The tally's notice to the lock that a turn has ended with an accepted write."""
+
+    token: int
+
+
+@dataclass(frozen=True)
 class _Lock(office.Lock):  # type: ignore[misc]
     """A lock that answers checks, and may notify the tally when a token expires."""
 
     notifies: bool = False
 
     def on_message(self, source: str, message: Any) -> Any:
+        if isinstance(message, _Unlock):
+            return self.on_release(self.holder, message.token)
         if not isinstance(message, _Check):
             return super().on_message(source, message)
         answer = _Valid if (source, message.token) == (self.holder, self.token) else office.Refused
@@ -51,12 +60,31 @@ class _Lock(office.Lock):  # type: ignore[misc]
         return node, (Send("disk", _Expired(self.token)),) if self.notifies and self.holder else effects
 
 
-class _NotifiedTally(mistakes.WriteDisk):  # type: ignore[misc]
+@dataclass(frozen=True)
+class _Tally(office.Disk):  # type: ignore[misc]
+    """A tally that checks tokens on reads and writes, accepts each sale once, and then releases the lock."""
+
+    sellers: frozenset[str] = frozenset()  # each desk has one sale, so its name serves as the sale's ID
+
+    def on_write(self, worker: str, token: int, count: int) -> Any:
+        if worker in self.sellers:
+            return self, (Send(worker, office.Written(token)),)
+        return super().on_write(worker, token, count)
+
+    def write(self, worker: str, token: int, count: int) -> Any:
+        node, effects = office.Disk.write(replace(self, sellers=self.sellers | {worker}), worker, token, count)
+        return node, (*effects, Send("lock", _Unlock(token)))
+
+
+class _NotifiedTally(_Tally):
     """The puzzle's tally, which also refuses a token once it hears that the token has expired."""
+
+    on_read = mistakes.WriteDisk.on_read
 
     def on_message(self, source: str, message: Any) -> Any:
         if isinstance(message, _Expired):
-            return replace(self, newest=max(self.newest, message.token + 1)), ()
+            tally: Any = self
+            return replace(tally, newest=max(self.newest, message.token + 1)), ()
         return super().on_message(source, message)
 
 
@@ -80,6 +108,10 @@ class _Desk(office.Worker):  # type: ignore[misc]
     def on_count(self, disk: str, token: int, count: int) -> Any:
         return replace(self, seen=count).submit() if self.waits_for(office.Read, token) else (self, ())
 
+    def on_written(self, disk: str, token: int) -> Any:
+        node, effects = super().on_written(disk, token)
+        return node, tuple(effect for effect in effects if not isinstance(effect, Send))  # the tally has unlocked
+
     def on_refused(self, source: str, token: int) -> Any:
         if not self.waits_for(office.Read | office.Write | _Check, token):
             return self, ()
@@ -94,10 +126,22 @@ class _Desk(office.Worker):  # type: ignore[misc]
         return self.ask("disk", office.Write(self.token, (self.seen or 0) + 1))
 
 
+def _is_accepted(desk: str, world: World) -> bool:
+    """Return whether the tally has accepted a write from a desk."""
+    return any(target == desk and isinstance(message, office.Written) for _, target, message in world.in_flight)
+
+
 class _Designed(Tickets):
     """Shows any of the designs."""
 
-    triumph = "No accepted sale is lost"
+    triumph = "Both sales counted"
+
+    def status(self, name: str, world: World) -> Label:
+        is_counted = _is_accepted(name, world) and not self.harm(world)
+        return Label("finished", "good") if is_counted else super().status(name, world)
+
+    def figure(self, name: str, world: World) -> str:
+        return "Sale added" if _is_accepted(name, world) and not self.harm(world) else super().figure(name, world)
 
     def value_read(self, name: str, world: World) -> int | None:
         desk: Any = world.nodes[name]
@@ -141,7 +185,7 @@ def _routine(*keys: str) -> tuple[Move, ...]:
 
 _ANN_READS = _routine("ann>lock Acquire", "lock>ann Granted", "ann>disk Read", "disk>ann Count")
 _BOB_TAKES_OVER = (*_ANN_READS, Move("timer lock"), *_routine("bob>lock Acquire", "lock>bob Granted"))
-_BOB_SELLS = _routine("bob>disk Read", "disk>bob Count", "bob>disk Write", "disk>bob Written", "bob>lock Release")
+_BOB_SELLS = _routine("bob>disk Read", "disk>bob Count", "bob>disk Write", "disk>bob Written", "disk>lock _Unlock")
 _BOB_READS = (
     Move("deliver bob>lock Acquire", "Bob gets the next turn, with token 2."),
     Move("deliver lock>bob Granted", "He asks what the tally shows."),
@@ -157,7 +201,7 @@ _BOB_HAS_SOLD = "Ann saw 0 and sent “Set to 1”, but her lock expired. Bob ha
 
 def _draft(guard: str, retry: str) -> Draft:
     desk = _Desk(checks=guard == "check", retry=retry)
-    tally = office.Disk() if guard == "read" else _NotifiedTally()
+    tally = _Tally() if guard == "read" else _NotifiedTally()
     arguments = {"nodes": {"ann": desk, "bob": desk, "lock": _Lock(notifies=guard == "notice"), "disk": tally}}
     if guard == "check":
         return Draft(
@@ -241,18 +285,23 @@ def _draft(guard: str, retry: str) -> Draft:
     return Draft(
         display=_Designed(),
         arguments=arguments,
-        so_far="Ann saw 0 and sent “Set to 1”, but her lock has expired. Bob has it now, with token 2.",
+        so_far="Ann’s lock expired with her write in flight. Bob has read 0 with token 2, and sent his write too.",
         script=(
             *_BOB_TAKES_OVER,
-            Move("deliver bob>disk Read", "Bob reads 0, just as Ann did. This time, the tally notes his token 2."),
-            Move("deliver ann>disk Write", "Your old trick: slip Ann’s write in now. But Bob’s read has shut it out."),
-            Move("deliver disk>bob Count", "Bob hears 0, which is still true."),
-            Move("deliver bob>disk Write", "His write erases nothing."),
-            Move("deliver disk>ann Refused", "Ann asks for a new turn. She’ll read Bob’s 1, and add her sale to it."),
+            *_routine("bob>disk Read", "disk>bob Count"),
+            Move("deliver ann>disk Write", "Your old trick: Ann’s write goes first. But Bob’s read has shut it out."),
+            Move("deliver bob>disk Write", "Bob’s write erases nothing. That’s one sale."),
+            Move("deliver disk>lock _Unlock", "His turn is over."),
+            Move("deliver disk>ann Refused", "Ann drops her stale write, and starts over."),
+            Move("deliver ann>lock Acquire", "She gets token 3."),
+            Move("deliver lock>ann Granted(token 3", "A new turn starts with a new read."),
+            Move("deliver ann>disk Read(token 3", "This time, she sees Bob’s sale."),
+            Move("deliver disk>ann Count(token 3", "She works out 1 + 1."),
+            Move("deliver ann>disk Write(token 3", "Two tickets sold, and the tally shows 2."),
         ),
         why=(
-            "This is fencing: a read shuts out older tokens, and each turn starts with a read, so no stale write "
-            "gets in. The catch: if “Sale accepted” is lost, a retry can count a sale twice, unless sales have IDs."
+            "This is fencing. A read shuts out every older token, so no write can slip in between a seller’s read and "
+            "write. A refused seller reads again, and adds to the latest count."
         ),
         last_word="A fence that goes all the way round. I did supply the first half.",
     )
@@ -277,8 +326,8 @@ _RETRIES = (
 
 BLUEPRINTS = {
     "a lock with fencing tokens": Blueprint(
-        goal="Get both sales into the tally.",
-        premise="The tally already refuses a token that is older than the last writer’s, but that isn’t enough.",
+        goal="Get both sales into the tally, and never erase one.",
+        premise="The tally never counts a sale twice, and it refuses a token that is older than the last writer’s.",
         decisions=(
             Decision("guard", "What else should stop a seller whose lock has expired?", _GUARDS),
             Decision("retry", "What does a seller do if a write is refused?", _RETRIES),

@@ -72,7 +72,7 @@ class Liar(Story):
         "Ann and Bob each have a server, which pays whoever gets two votes first."
     )
     goal = "Get Mal’s one coin paid to both Ann and Bob."
-    opening = "Ann and Bob have voted for themselves. You cast Mal’s vote, and choose which votes arrive."
+    opening = "Ann and Bob have voted for themselves. Mal’s vote goes to both servers, and you choose what arrives."
     experiments = (
         Experiment(
             "Own goal",
@@ -128,7 +128,7 @@ class Liar(Story):
         return [picture(value, f"{OWNERS[value]} {votes}", is_firm=votes > 0) for value, votes in tally.items()]
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return f"Vote for {OWNERS[message.value]}" if source == "liar" else ""
+        return f"Tell both “{OWNERS[message.value]}!”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
         return Label(f"{OWNERS[message.value]}!", detail="a vote", symbol=DEBTS[message.value])

@@ -73,7 +73,7 @@ class Tickets(Story):
 
     def timer(self, name: str, timer: Hashable) -> str:
         if isinstance(timer, int):  # a desk names this timer after the value that it read
-            return "Add my sale"
+            return f"Write {timer + 1}"
         return "Expire" if name == "lock" else ""  # a desk's retry would only do what “Resend” does
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -93,8 +93,8 @@ class Tickets(Story):
         if not _has_token(node):
             return Label("wants the lock")
         if _has_expired(name, world):
-            return Label(f"token {node.token}, expired", "bad")
-        return Label(f"has token {node.token}", "wait")
+            return Label(f"token {node.token}, expired")  # a calm face, because the desk hasn't been told
+        return Label(f"has token {node.token}")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
@@ -198,6 +198,9 @@ def _warning(world: World, value_read: Callable[[str, World], int | None]) -> st
     writing = [name for name, desk in desks.items() if _has_token(desk) and desk.token >= lowest]
     values = {name: value for name in writing if (value := value_read(name, world)) is not None}
     for name, value in values.items():
+        if not desks[name].asks:
+            return f"{name.title()} has read {value}, and won’t write until you press “Write {value + 1}”."
+    for name, value in values.items():
         if value < tally.count:
             return f"{name.title()} still thinks that the tally is {value}."
     for name in writing:
@@ -239,8 +242,10 @@ def _explain_desk(step: Happening) -> str:
     match step.subject:
         case office.Granted():
             return f"Armed with token {step.subject.token}, {clerk} asks what the tally shows."
+        case office.Count(count=value) if getattr(step.after.nodes[step.name], "asks", None):
+            return f"{clerk} works out {value} + 1, and sends “Set to {value + 1}”."
         case office.Count(count=value):
-            return f"{clerk} works out {value} + 1, and will send “Set to {value + 1}” when you press “Add my sale”."
+            return f"{clerk} is working out {value} + 1, slowly. Press “Write {value + 1}” to send the answer."
         case office.Written():
             return f"{clerk} is done, and releases the lock."
         case office.Refused():
