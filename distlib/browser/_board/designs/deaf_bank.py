@@ -72,7 +72,7 @@ class _Bank(tpc.Bank):  # type: ignore[misc]
         if TRANSFER not in self.log or self.log[TRANSFER].state != tpc.ABORTED:
             return self, ()
         log = self.log - {TRANSFER}
-        return replace(self, log=log), (Save(log),)
+        return replace(self, log=log), (Save(log),)  # type: ignore[call-arg]
 
 
 def _has_had_abort(world: World) -> bool:

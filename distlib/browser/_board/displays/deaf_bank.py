@@ -41,7 +41,7 @@ def _has_ignored_abort(name: str, world: World) -> bool:
 
 def _is_declined(world: World) -> bool:
     """Return whether Alice's money is frozen for a payment that has been aborted."""
-    return state_of("p1", world) == tpc.IN_DOUBT and state_of("coordinator", world) == tpc.ABORTED
+    return bool(state_of("p1", world) == tpc.IN_DOUBT and state_of("coordinator", world) == tpc.ABORTED)
 
 
 def _freezes_after_abort(step: Happening) -> bool:
