@@ -113,7 +113,6 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Paid for, never sent": [("Mia", "It says “Confirmed”. I’ll just wait here by the door.")],
     "“Failed”, but delivered": [("Mia", "It said “Failed”, so I bought one somewhere else!")],
     "No free bikes": [("Mia", "I was told there’d be a free bike.")],
-    "Still no free bikes": [("Mia", "I really thought that one would work.")],
     "Deadlock at the bank": [("Auditor", "I can wait. I charge by the hour.")],
     "The books balance": [("Auditor", "It all adds up. How disappointing.")],
     "The auditor finds $190": [
