@@ -266,7 +266,7 @@ _SHORTCUTS = (
     Change(
         title="Install without checking",
         boast="The freeze is back. But I found a check that never fires, and deleted it.",
-        last_word="So that’s what the check was for. It might have left a comment.",
+        last_word="So that’s what the check was for. I wish I’d left myself a comment.",
         star=2,
         symbol="page",
         rule="The new server installs the file as soon as it arrives, without stopping to look at its own disk.",

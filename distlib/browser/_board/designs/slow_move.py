@@ -104,8 +104,8 @@ class _NumberedAddresses(Essay):
         return super().message(message)
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the messages to the old server, which has frozen its copy before an attack is shown."""
-        return target == "s1" or super().is_redundant(target, message)
+        """Hide the order to delete the old copy, which no attack needs."""
+        return isinstance(message, sharding.Drop) or super().is_redundant(target, message)
 
     def stake(self, world: World) -> Stake:
         client: Any = world.nodes["client"]
@@ -137,7 +137,7 @@ class _Attack(NamedTuple):
 
 _ASK, _QUESTION = "timer client", "deliver client>directory Question"
 _OLD, _NEW = "deliver directory>client Address(server s1", "deliver directory>client Address(server s2"
-_OPENING = (Move("timer directory"), Move("deliver directory>s1"), Move("deliver s1>s2"), Move(_ASK))
+_OPENING = tuple(map(Move, ("timer directory", "deliver directory>s1", "deliver client>s1", "deliver s1>s2", _ASK)))
 _MOVE_ENDS = Move("deliver s2>directory", "The move is finished, so the directory now points to the new server.")
 _SWITCHES = Move(_NEW, "Ann switches to the new server, and sends her essay there.")
 _TIED_ANSWERS = (
