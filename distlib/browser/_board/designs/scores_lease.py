@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
@@ -14,7 +15,7 @@ from distlib.node import CancelTimer, Message, Send, World
 
 _PAGE = "page 1"
 _LAST_LEASE = 2
-"""Bounds the search. This lease never expires, so it is kept for Bob, who never leaves."""
+"""Bounds the search. This lease never expires, so it is kept for Bob, who never leaves, and is resent when he asks."""
 
 
 @dataclass(frozen=True)
@@ -66,8 +67,8 @@ class _Ann(_Numbered, CasualReader):
     """A reader that may give up."""
 
 
-class _Bob(_Numbered, runs.PatientReader):  # type: ignore[misc]
-    """A reader that never gives up. The network's duplicates stand in for its retries."""
+class _Bob(_Numbered, runs.StubbornReader):  # type: ignore[misc]
+    """A reader that retries on a timer, and never gives up."""
 
     def on_wait(self, cache: str) -> Any:
         return self, ()
@@ -87,6 +88,8 @@ class _Cache(site.LeasingCache):  # type: ignore[misc]
         lease = self.lease + 1
         if self.pages:
             return self, (Send(reader, site.Hit()),)
+        if self.lease == _LAST_LEASE and reader == self.holder:
+            return self, (Send(reader, _Grant(self.lease)),)
         if self.leases or (lease == _LAST_LEASE and reader != "r2"):
             return self, (Send(reader, site.Wait()),)
         clock = (site.timer(page, self.lease_seconds),) if lease < _LAST_LEASE else ()
@@ -95,18 +98,23 @@ class _Cache(site.LeasingCache):  # type: ignore[misc]
             *clock,
         )
 
-    def on_timer(self, page: str) -> Any:
+    def on_timer(self, name: str) -> Any:
+        if name == "resend" and not self.has_expired:
+            return self, ()
         told = ("database", self.holder) if self.waits_for == "fan" else ("database",)
-        node = self.unlocked() if self.waits_for == "nobody" else replace(self, has_expired=True)
-        return node, tuple(Send(each, _Expired(self.lease)) for each in told)
+        notices = tuple(Send(each, _Expired(self.lease)) for each in told)
+        if self.waits_for == "nobody":
+            return self.unlocked(), notices
+        return replace(self, has_expired=True), (*notices, site.timer("resend", 1.0))
 
     def on_message(self, source: str, message: Any) -> Any:
         if isinstance(message, _AllClear):
-            return self.unlocked() if self.has_expired and message.lease == self.lease else self, ()
+            is_awaited = self.has_expired and message.lease == self.lease
+            return (self.unlocked(), (CancelTimer("resend"),)) if is_awaited else (self, ())
         return super().on_message(source, message)
 
     def on_fill(self, reader: str, page: str) -> Any:
-        return replace(self.unlocked(), pages=frozenset({page})), (CancelTimer(page),)
+        return replace(self.unlocked(), pages=frozenset({page})), (CancelTimer(page), CancelTimer("resend"))
 
     def unlocked(self) -> Any:
         return replace(self, leases=frozenset(), holder="", has_expired=False)
@@ -152,6 +160,9 @@ class _Designed(ChangedScores):
     def holder(self, world: World) -> str:
         cache: Any = world.nodes["cache"]
         return "database" if cache.has_expired and cache.waits_for == "database" else super().holder(world)
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return "Resend" if timer == "resend" else super().timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
