@@ -59,7 +59,7 @@ def test_a_run_goes_on_if_it_can_still_break_the_other_guarantee(page):
     press(board, "timer a b", "timer b", "timer a look", "deliver a>c", "deliver c>b")
     board.get_by_role("button", name="Play on").click()
     press(board, "timer a b", "deliver a>b Money", "deliver a>b Marker", "deliver a>b Money")
-    expect(board.locator(".db-verdict")).to_have_text("Money off the books")
+    expect(board.locator(".db-verdict")).to_have_text("In the till, but not in the count")
     press(board, "next guarantee")
     expect(board.locator(".db-amounts")).to_contain_text("$300 of $300")  # the audit recovers from both
 
@@ -86,9 +86,8 @@ def test_the_gold_ring_forfeits_the_star_until_both_guarantees_are_broken_again_
 
 def test_the_deaf_banks_recovery_restarts_the_coordinator_and_has_the_bank_ask(page):
     board = open_puzzle(page, "a-deaf-bank")
-    press(board, "deliver coordinator>p1", "timer coordinator", "deliver coordinator>p1 Decision", "resend")
-    board.locator("[data-do^='option coordinator>p1 Prepare']").click()
-    press(board, "deliver coordinator>p1 Prepare", "reset")
+    press(board, "deliver coordinator>p1 Prepare", "crash coordinator", "start coordinator", "timer p1")
+    press(board, "deliver p1>coordinator Ask", "reset")
     press(board, "timer coordinator", "deliver coordinator>p1 Decision", "crash coordinator")
     press(board, "deliver coordinator>p1 Prepare", "next guarantee")
     expect(board.locator(".db-stamp .db-held")).to_have_text("Every dollar is safe")

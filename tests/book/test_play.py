@@ -134,7 +134,7 @@ def test_a_message_that_can_be_overtaken_says_that_it_was_sent_first(page):
     board = page.locator("[data-boards=everyone-has-acknowledged]")
     board.scroll_into_view_if_needed()
     press(board, "deliver cat>bob")
-    expect(board.locator(".db-envelope", has_text="Sent first").locator("b")).to_have_text(["Pizza", "Pizza"])
+    expect(board.locator(".db-envelope", has_text="Sent first").locator("b")).to_have_text(["Pizza"])
 
 
 def test_the_board_announces_the_flaw_and_the_diagram_marks_it(page):
@@ -189,7 +189,7 @@ def test_the_liars_vote_goes_to_both_servers_and_one_undo_takes_it_back(page: Pa
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-majority-with-a-liar]")
     board.scroll_into_view_if_needed()
-    board.get_by_role("button", name="Vote for Ann", exact=True).click()
+    board.get_by_role("button", name="Tell both “Ann!”", exact=True).click()
     expect(board.locator("[data-do^='deliver liar'] b")).to_have_text(["Ann!", "Ann!"])
     press(board, "undo")
     expect(board.locator("[data-do^='deliver liar']")).to_have_count(0)
@@ -249,7 +249,7 @@ def test_a_restart_notice_does_not_crowd_the_payment_puzzles(page: Page) -> None
     board.scroll_into_view_if_needed()
     press(board, "crash coordinator", "start coordinator", "resend")
     expect(board.locator(".db-letter b")).to_have_text(["Yes", "Yes"])
-    expect(board.locator(".db-options b")).to_have_text(["Prepare (receive $40?)", "Prepare (pay $40?)"])
+    expect(board.locator(".db-options b")).to_have_text(["Prepare (hold a room?)", "Prepare (hold a seat?)"])
 
 
 def test_the_essay_is_gone_only_once_the_player_has_lost_its_envelope(page: Page) -> None:

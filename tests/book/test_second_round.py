@@ -53,8 +53,8 @@ def test_the_second_round_stays_hidden_until_the_player_knows_whether_the_protoc
 
 
 def forge_two_votes(board):
-    press(board, "send liar>a _Forgery(voter b", "deliver liar>a _Forgery(voter b", "deliver c>a")
-    press(board, "send liar>b _Forgery(voter c", "deliver liar>b _Forgery(voter c")
+    press(board, "send liar>a _Forgery(voter b, value x", "deliver liar>a _Forgery(voter b", "deliver c>a")
+    press(board, "send liar>a _Forgery(voter c, value y", "deliver liar>b _Forgery(voter c")
 
 
 def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):

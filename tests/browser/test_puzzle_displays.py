@@ -201,13 +201,13 @@ def test_bob_hears_that_he_must_wait_before_the_win_is_stamped():
     assert (last["kind"], last["node"], last["envelope"]["text"]) == ("deliver", "r2", "Wait")
 
 
-def test_of_two_equally_short_endings_the_board_shows_the_one_that_gets_the_total_wrong():
+def test_of_two_equally_short_endings_the_board_shows_the_worse():
     board = Board(display=DISPLAYS["a short log"], **puzzle("a short log"))
     begin, timeout = "deliver customer>coordinator", "timer coordinator"
     prepare = ["deliver coordinator>p1 Prepare", "deliver coordinator>p2 Prepare"]
     forget = [timeout, "crash coordinator", "start coordinator", "deliver coordinator>p1 Decision"]
     run = run_of(board, begin, *prepare, *forget, begin, "deliver p1>coordinator", "deliver p2>coordinator")
-    assert board.scene(run)["won"]["harm"] == "$40 out of thin air"
+    assert board.scene(run)["won"]["harm"] == "A bed, but no flight"
 
 
 def test_the_photo_button_says_what_it_will_do_next():

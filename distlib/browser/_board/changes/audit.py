@@ -207,7 +207,6 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="So the first answer went stale. Now we ask that bank again. Solved!",
             last_word="I double-checked the one answer that was up to date.",
             star=2,
-            symbol="lens",
             rule="Once both answers are in, the auditor double-checks with the bank whose answer arrived first.",
             so_far="Alice’s bank sent $100 before it got ready. Bob’s bank will answer as soon as it commits.",
             why=(
@@ -223,7 +222,6 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Fine, I’ll use locks. You will never see a wrong total again.",
             last_word="I promised you no wrong totals. Do you see a total?",
             star=0,
-            symbol="lock",
             rule="A bank that has answered freezes until the audit ends. Mid-payment, it still makes the auditor wait.",
             why=(
                 "The audit locked one bank and the payment locked the other, so each is waiting for the other to "

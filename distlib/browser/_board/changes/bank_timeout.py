@@ -185,7 +185,6 @@ class _Withdrawal(Request):
 _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the banks first",
-        symbol="timer",
         rule=(
             "A commit now needs “Ready” from both banks. A bank that times out commits if it’s ready, and "
             "cancels if not."
@@ -204,7 +203,6 @@ _A_BANK_TIMES_OUT = (
     ),
     Change(
         title="Take the yes back first",
-        symbol="undo",
         rule="To back out, a bank asks the coordinator to cross out its yes, and cancels only with permission.",
         so_far=VOTES_IN_FLIGHT,
         why=(

@@ -149,7 +149,6 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "money in flight": (
         Change(
             title="Hire couriers",
-            symbol="link",
             star=1,
             rule="Envelopes no longer queue for the mail van. Each gets its own courier, who delivers it when ready.",
             why=(
@@ -168,7 +167,6 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Never stop adding",
-            symbol="lens",
             star=2,
             rule="The van is back. Once a branch has counted, it simply adds every payment that arrives.",
             why=(

@@ -1,18 +1,17 @@
 """A change to one rule of a puzzle's protocol, and the game level that is built from it.
 
-Nothing here declares whether a change is safe. The model checker decides that when the level is built.
+The model checker finds the shortest attack on a change when its level is built.
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from copy import copy
 from dataclasses import dataclass
 from typing import Any
 
 from distlib.browser._board.board import Board
-from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Display
 from distlib.browser._board.precomputed import required_scenes
 from distlib.browser._board.scene import Json
@@ -21,32 +20,28 @@ from distlib.browser.game import Ahead
 
 @dataclass(frozen=True, kw_only=True)
 class Change:
-    """A hotfix, or the removal of a safeguard."""
+    """A hotfix for a protocol that has been broken, or a shortcut that weakens a correct one."""
 
     title: str
     """A few words in the imperative, such as "Wait for both votes"."""
-    symbol: str
-    """The icon beside the title, by its name in `static/board/dom.js`."""
     rule: str
-    """The new rule, which gives no sign of whether it works. It is the only story that a later round shows."""
+    """The new rule, which doesn't point at its weak spot. It is the only story that a later round shows."""
     why: str
     """The explanation that is shown once the result has been played out."""
     boast: str = ""
     """What the engineer says before the player attacks the changed protocol."""
     last_word: str = ""
-    """What the engineer says once that attack has succeeded or failed."""
-    star: int | None = None
-    """The number under which browsers store this change's star, if that isn't its position among the changes."""
+    """What the engineer says once that attack has succeeded."""
+    star: int
+    """The number under which browsers store this change's star."""
     display: Display
-    """Draws the changed protocol. Its `goal` and `triumph` are used, and its other texts are not."""
+    """Draws the changed protocol. Its `goal` is used, and its other texts are not."""
     arguments: Mapping[str, Any]
     """The arguments for `explore` that differ from the puzzle's, which usually include `nodes`."""
     so_far: str = ""
-    """What has already happened, if the game or the rematch starts partway through a run."""
+    """What has already happened, if the game starts partway through a run."""
     hint: str = ""
-    """A nudge for the player, if the changed protocol can be broken."""
-    rematch: Sequence[Move] = ()
-    """A failed attack, if the changed protocol holds. The board shows it from the first move that has a note."""
+    """A nudge for the player."""
 
     def board(self, original: Mapping[str, Any]) -> Board:
         """Return the board of the changed protocol, given the puzzle's arguments for `explore`."""

@@ -231,7 +231,6 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "everyone has acknowledged": (
         Change(
             title="Let the majority decide",
-            symbol="person",
             rule="Friends text “I’m in” for the best idea so far. Anyone who gets an “I’m in” leaves for that place.",
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(
@@ -247,7 +246,6 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Appoint an organizer",
-            symbol="crown",
             rule="Ann texts a new plan whenever she gets a better idea. Bob waits for them all and follows the latest.",
             hint="How can you make Ann send two plans? And how does Bob tell which one is the latest?",
             why=(

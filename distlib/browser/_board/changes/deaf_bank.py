@@ -91,7 +91,6 @@ class _Sociable(Wishes):
 _DEAF_BANK = (
     Change(
         title="Skip the middleman",
-        symbol="bolt",
         star=0,
         rule="To save a trip, banks send their yes to each other too. A bank with both yes votes commits right away.",
         so_far="The coordinator sent “Prepare”, timed out and sent “Abort”. The banks have heard neither.",
@@ -107,7 +106,6 @@ _DEAF_BANK = (
     ),
     Change(
         title="Let the banks gossip",
-        symbol="send",
         star=1,
         rule="A waiting bank can ask the other for news. A bank with no file answers “Abort”, with no paperwork.",
         so_far="The coordinator has a yes from Bob’s bank. The “Prepare” for Alice’s bank is still in flight.",

@@ -210,7 +210,6 @@ _HOTFIXES = (
         boast="Go on, lose the file. The new server already has the essay from Ann.",
         last_word="I was so afraid of the file getting lost, I forgot it might arrive.",
         star=1,
-        symbol="server",
         rule=(
             "Ann saves to both servers, and sees “Saved” once the new one has her essay. "
             "The old server still sends its file, and the new one installs it."
@@ -229,7 +228,6 @@ _HOTFIXES = (
         boast="Take two: no receipt, no wipe, and Ann never waits long. Safe and polite.",
         last_word="I did have a receipt. It just didn’t say what for.",
         star=2,
-        symbol="timer",
         rule=(
             "The old server freezes its copy, sends the file, and wipes its disk when a receipt arrives. "
             "If the receipt is slow, it unfreezes so that Ann can save."
@@ -253,7 +251,6 @@ _SHORTCUTS = (
         boast="You wanted zero downtime? I took out the freeze. Marketing is thrilled.",
         last_word="The service was up the whole time it was losing her essay.",
         star=0,
-        symbol="lock",
         rule="The old server never freezes. It accepts saves right up until it is told to delete its copy.",
         why=(
             "Ann saved after the file had left, so her essay stayed behind and was wiped with the old copy. "
@@ -268,7 +265,6 @@ _SHORTCUTS = (
         boast="The freeze is back. But I found a check that never fires, and deleted it.",
         last_word="So that’s what the check was for. I wish I’d left myself a comment.",
         star=2,
-        symbol="page",
         rule="The new server installs the file as soon as it arrives, without stopping to look at its own disk.",
         so_far="The blank file is in flight. Ann’s save timed out, so she is asking which server to use.",
         why=(

@@ -138,7 +138,6 @@ class _Rebound(Wedding):
 _EVERYBODY_IN_DOUBT = (
     Change(
         title="Assume the best",
-        symbol="rings",
         rule=(
             "Anyone in doubt now asks the registrar. Unless the wedding is cancelled or an answer is still due, the "
             "registrar tells them both “Married”."
@@ -157,7 +156,6 @@ _EVERYBODY_IN_DOUBT = (
     ),
     Change(
         title="Check before moving on",
-        symbol="lens",
         rule=(
             "The registrar now sticks to the facts: “Married” or “Not yet”. Anyone who is told “Not yet” is officially "
             "single, and free to marry somebody else."

@@ -235,7 +235,6 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     _NAME: (
         Change(
             title="Share one ballot box",
-            symbol="parcel",
             rule="Mal’s vote goes into one box, which both servers read. A server that pays has the box sealed.",
             hint="The box holds one vote at a time. Must it hold the same vote when each server looks?",
             why=(
@@ -251,7 +250,6 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Add a fourth voter",
-            symbol="hub",
             rule="Cat joins, and winning takes three votes out of four. Only the first vote under each name counts.",
             hint="Whose votes is each server still missing, and what would Mal like those votes to say?",
             why=(

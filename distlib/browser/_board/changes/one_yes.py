@@ -219,7 +219,6 @@ class _Undoing(Shopping):
 _ONE_YES = (
     Change(
         title="Reverse it if need be",
-        symbol="undo",
         rule="One yes still commits. After a late no, the coordinator retries a “Reversal” until it arrives.",
         so_far="Today Alice has only $10, so her bank has voted no. Bob’s bank has voted yes.",
         hint="A “Reversal” works as long as the money is still there. When can Bob afford that guitar?",
@@ -235,7 +234,6 @@ _ONE_YES = (
     ),
     Change(
         title="Count to two",
-        symbol="ticket",
         rule="The coordinator commits once it has two yes votes. Each vote is numbered, so a duplicate never counts.",
         so_far="Today Bob’s account is frozen, so his bank has voted no. Alice’s bank has yet to vote.",
         hint="A duplicate yes doesn’t count. What else could you resend, to get a new one?",

@@ -202,7 +202,6 @@ class _Tidy(Trip):
 _SHORT_LOG = (
     Change(
         title="Save aborts, then tidy up",
-        symbol="reset",
         rule="The agent saves each abort, and erases it only once the airline and the hotel have acknowledged it.",
         so_far="The votes were slow, so the agent aborted. Both have cancelled, and the airline has acknowledged.",
         hint="Once the abort has been erased, how would the agent recognize Alice’s request, or an old yes?",
@@ -218,7 +217,6 @@ _SHORT_LOG = (
     ),
     Change(
         title="Count only fresh votes",
-        symbol="ticket",
         rule="Aborts go unsaved again, but after a restart the agent counts only fresh yes votes.",
         so_far="The agent has aborted, crashed and forgotten. The airline and the hotel haven’t heard yet.",
         hint="The old yes votes are harmless now. What else is left over from before the crash?",

@@ -217,7 +217,6 @@ class Holding(Shopping, WithAmount):
 _VOTE_THEN_SAVE = (
     Change(
         title="Add a health check",
-        symbol="bolt",
         rule=(
             "Banks still vote before saving, but the coordinator follows “Prepare” with “Any crashes?” It needs a yes "
             "and an “All fine” from each bank."
@@ -241,7 +240,6 @@ _VOTE_THEN_SAVE = (
     ),
     Change(
         title="Put the amount in “Commit”",
-        symbol="page",
         rule="A bank that votes yes just puts the money on hold, and skips the disk. “Commit” now repeats the amount.",
         so_far=_BOB_HAS_VOTED,
         why=(

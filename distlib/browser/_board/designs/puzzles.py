@@ -1,4 +1,4 @@
-"""The blueprint of each game that can be broken."""
+"""The blueprint of each puzzle, and of the cover's first game."""
 
 from __future__ import annotations
 

@@ -65,7 +65,8 @@
       this.isOrdered = level.network === "fifo";
       const { opening } = level;
       const old = opening.flying.filter(({ offer }) => offer).map(({ id }) => id); // the player has yet to send these
-      this.frames = [{ scene: opening, flying: opening.flying.filter(({ offer }) => !offer), run: "", old, doubled: [], event: null }];
+      const flying = opening.flying.filter(({ offer, isRedundant }) => !offer && (this.keepsMessages || !isRedundant));
+      this.frames = [{ scene: opening, flying, run: "", old, doubled: [], event: null }];
       /* The handler in progress: its event, its outcome, the scene after it, and how many effects are `done`. */
       this.job = null;
       this.start = 0; // the frame at which the player takes over, after any prelude
