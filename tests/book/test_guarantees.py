@@ -69,7 +69,7 @@ def test_the_board_says_when_a_run_can_break_no_more_guarantees(page):
     press(board, "timer a b", "deliver a>b Money", "timer b")
     expect(board.locator(".db-remark")).to_contain_text("No guarantee can be broken from here")
     press(board, "rewind")
-    expect(board.get_by_role("group", name="York", exact=True)).to_contain_text("hasn’t counted")
+    expect(board.get_by_role("group", name="York", exact=True)).to_contain_text("Not counted")
 
 
 def test_the_gold_ring_forfeits_the_star_until_both_guarantees_are_broken_again_without_it(page):

@@ -101,9 +101,6 @@ class _Greedy(Branches):
     def status(self, name: str, world: World) -> Label:
         return Label("still adding", "wait") if self.is_open(name, world) else super().status(name, world)
 
-    def plan(self, name: str, world: World) -> str:
-        return "Adds every payment" if self.is_open(name, world) else super().plan(name, world)
-
     def figures(self, world: World) -> list[tuple[str, str]]:
         return [("Real total", f"${TOTAL}"), ("Counted", f"${snapshot.adds_up(world)}")]
 

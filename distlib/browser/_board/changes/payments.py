@@ -21,7 +21,6 @@ PURCHASE = "purchase"
 BOTH_VOTE = (Move("deliver customer"), Move("deliver coordinator>p1 Prepare"), Move("deliver coordinator>p2 Prepare"))
 VOTES_IN_FLIGHT = "Both banks have voted yes, but neither vote has reached the coordinator."
 LAST_VOTE_IN_FLIGHT = "Both banks have voted yes. The coordinator has Bob’s vote, and Alice’s is still in flight."
-ALICE_HAS_VOTED = "Alice’s bank has voted yes. Its vote is still in flight, and so is the “Prepare” for Bob’s bank."
 
 
 def voting(coordinator: Any, bank: Any, *, voted: Sequence[str] = (), counted: Sequence[str] = ()) -> dict[str, Any]:
@@ -55,11 +54,6 @@ def before_voting(bank: Any) -> dict[str, Any]:
 def is_yes(step: Happening) -> bool:
     """Return whether a step delivers a yes vote."""
     return step.kind is Kind.DELIVER and isinstance(step.subject, tpc.Vote) and step.subject.answer == "yes"
-
-
-def ticks(banks: frozenset[str]) -> str:
-    """Return a checklist in which the given banks are ticked."""
-    return ", ".join(f"{owner} {'✓' if bank in banks else '?'}" for bank, owner in OWNERS.items())
 
 
 def same_outcome(world: World) -> bool:

@@ -10,14 +10,14 @@ from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.branches import PAYERS, TOTAL, Branches, snapshot, uncounted
-from distlib.fault_tolerance.checkpointing.protocol import Branch, Marker
 from distlib.node import Send, Step, World
 
 
 @dataclass(frozen=True)
-class _TillBranch(Branch):
+class _TillBranch(snapshot.Branch):  # type: ignore[misc]
     """A branch that records only its balance. Its `count` and `send` are the keys of the chosen options."""
 
+    recorded: int | None = None
     count: str = "payer"
     send: str = "counted"
     payer: str = ""
@@ -40,7 +40,7 @@ class _TillBranch(Branch):
         return {*needed} - self.heard
 
     def _markers(self) -> tuple[Send, ...]:
-        return tuple(Send(other, Marker()) for other in self.others)
+        return tuple(Send(other, snapshot.Marker()) for other in self.others)
 
 
 def _is_done(world: World) -> bool:
@@ -68,17 +68,12 @@ class _Tills(Branches):
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        if node.recorded is None and node.heard:
-            return Label(f"waiting for {self.name(min(node.missing_markers()))}", "wait")
-        return super().status(name, world)
-
-    def plan(self, name: str, world: World) -> str:
-        node: Any = world.nodes[name]
-        if node.recorded is not None:
-            return "Adds nothing"
-        if name == "a" or node.count == "first":
-            return super().plan(name, world)
-        return "Needs both markers" if node.count == "both" else f"Needs {self.name(node.payer)}’s marker"
+        if node.recorded is not None or name == "a" or node.count == "first":
+            return super().status(name, world)
+        awaited = node.missing_markers() if node.count == "both" else {node.payer}
+        return Label(
+            "awaits both markers" if len(awaited) > 1 else f"awaits {self.name(min(awaited))}’s marker", "wait"
+        )
 
     def explain(self, step: Happening) -> str:
         return ""  # every step that is shown has a scripted note

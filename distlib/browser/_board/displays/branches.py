@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from importlib import import_module
 from typing import Any, ClassVar, NamedTuple
 
-from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -172,11 +172,11 @@ class Branches(Story):
         return not adds_up(world)
 
     def status(self, name: str, world: World) -> Label:
-        """Return whether a branch has counted, and whose marker it is waiting for."""
+        """Return what a branch is waiting for."""
         if name in uncounted(world):
-            return Label("hasn’t counted")
+            return Label("counts first" if name == "a" else "counts at any marker")
         if self.is_open(name, world):
-            return Label(f"waiting for {self.name(PAYERS[name])}", "wait")
+            return Label(f"awaits {self.name(PAYERS[name])}’s marker", "wait")
         return Label("count is final", "good")
 
     def figure(self, name: str, world: World) -> str:
@@ -185,23 +185,13 @@ class Branches(Story):
         return f"Till: ${node.balance}"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a branch's count, if it has one, and the rule that the branch is following now."""
+        """Return a picture of a branch's count, which is faint until it is final."""
         node: Any = world.nodes[name]
-        plan = Entry(self.plan(name, world), shade=-1, is_firm=False)
+        shade = [*self.names].index(name)
         if node.recorded is None:
-            return [plan]
-        count = f"Count: ${node.recorded}" + (f" + ${node.in_flight}" if node.in_flight else "")
-        return [Entry(count, shade=[*self.names].index(name), is_firm=not self.is_open(name, world)), plan]
-
-    def plan(self, name: str, world: World) -> str:
-        """Return when a branch will count or, once it has counted, what it will do with incoming money."""
-        if name in uncounted(world):
-            return "Counts first" if name == "a" else "Counts at any marker"
-        if not _payer(name, world):
-            return "No payments to wait for"
-        if self.is_open(name, world):
-            return f"Adds until {self.name(PAYERS[name])}’s marker"
-        return "Adds no more money"
+            return [Entry("Not counted", shade=shade, is_firm=False, symbol="page")]
+        count = f"${node.recorded} + ${node.in_flight}" if node.in_flight else f"Counted ${node.recorded}"
+        return [Entry(count, shade=shade, is_firm=not self.is_open(name, world), symbol="page")]
 
     def message(self, message: Any) -> Label:
         """Return the label of a payment or a marker."""
@@ -262,24 +252,22 @@ class Branches(Story):
 
     def stake(self, world: World) -> Stake:
         """Return how the heist is going."""
-        found, waiting, figures = snapshot.adds_up(world), uncounted(world), self.figures(world)
-        coins = [Token("$", is_missing=dollars > found) for dollars in range(20, TOTAL + 1, 20)]
-        coins += [Token("$", is_extra=True) for _ in range(TOTAL, found, 20)]
+        waiting, figures = uncounted(world), self.figures(world)
         if mistake := self.mistake(world):
-            return Stake(mistake, "bad" if self.is_fooled(world) else "wait", figures, coins)
+            return Stake(mistake, "bad" if self.is_fooled(world) else "wait", figures)
         if not waiting and not any(self.is_open(name, world) for name in self.names):
             leeds, york, hull = (each.recorded + each.in_flight for each in world.of(snapshot.Branch))
-            return Stake(f"The audit is right: ${leeds} + ${york} + ${hull} = $300.", "good", figures, coins)
+            return Stake(f"The audit is right: ${leeds} + ${york} + ${hull} = $300.", "good", figures)
         if suspense := self.tempting_double(world) or self.tempting_theft(world):
-            return Stake(suspense, "wait", figures, coins)
+            return Stake(suspense, "wait", figures)
         if len(waiting) == len(self.names):
-            return Stake("The audit hasn’t started yet.", "good", figures, coins)
+            return Stake("The audit hasn’t started yet.", "good", figures)
         if len(waiting) > 1:
-            return Stake("York and Hull will count as soon as a marker arrives.", "wait", figures, coins)
+            return Stake("York and Hull will count as soon as a marker arrives.", "wait", figures)
         if waiting:
             note = f"{self.name(waiting[0])} will count when either branch’s marker arrives."
-            return Stake(note, "wait", figures, coins)
-        return Stake(self.last_wait(world), "wait", figures, coins)
+            return Stake(note, "wait", figures)
+        return Stake(self.last_wait(world), "wait", figures)
 
     def tempting_double(self, world: World) -> str:
         """Describe a counted payment whose payee's count isn't final yet, unless another has been missed."""

@@ -53,10 +53,6 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Both banks are stuck": [("Alice", "My $40 is on hold, and so is my phone call.")],
     "Bob has spent it": [("Bob", "It said $140. I took a screenshot.")],
     "Alice is overdrawn": [("Alice", "You said I could afford them. I’m keeping the boots.")],
-    "Not a dollar lost": [("Alice", "It took its time, but the sums add up.")],
-    "Save, then send": [("Bank manager", "From now on, we write it down before we promise it.")],
-    "Alice paid twice": [("Alice", "I like Bob, but not that much.")],
-    "Bob was paid twice": [("Bob", "Feel free to send that message a third time.")],
     "“Cancelled”, but Alice paid": [("Alice", "If it was cancelled, why is Bob thanking me?")],
     "Ann is married. Bob isn’t.": [("Ann", "I’d like you to meet my husband. He’s single.")],
     "Bob is married. Ann isn’t.": [("Bob", "My wife says that she’s never been married.")],
@@ -99,11 +95,9 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Bob", "Never mind the score. Who won the league?"),
         ("Bob", "I’ve started to find the spinner rather soothing."),
     ],
-    "Bob gets his score": [("Bob", "2–1! And the season isn’t even over.")],
     "Stampede!": [("Bob", "I was told that I was in charge!")],
     "The cache is haunted": [("Bob", "I’m queuing behind somebody who has gone home.")],
     "Saved by the lease": [("Bob", "You can stall me, but there’s always another chance.")],
-    "Saved by the lease again": [("Bob", "Slow, but it beats tomorrow’s paper.")],
     "An endless tea break": [("Bob", "How big is that teapot?")],
     "Everybody is banned": [("Bob", "It’s a very safe cache, now that it has no users.")],
     "A free bike": [
@@ -152,7 +146,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
 }
 """The (speaker, words) pairs for each headline. Games that share a headline take turns with its remarks."""
 
-_WINDFALLS = {"$40 out of thin air", "Bob was paid twice", "$10 out of thin air", "$20 out of thin air"}
+_WINDFALLS = {"$40 out of thin air", "$10 out of thin air", "$20 out of thin air"}
 _SCHEMERS = {"Mal", "Mia"}
 _SETBACKS = {"Paid for, never sent", "“Failed”, but delivered"}
 

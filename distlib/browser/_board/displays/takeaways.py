@@ -77,9 +77,9 @@ TAKEAWAYS = {
     ),
     "money in flight": Takeaway(
         "Consistent snapshots",
-        "This is the Chandy–Lamport algorithm, which records the state of a running system without stopping it. "
-        "Replace the branches with the stages of a data pipeline, and you have the idea behind Apache Flink’s "
-        "checkpoints.",
+        "Round 1 was the Chandy–Lamport algorithm, which records a running system’s state without stopping it. "
+        "Replace the branches with the stages of a data pipeline, and your own design is how Apache Flink "
+        "takes its checkpoints.",
     ),
     "a short log": Takeaway(
         "Presumed abort",

@@ -53,7 +53,7 @@
         narrate: (frame) => this.narrate(frame),
         goal: text("willItSurvive"),
         opponent: (index) => dsBoard.drawEngineer(dsBoard.attackerIn(frames.slice(0, index + 1))),
-        exit: { label: text("skipToVerdict"), go, isAutomatic: !hasDiagram },
+        exit: { label: text("skipToVerdict"), lastLabel: text("seeVerdict"), go, isAutomatic: !hasDiagram },
       }).play();
     }
 

@@ -158,7 +158,7 @@
         note: [
           el(".telling", {}, el(".position", {}, this.phaseButtons(), heading && [el("b", {}, heading), " "], position, time), said),
           hasList && view.cast.list(event.effects, event.done ?? Infinity),
-          exit && !isInvited && el(".actions", {}, leave("leave", exit.isAutomatic ? "skipper" : "primary", exit.isInvitation ? text("skip") : (isAtEnd && frame.stamp && exit.lastLabel) || exit.label)),
+          exit && !isInvited && el(".actions", {}, leave("leave", exit.isAutomatic ? "skipper" : "primary", exit.isInvitation ? text("skip") : (isAtEnd && (frame.stamp || exit.isAutomatic) && exit.lastLabel) || exit.label)),
         ],
         history: this.hasDiagram && { frames, index, isInFront: this.isDiagramInFront },
       });
