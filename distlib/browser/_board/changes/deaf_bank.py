@@ -92,7 +92,7 @@ _DEAF_BANK = (
     Change(
         title="Skip the middleman",
         star=0,
-        rule="To save a trip, banks send their yes to each other too. A bank with both yes votes commits right away.",
+        rule="To save time, the banks also send each other their votes. A bank with both yes votes commits right away.",
         so_far="The coordinator sent “Prepare”, timed out and sent “Abort”. The banks have heard neither.",
         hint="Can you get both banks to vote yes, even though the payment is off? Then choose what each hears next.",
         why=(
@@ -107,7 +107,7 @@ _DEAF_BANK = (
     Change(
         title="Let the banks gossip",
         star=1,
-        rule="A waiting bank can ask the other for news. A bank with no file answers “Abort”, with no paperwork.",
+        rule="A waiting bank can ask the other for news. A bank with no file answers “Abort” and records nothing.",
         so_far="The coordinator has a yes from Bob’s bank. The “Prepare” for Alice’s bank is still in flight.",
         hint="Suppose Alice’s bank tells Bob’s bank “Abort”. What stops it from voting yes afterwards?",
         why=(

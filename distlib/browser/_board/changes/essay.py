@@ -229,8 +229,8 @@ _HOTFIXES = (
         last_word="I did have a receipt. It just didn’t say what for.",
         star=2,
         rule=(
-            "The old server freezes its copy, sends the file, and wipes its disk when a receipt arrives. "
-            "If the receipt is slow, it unfreezes so that Ann can save."
+            "The old server freezes its copy, sends the file, and wipes its disk when a receipt arrives. If the "
+            "receipt is late, the server unfreezes so that Ann can save."
         ),
         why=(
             "The old server stopped waiting and accepted the essay, but the blank file had already left. "

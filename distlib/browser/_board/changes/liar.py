@@ -235,7 +235,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     _NAME: (
         Change(
             title="Share one ballot box",
-            rule="Mal’s vote goes into one box, which both servers read. A server that pays has the box sealed.",
+            rule="Mal’s vote goes into one box, which both servers read. After paying, a server asks to seal the box.",
             hint="The box holds one vote at a time. Must it hold the same vote when each server looks?",
             why=(
                 "Mal replaced his vote after one server had looked, and before the box was sealed. He still told the "

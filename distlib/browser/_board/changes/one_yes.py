@@ -168,7 +168,7 @@ def _every_undo_works(world: World) -> bool:
 class _Undoing(Shopping):
     goal = "Leave Bob’s bank unable to return the $40."
     shopper, purchase = "p2", "Buy $120 guitar"
-    verdict = "Bob’s bank can’t return the $40, because it went on a guitar."
+    verdict = "Bob’s bank can’t return the $40, because he spent it on a guitar."
 
     def balance(self, bank: str, world: World) -> int:
         return _ALICE_IS_BROKE if bank == "p1" else super().balance(bank, world)

@@ -159,7 +159,7 @@ class _TidyCoordinator(tpc.Coordinator):  # type: ignore[misc]
 
 
 def _awaiting_one_acknowledgement() -> dict[str, Any]:
-    """Return a game in which both banks have cancelled, with their votes and the hotel's acknowledgement in flight."""
+    """Return a game in which both companies have cancelled. Their votes and the hotel's ack are in flight."""
     acknowledgement = _Acknowledgement(TRANSFER)
     replies = tpc.Vote(TRANSFER, "yes"), acknowledgement
     game = _after_abort(_TidyCoordinator, _AcknowledgingBank, Map({TRANSFER: tpc.ABORTED}), replies=replies)
@@ -203,11 +203,11 @@ _SHORT_LOG = (
     Change(
         title="Save aborts, then tidy up",
         rule="The agent saves each abort, and erases it only once the airline and the hotel have acknowledged it.",
-        so_far="The votes were slow, so the agent aborted. Both have cancelled, and the airline has acknowledged.",
+        so_far="The votes were slow, so the agent aborted. Both companies have cancelled, and the airline has said so.",
         hint="Once the abort has been erased, how would the agent recognize Alice’s request, or an old yes?",
         why=(
             "With the abort erased, Alice’s retry looked new, and two stale yes votes committed it. Old messages can "
-            "arrive at any time, so the agent must keep some record that this trip is off."
+            "arrive at any time, so the agent needs a lasting way to recognize them."
         ),
         boast="Fine, I save aborts now. But I don’t keep them as souvenirs.",
         last_word="No flight and no bed. At least they match this time.",

@@ -112,7 +112,7 @@ _MID_PAYMENT = (
     Move("deliver writer>x Prepare"),
     Move("deliver x>writer", "Neither bank has been audited yet, so both stamps say 11:59."),
     Move("deliver reader>y", "No money has moved here yet, so it answers right away: $100."),
-    Move("deliver writer>y Commit", "Bob gets $10 stamped before noon, but his bank has already answered."),
+    Move("deliver writer>y Commit", "Bob’s $10 is stamped before noon, but his bank has already answered."),
     Move("deliver writer>x Commit", "Alice is down to $90."),
     Move("deliver reader>x", "The payment is stamped before noon, so it answers $90."),
     Move("deliver y>reader"),
@@ -183,7 +183,7 @@ BLUEPRINTS = {
     "an audit without locks": Blueprint(
         goal="Bob must get paid, and the audit must find $200.",
         premise=(
-            "The audit now counts the money as of noon. On getting ready, a bank stamps the payment 11:59, or 12:01 "
+            "The audit now counts the money as of noon. When a bank gets ready, it stamps the payment 11:59, or 12:01 "
             "if it has already answered the auditor."
         ),
         decisions=(

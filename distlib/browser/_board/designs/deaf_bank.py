@@ -139,7 +139,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _FROZEN,
         ),
         "why": (
-            "The bank sent “Abort” back and kept no record, so it was as deaf as before when “Prepare” arrived. "
+            "The bank returned “Abort” and kept no record, so it was as deaf as before when “Prepare” arrived. "
             "Alice’s money stays frozen for as long as the network delays the second “Abort”."
         ),
         "last_word": "Your “Abort” is in the post. I am the post.",
@@ -152,8 +152,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _FROZEN,
         ),
         "why": (
-            "The bank’s only record of the abort was in memory, so the crash erased it. “Prepare” was safe in the "
-            "network all along, and arrived at a bank that had never heard of the payment."
+            "The bank’s only record of the abort was in memory, so the crash erased it. “Prepare” was in flight all "
+            "along, and arrived at a bank that had never heard of the payment."
         ),
         "last_word": "My bank was deaf. Yours listens beautifully, and has amnesia.",
     },
@@ -180,7 +180,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             "The coordinator kept its word and sent nothing more, but it couldn’t recall the “Prepare” that was "
             "already in flight. “All clear” overtook that message, just as “Abort” had."
         ),
-        "last_word": "The coordinator had no more to send. I had one put by.",
+        "last_word": "The coordinator had no more to send. I had a spare.",
     },
     "never": {
         "script": (
@@ -191,7 +191,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "A saved record that says “this is cancelled” is called a tombstone. It survives a crash, and stops every "
-            "late or duplicate “Prepare”. The price is a few bytes on disk for each aborted payment."
+            "late or duplicate “Prepare”. The price is a permanent record of every aborted payment."
         ),
         "last_word": "A file for a payment that never happened? More paperwork! I love it.",
     },
@@ -253,7 +253,7 @@ BLUEPRINTS = {
                         "ban",
                     ),
                     Option(
-                        "clear", "Forget on “All clear”", "The coordinator promises to send no more “Prepare”.", "check"
+                        "clear", "Forget on “All clear”", "The coordinator promises never to resend “Prepare”.", "check"
                     ),
                 ),
             ),

@@ -92,7 +92,7 @@ _STALE_REPORT: dict[str, Any] = {
         "“Not asked yet” was true when Bob wrote it, but it wasn’t a promise. Ann called the wedding off on the "
         "strength of it, and then Bob said “I do” after all."
     ),
-    "last_word": "He said that he hadn’t. He never said that he wouldn’t.",
+    "last_word": "He said he hadn’t. He never said he wouldn’t.",
 }
 _LATE_WITHDRAWAL: dict[str, Any] = {
     "so_far": "Both have said “I do”. The registrar has Ann’s, and Bob’s is still in the post.",
@@ -158,7 +158,7 @@ _TERMINATION: dict[str, Any] = {
     ),
     "why": (
         "Your design never leaves just one of them married. It’s called cooperative termination: anyone who hasn’t "
-        "said yes can safely call it off. Once both have said yes, no design can spare them the wait."
+        "said yes can safely call it off. Once both have said yes, they must wait for the registrar."
     ),
     "last_word": "My first flawless wedding, and nobody got married.",
 }

@@ -15,7 +15,7 @@ from distlib.node import CancelTimer, Message, Send, World
 
 _PAGE = "page 1"
 _LAST_LEASE = 2
-"""Bounds the search. This lease never expires, so it is kept for Bob, who never leaves, and is resent when he asks."""
+"""Bounds the search. This lease never expires, so it goes only to Bob, who never leaves and can ask for it again."""
 
 
 @dataclass(frozen=True)
@@ -279,8 +279,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver database>r2 Row", "2–1! Bob has the score, and there was no stampede."),
         ),
         "why": (
-            "A running query finishes before the “All clear”, and a late one is refused, so two never overlap. "
-            "Shutting out an old lease is called fencing. It costs a round trip to the database whenever a lease "
+            "A running query finishes before the “All clear”, and a late one is refused, so queries never overlap. "
+            "Shutting out an old lease is called fencing. The price is a wait for the database whenever a lease "
             "expires."
         ),
         "last_word": "Checking tickets at the door. At a football ground! Who’d have thought?",
@@ -315,11 +315,11 @@ BLUEPRINTS = {
                     Option(
                         "kill",
                         "Kill the running query",
-                        "If that lease’s query is running, it stops immediately.",
+                        "It immediately stops any query running under that lease.",
                         "cross",
                     ),
                     Option(
-                        "refuse", "Refuse late queries", "It lets that lease’s query finish, but starts no more.", "ban"
+                        "refuse", "Refuse late queries", "It finishes a running query, but refuses any new ones.", "ban"
                     ),
                 ),
             ),
@@ -331,10 +331,10 @@ BLUEPRINTS = {
                     Option(
                         "database",
                         "Wait for the database",
-                        "The database must confirm that it has heard, and is idle.",
+                        "The database must acknowledge the expiry once it is idle.",
                         "disk",
                     ),
-                    Option("fan", "Wait for the old holder", "That fan must confirm having stopped work.", "person"),
+                    Option("fan", "Wait for the old holder", "That fan must first reply “I’ve stopped”.", "person"),
                 ),
             ),
         ),

@@ -149,7 +149,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "The shop deleted its reminder while “Ship #1” was still in flight. The network then lost that message, "
-            "which was the only sign that Mia was owed a bike."
+            "the only record that Mia was owed a bike."
         ),
         "last_word": "You trusted the network. I’m touched.",
     },
@@ -165,7 +165,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             "The warehouse replied while the order was only in its memory, and the crash erased it. The shop "
             "believed the reply and deleted the reminder, so neither disk said that Mia was owed a bike."
         ),
-        "last_word": "It said that it got the order. It never said that it would keep it.",
+        "last_word": "It said it got the order. It never said it would keep it.",
     },
     "shipped": {
         "script": (
@@ -222,7 +222,7 @@ BLUEPRINTS = {
                     Option(
                         "received",
                         "Delete it on “Got #1”",
-                        "The warehouse replies the moment that the order arrives.",
+                        "The warehouse replies as soon as the order arrives.",
                         "check",
                     ),
                     Option(

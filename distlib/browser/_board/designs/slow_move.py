@@ -81,7 +81,7 @@ def _never_goes_back(world: World) -> bool:
 
 
 def _can_retry(world: World) -> bool:
-    """While her essay is unsaved, Ann never gets to the point of ignoring every answer that the directory can give."""
+    """Until her essay is saved, the directory can always give an answer that Ann will follow."""
     client: Any = world.nodes["client"]
     directory: Any = world.nodes["directory"]
     if disks_with_essay(world) or not client.has_ignored_new_address:
@@ -210,8 +210,8 @@ _FOILED = _Attack(
         Move("deliver s2>client"),
     ),
     why=(
-        "This is a version number, or epoch. It changes exactly when the address does, so a lower number is always "
-        "stale, and an equal one is safe to retry. All it costs is one number in each answer."
+        "Your counter is a version number, or epoch. It changes exactly when the address does, so a lower number "
+        "marks a stale address, and a tie is safe to follow. All it costs is one number in each answer."
     ),
     last_word="Beaten by a counter that only goes up to one.",
 )
@@ -258,7 +258,7 @@ BLUEPRINTS = {
                     Option(
                         "question",
                         "Number Ann’s questions",
-                        "Ann counts her questions, and each answer repeats the number.",
+                        "Each answer carries the number of Ann’s question.",
                         "question",
                     ),
                     Option(

@@ -300,8 +300,8 @@ def _draft(guard: str, retry: str) -> Draft:
             Move("deliver ann>disk Write(token 3", "Two tickets sold, and the tally shows 2."),
         ),
         why=(
-            "This is fencing. A read shuts out every older token, so no write can slip in between a seller’s read and "
-            "write. A refused seller reads again, and adds to the latest count."
+            "This is fencing. A read shuts out every older token, so a write that is based on a stale read is "
+            "refused. That seller reads again and adds to the latest count."
         ),
         last_word="A fence that goes all the way round. I did supply the first half.",
     )

@@ -144,8 +144,8 @@ class DeafPayment(Wishes):
             hint="The coordinator counts votes in memory. What could it tell a waiting bank if it lost count?",
             headline="Bob misses the concert",
             why=(
-                "No bank refused, and the coordinator never timed out. But the crash erased its count, and when a "
-                "bank asked for news, it found no file and aborted. That’s always safe, but Bob doesn’t get paid."
+                "No bank refused, and the coordinator never timed out. But the crash erased its count, so it found no "
+                "file when a bank asked for news, and aborted. That’s always safe, but Bob doesn’t get paid."
             ),
             last_word="No file, no payment. He can listen from the car park.",
         ),

@@ -347,8 +347,9 @@ class _SlowMove(Essay):
             hint="Delay “Save essay” for a while. What happens to the old server once it has sent the file?",
             headline="Nobody will take it",
             why=(
-                "The frozen server ignores saves, which would be left behind, so Ann stares at “Saving…” until she "
-                "finds the new server. Freezing is deliberate, but it is still downtime: the price of a safe move."
+                "The frozen server ignores saves, because the move would leave them behind. Ann stares at “Saving…” "
+                "until she finds the new server. Freezing is deliberate, but it is still downtime: the price of a "
+                "safe move."
             ),
             last_word="It isn’t an outage. It’s a brief, unscheduled period of reflection.",
         ),

@@ -15,9 +15,9 @@ class Takeaway(NamedTuple):
 TAKEAWAYS = {
     "cover-careful": Takeaway(
         "Two-phase commit",
-        "This is how a transaction that spans several databases stays all or nothing. You’ve met both its strength and "
-        "its weakness: no crash can lose the money, but one crash can leave everybody waiting. Each of the puzzles has "
-        "another protocol for you to break.",
+        "This is how a transaction that spans several databases commits atomically. You’ve met both its strength and "
+        "its weakness: no crash can lose the money, but one crash can leave everybody waiting. The puzzles have more "
+        "protocols for you to break.",
     ),
     "one yes": Takeaway(
         "Atomic commit",
@@ -38,8 +38,8 @@ TAKEAWAYS = {
     ),
     "a file moves slowly": Takeaway(
         "Consistency versus availability",
-        "When a storage system moves a shard, it usually blocks writes to that shard briefly, so that only one server "
-        "owns the data at a time. Clients see a short outage and retry, which is better than losing a write.",
+        "Storage systems often block writes to a shard while it changes owner, because a short outage is better than "
+        "a lost write. Clients retry, and a version number on each address tells them which one is stale.",
     ),
     "vote, then save": Takeaway(
         "Write-ahead logging",
@@ -50,8 +50,8 @@ TAKEAWAYS = {
     "a deaf bank": Takeaway(
         "Safety and liveness",
         "A safety property says that nothing bad happens, and a liveness property says that something good eventually "
-        "does. Two-phase commit stays safe whatever order messages arrive in, but a participant may have to wait, "
-        "with its locks held, until it can reach the coordinator.",
+        "does. The deaf bank was safe, because no money moved by mistake. But like a database holding locks, it kept "
+        "Alice waiting until it heard from the coordinator again.",
     ),
     "a page for two": Takeaway(
         "Cache stampedes",
@@ -61,8 +61,8 @@ TAKEAWAYS = {
     "a page for two, for a while": Takeaway(
         "Leases",
         "A lease is a lock that expires, so a holder that crashes can’t block everybody else forever. Kubernetes "
-        "controllers use leases to elect a leader. The price is that a holder that is merely slow may still be "
-        "working when its successor starts.",
+        "controllers use leases to elect a leader. But a holder that is merely slow may still be working when its "
+        "successor starts, unless it is fenced off.",
     ),
     "a bank times out": Takeaway(
         "Blocking",
@@ -71,19 +71,19 @@ TAKEAWAYS = {
     ),
     "everybody in doubt": Takeaway(
         "In-doubt transactions",
-        "Participants can safely pass on a decision that one of them has heard, which is called cooperative "
-        "termination. If all of them are in doubt, they have to wait. Google’s Spanner makes that wait rare by "
-        "replicating the coordinator.",
+        "The registrar is a coordinator, and “I do” is a yes vote. A participant in doubt can ask the others for the "
+        "outcome (cooperative termination), but if all are in doubt, they must wait. Google’s Spanner keeps that wait "
+        "short by replicating the coordinator.",
     ),
     "money in flight": Takeaway(
         "Consistent snapshots",
         "Round 1 was the Chandy–Lamport algorithm, which records a running system’s state without stopping it. "
-        "Replace the branches with the stages of a data pipeline, and your own design is how Apache Flink "
-        "takes its checkpoints.",
+        "Replace the branches with the stages of a data pipeline, and the final round’s fix is the idea behind Apache "
+        "Flink’s aligned checkpoints.",
     ),
     "a short log": Takeaway(
         "Presumed abort",
-        "Many real coordinators leave aborts out of their logs, which avoids a disk write. That is safe only if "
+        "Like the travel agent, many real coordinators save a disk write by not logging aborts. That is safe only if "
         "messages from a forgotten attempt can’t count in a new one, so each attempt needs a fresh transaction ID or "
         "epoch number.",
     ),
@@ -114,8 +114,8 @@ TAKEAWAYS = {
     "a majority with a liar": Takeaway(
         "Byzantine faults",
         "Mal stands for a server that has been hacked or has gone haywire. A majority copes with crashes, but "
-        "surviving one liar on an unreliable network takes four servers and a quorum of three. Each further liar "
-        "takes three more servers, so f liars take 3f + 1. PBFT and many blockchains are built on that arithmetic.",
+        "surviving one liar on an unreliable network takes four servers and a quorum of three. In general, tolerating "
+        "f liars takes 3f + 1 servers. PBFT and many blockchains are built on that arithmetic.",
     ),
     "back from the dead": Takeaway(
         "Tombstones",

@@ -281,7 +281,7 @@ class _ShortLog(Trip):
     hint = "You need an “Abort” and a “Commit” for the same trip. What would make the agent decide twice?"
     why = (
         "The agent aborted, crashed and forgot. Alice’s retry then looked like a new booking, and this time the agent "
-        "committed, although its first decision still counted."
+        "committed, although its “Abort” still stood."
     )
 
     def pauses(self, step: Happening) -> bool:
