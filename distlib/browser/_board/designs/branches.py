@@ -109,7 +109,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "script": (
             *_PAY_AND_START,
             Move("deliver a>c Marker", "The engineer delays the $10. Hull counts $100 and sends its markers."),
-            Move("deliver c>b Marker", "Your own shortcut! York counts $100 while the $10 is still in the mail."),
+            Move("deliver c>b Marker", "Your old trick! York counts $100 while the $10 is still in the mail."),
         ),
         "why": (
             "Hull’s marker said nothing about the mail from Leeds, so York counted before the $10 arrived. The old "
@@ -128,7 +128,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver a>b Marker", "York counts $80. Neither York nor Hull has counted the $20."),
         ),
         "why": (
-            "A marker promises that any money behind it has already been counted. York’s marker left before York "
+            "A marker promises that its sender has counted any money behind it. York’s marker left before York "
             "had counted, so the $20 slipped out between the marker and the count."
         ),
         "last_word": "“I’ve counted”, said York. York had not counted.",
@@ -150,7 +150,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "so_far": _PAID,
         "script": (
             *_PAY_AND_START,
-            Move("deliver a>c Marker", "The engineer tries your shortcut, but Hull waits for York’s marker."),
+            Move("deliver a>c Marker", "The engineer tries your old trick, but Hull waits for York’s marker."),
             Move("deliver a>b Money", "Leeds’s marker is behind the $10, so the money has to reach York first."),
             Move("timer b c", "The engineer slips $20 out of York’s till just before the count."),
             Move("deliver a>b Marker", "York counts $90, and its marker joins the queue behind the $20."),
@@ -159,7 +159,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "Each marker pushes the money ahead of it into a till, so there is no mail to count. Apache Flink calls "
-            "this an aligned checkpoint. It is slower, and works only if payments never go round in a circle."
+            "this an aligned checkpoint. It can take longer, and deadlocks if payment routes form a cycle."
         ),
         "last_word": "Every dollar in a till, just as I guaranteed. Eventually. With help.",
     },
