@@ -146,6 +146,16 @@ def test_a_puzzle_that_is_won_on_a_phone_is_remembered_and_leads_to_the_next(pho
     expect(phone.locator(".solved-count")).to_contain_text("You have solved 1 of")
 
 
+def test_the_story_can_be_read_again_in_the_middle_of_a_game(phone):
+    phone.goto("/book/puzzles.html")
+    board = enter(phone, "one-yes")
+    story = str(board.locator(".db-poster .db-story").text_content())
+    board.get_by_role("button", name="Story").press("Enter")
+    expect(board.get_by_role("dialog", name="Story").locator(".db-story")).to_have_text(story, use_inner_text=True)
+    phone.keyboard.press("Enter")
+    expect(board.get_by_role("button", name="Story")).to_be_focused()
+
+
 def test_a_shared_run_opens_full_screen(phone):
     phone.goto("/book/puzzles.html")
     board = enter(phone, "one-yes")

@@ -118,3 +118,15 @@ def test_a_round_that_fails_to_load_says_so_and_can_be_tried_again(page):
     page.unroute("**/boards/*-1.js")
     board.get_by_role("button", name="Try again").click()
     expect(board.locator(".db-title")).to_contain_text("Round 2")
+
+
+def test_a_run_that_a_duplicate_can_still_win_is_not_called_over(page):
+    open_solved_puzzles(page)
+    board = board_of(page, "a file moves slowly")
+    press(board, "round 2")
+    board.get_by_role("button", name="Skip round").click()
+    expect(board.locator(".db-title")).to_contain_text("Round 3")
+    while board.locator("button.db-letter").count():
+        board.locator("button.db-letter").first.click()
+        board.locator("[aria-busy=false]").wait_for()
+    expect(board.locator(".db-note")).to_contain_text("you can still resend")

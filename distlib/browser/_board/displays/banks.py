@@ -239,7 +239,7 @@ class HastyBanks(Banks):
     key_sentence = -1
     goal = "Make one bank commit and the other abort."
     boast = "I tell the banks first and save afterwards. Why keep a customer waiting?"
-    last_word = "I was going to write that decision down. It was next on my list."
+    last_word = "I was going to write that decision down. It was on my list."
     scenery = "town"
     normal = "When nothing fails, both banks vote yes, both commit, and the $40 arrives."
     hint = "A crash erases memory, but not the disk. What if only one bank has been told when the coordinator crashes?"

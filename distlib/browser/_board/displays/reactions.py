@@ -44,7 +44,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Every dollar is safe": [
         ("Alice", "Was something going on? I didn’t notice."),
         ("Bank manager", "Another dull day, just how I like it."),
-        ("Bob", "All that sabotage, and I’m not a cent better off."),
+        ("Bob", "All that sabotage, and the sums still add up."),
     ],
     "Alice’s card is declined": [("Alice", "I have $100, the bike is $80, and I’m walking home.")],
     "Alice gets her bike": [("Alice", "A bank that listens! I’m off to ring my new bell at it.")],

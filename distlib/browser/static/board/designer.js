@@ -13,14 +13,19 @@
       for (const part of ["brief", "decisions", "note", "opponent", "tools"]) this[part] = el(`.${part}`);
       this.note.role = "status";
       this.footer = el(".title-block");
-      const { level } = rounds.game;
-      const sheet = el(".blueprint", {}, el(".actors", { "aria-hidden": true }, dsBoard.actorsOf(level)), this.decisions, this.footer);
+      this.sketch = el(".sketch", { "aria-hidden": true });
+      const sheet = el(".blueprint", {}, this.sketch, this.decisions, this.footer);
       this.root = el(".designer", {}, this.brief, sheet, this.note, this.opponent, this.tools);
     }
 
     /* The design that the player has put together, or undefined while a decision is still open. */
     get design() {
       return this.blueprint.designs.find(({ keys }) => keys.every((key, place) => key === this.keys[place]));
+    }
+
+    /* The chosen option of each decision, or undefined where there is none yet. */
+    get chosen() {
+      return this.blueprint.decisions.map(({ options }, place) => options.find(({ key }) => key === this.keys[place]));
     }
 
     /* The number of the current design. One that has been shipped before keeps its number. */
@@ -50,10 +55,10 @@
     }
 
     ship() {
-      const { design, version, rounds, blueprint, keys } = this;
+      const { design, version, rounds } = this;
       if (!design) return this.respond("ship", text("decideFirst"));
       if (!this.shipped.includes(design)) this.shipped.push(design);
-      const story = blueprint.decisions.map(({ options }, place) => options.find(({ key }) => key === keys[place]).title).join(" · ");
+      const story = this.chosen.map(({ title }) => title).join(" · ");
       const level = { ...design, story, title: text("yourDesign", { version }), scenery: rounds.game.level.scenery, isChange: true };
       const revise = { label: text("revise"), go: () => this.show() };
       return dsBoard.attack(rounds.mount(el("")), level, { revise, onward: rounds.sequel, isFirstTry: version === 1 });
@@ -87,6 +92,9 @@
       const latest = this.shipped.at(-1);
       const hasFailed = latest && latest.verdict !== "holds";
       fill(this.brief, el(".title", {}, rounds.designTitle), el(".goal", {}, el("b", {}, text("designer")), " ", blueprint.goal), el(".story", {}, blueprint.story));
+      const part = (option, place) => el(option ? "span.part.fitted" : "span.part", {}, option ? icon(option.symbol) : place + 1);
+      const outlook = this.shipped.includes(design) ? icon(design.verdict === "holds" ? "check" : "cross") : "?";
+      fill(this.sketch, this.chosen.map((option, place) => [place > 0 && el("span", {}, "+"), part(option, place)]), el("span", {}, "="), el("span.outlook", {}, outlook));
       fill(this.decisions, blueprint.decisions.map((decision, place) => this.decision(decision, place)));
       const fate = this.shipped.includes(design) && el("span.pill", { "data-tone": design.verdict === "holds" ? "good" : "bad" }, design.harm);
       const ship = button("ship", () => this.ship(), { look: "ship", symbol: "next", isOff: !design }, text(fate ? "shipAgain" : "ship"));

@@ -131,10 +131,11 @@
     const mayResend = run.resendable(game.advice?.resent).length > 0;
     return [
       back,
+      options.isPuzzle && button("story", () => game.view.showStory(options.rounds?.game.level ?? level), { symbol: "page" }, text("story")),
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
       run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend),
       hasClaims && tool("hint", () => game.hint(), "hint", hintWord, isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
-      hasClaims && game.acceptsVerdict && declare,
+      hasClaims && game.acceptsVerdict && !game.proof && declare,
     ];
   };
 
@@ -227,6 +228,17 @@
     return isStep && !options.isPuzzle && !run.flawedFrame && el("span.step", {}, text("stepTaken", { count: run.length }));
   };
 
+  /* Say what the player can still do while nothing is in flight. */
+  const lull = (game) => {
+    const { run } = game;
+    const { nodes } = run.now.scene;
+    const crashed = nodes.find(({ id }) => run.move(`start ${id}`));
+    if (crashed) return el(".facts.quiet", {}, say("quietWhileDown", { node: crashed.name }));
+    if (nodes.some((node) => cardButtons(game, node).flat().some(Boolean))) return el(".facts.quiet", {}, say("quiet"));
+    const isUseful = ({ id }) => run.move(`deliver ${id}`)?.outcomes.length;
+    return run.resendable().some(isUseful) ? el(".facts.quiet", {}, say("quietButResend")) : el(".remark", {}, say("exhausted"));
+  };
+
   const commentary = (game) => {
     const { run, level, view } = game;
     const { now, job } = run;
@@ -250,15 +262,13 @@
     const { effects, done } = now.event;
     const step = !now.isAftermath && [counter(game), " "];
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
-    const hasButtons = now.scene.nodes.some((node) => cardButtons(game, node).flat().some(Boolean));
-    const crashed = now.scene.nodes.find(({ id }) => run.move(`start ${id}`));
     const closing = el(".opening", {}, el(".remark", {}, text(!game.proof ? "aftermath" : game.showsGuarantees ? "guaranteeSettling" : "settling")), skip);
     if (game.proof) return closing; // a recovery is too quick for a caption on each step
     return [
       el(".said", {}, step, view.cast.narrate(now, !now.isAftermath)),
       effects.length > 0 && view.cast.list(effects, done ?? Infinity),
       now.event.kind === "duplicate" && !now.event.isBroadcast && !now.isAftermath && el(".facts", {}, text("tapToDeliver")),
-      game.isInAftermath ? closing : guidance(game) || (run.flawedFrame === now && el(".remark", {}, text("exploitIt"))) || (!now.flying.length && el(hasButtons ? ".facts.quiet" : ".remark", {}, say(crashed ? "quietWhileDown" : hasButtons ? "quiet" : "exhausted", { node: crashed?.name }))),
+      game.isInAftermath ? closing : guidance(game) || (run.flawedFrame === now && el(".remark", {}, text("exploitIt"))) || (!now.flying.length && lull(game)),
     ];
   };
 

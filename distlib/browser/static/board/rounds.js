@@ -3,17 +3,6 @@
 "use strict";
 (() => {
   const { el, button, text, isStill } = dsBoard;
-  const BANNER_MILLISECONDS = 2200;
-
-  /* The sentences of the two changes, which patch a protocol that has been broken, or weaken one that is correct. */
-  const HOTFIXES = [
-    { invitation: "breakHotfix", banner: "deployed" },
-    { invitation: "breakAgain", banner: "deployedAgain" },
-  ];
-  const SHORTCUTS = [
-    { invitation: "breakShortcut", banner: "optimized" },
-    { invitation: "breakAgain", banner: "optimizedAgain" },
-  ];
 
   dsBoard.Rounds = class {
     /* `game` is the first round. Its `options.load` takes the number of a later level, and returns a promise of it. */
@@ -21,7 +10,7 @@
       const { level, options } = game;
       this.game = game;
       this.changes = level.changes.map((change) => ({ ...change, hasStar: Boolean(options.starred?.includes(change.star)) }));
-      this.words = level.search.distance === null ? SHORTCUTS : HOTFIXES;
+      this.invitations = [level.search.distance === null ? "breakShortcut" : "breakHotfix", "breakAgain"];
       this.host = el("");
     }
 
@@ -42,7 +31,7 @@
     /* Return the button that leads on from the first round or, if its position is given, from a change. */
     entrance(after = -1) {
       const next = this.changes.findIndex(({ hasStar }, place) => !hasStar && place > after);
-      if (next >= 0) return { label: text(this.words[next].invitation), go: () => this.deploy(next) };
+      if (next >= 0) return { label: text(this.invitations[next]), go: () => this.deploy(next) };
       return this.game.level.hasBlueprint ? { label: this.designTitle, go: () => this.design() } : this.sequel;
     }
 
@@ -103,11 +92,6 @@
       const { view } = dsBoard.play(place, { ...level, title: text("roundTitle", { number: position + 2, title: level.title }) }, options);
       view.bringIntoView();
       place.querySelector("button.db-letter, .db-card button")?.focus({ preventScroll: true });
-      if (isStill()) return;
-      const banner = el(".banner", { "aria-hidden": true }, text(this.words[position].banner), el("b", {}, level.title));
-      const unfolding = { opacity: [0, 1, 1, 0], scale: ["1 0", "1", "1", "1 0"], offset: [0, 0.1, 0.88, 1] };
-      view.stage.parentNode.append(banner);
-      banner.animate(unfolding, BANNER_MILLISECONDS).onfinish = () => banner.remove();
     }
 
     async design() {

@@ -248,25 +248,44 @@
       sheet.hidden = true;
     }
 
-    /* Ask the player to choose among options of the form {action, content}. Return the chosen one, or undefined. */
-    choose(question, options, pointed) {
+    /* Show the first round's story over the stage, followed by the rule of a later round. A phone has no other room for it. */
+    showStory(first) {
+      const story = [dsBoard.storyOf(first), this.level.isChange && [el("b", {}, this.level.title), dsBoard.storyOf(this.level)]];
+      this.openSheet(text("story"), el(".choices.recap", {}, story, this.dismissal("backToGame")), "[data-do=cancel]");
+    }
+
+    dismissal(word) {
+      return button("cancel", () => this.closeSheet(), { look: "cancel", symbol: "cross" }, text(word));
+    }
+
+    /* Show `content` over the stage, and return a promise of the value with which `closeSheet` is called. */
+    openSheet(label, content, selector) {
       const { sheet } = this;
+      this.closeSheet?.();
       const opener = document.activeElement;
+      sheet.replaceChildren(content);
+      sheet.setAttribute("aria-label", label);
+      sheet.hidden = false;
+      sheet.querySelector(selector).focus({ preventScroll: true });
       return new Promise((resolve) => {
-        this.closeSheet = (option) => {
+        this.closeSheet = (value) => {
           sheet.hidden = true;
-          this.point(null);
           this.closeSheet = undefined;
           opener.focus({ preventScroll: true });
-          resolve(option);
+          resolve(value);
         };
-        const choices = options.map((option) => button(option.action, () => this.closeSheet(option), {}, option.content));
-        const cancel = button("cancel", () => this.closeSheet(), { look: "cancel", symbol: "cross" }, text("cancel"));
-        sheet.replaceChildren(el(".choices", {}, el("b", {}, question), el(".options", {}, choices), cancel));
-        sheet.setAttribute("aria-label", question);
-        sheet.hidden = false;
-        (this.point(pointed) || choices[0]).focus({ preventScroll: true });
       });
+    }
+
+    /* Ask the player to choose among options of the form {action, content}. Return the chosen one, or undefined. */
+    async choose(question, options, pointed) {
+      const choices = options.map((option) => button(option.action, () => this.closeSheet(option), {}, option.content));
+      const content = el(".choices", {}, el("b", {}, question), el(".options", {}, choices), this.dismissal("cancel"));
+      const closed = this.openSheet(question, content, "button");
+      if (this.point(pointed)) this.control(pointed).focus({ preventScroll: true });
+      const chosen = await closed;
+      this.point(null);
+      return chosen;
     }
   };
 })();
