@@ -82,11 +82,11 @@ class _Tills(Branches):
         return not _tills_add_up(world)
 
     def figures(self, world: World) -> list[tuple[str, str]]:
-        return [("Counted", f"${snapshot.adds_up(world)} of ${TOTAL}")]
+        return [("Reported", f"${snapshot.adds_up(world)} of ${TOTAL}")]
 
     def mistake(self, world: World) -> str:
         if self.is_fooled(world):
-            return f"The audit is over, and ${TOTAL - snapshot.adds_up(world)} is in no branch’s count."
+            return f"The audit is over, and ${TOTAL - snapshot.adds_up(world)} is in no branch’s report."
         return "York is waiting for Hull, and Hull is waiting for York." if _is_deadlocked(world) else ""
 
     def stake(self, world: World) -> Stake:

@@ -90,23 +90,26 @@ class Branches(Story):
     title = "Money in flight"
     story = (
         "Three bank branches audit their $300 while they keep paying each other. "
-        "A branch counts its till, then mails the others a marker that says “I’ve counted”. Leeds goes first. "
+        "A branch counts its till, then mails markers that say “I’ve counted.” "
+        "It adds incoming payments to its report until the sender’s marker arrives. "
+        "Leeds counts first, and needs no marker because no branch pays it. "
         "York and Hull count when any marker arrives."
     )
-    goal = "Fool the audit: get a final count that isn’t $300."
+    key_sentence = 1  # both sentences of the rule, because the board doesn't split a story at a closing quote
+    goal = "Fool the audit: get a final report that isn’t $300."
     opening = "Send some money, start the audit, and choose which envelope arrives first."
-    normal = "Hull counts before York’s $20 arrives, and then adds it to its count."
+    normal = "Hull counts before York’s $20 arrives, and then adds it to its report."
     experiments = (
         Experiment(
             "Hide and seek",
             "Make both sender and recipient miss a payment. Then deliver it.",
-            "Found you! Late money still gets counted.",
+            "Found you! Late money still gets reported.",
             _delivers_hidden_payment,
         ),
         Experiment(
             "Seeing double",
             "Let one branch count some money, then get that money to another branch.",
-            "The money was behind the marker, so only its sender counts it.",
+            "The money was behind the marker, so only its sender reports it.",
             delivers_counted_payment,
         ),
         Experiment(
@@ -129,22 +132,22 @@ class Branches(Story):
             last_word="Via Hull? Nothing has ever been quicker via Hull.",
         ),
         Guarantee(
-            "A branch counts every payment it receives.",
+            "A branch reports every payment it receives.",
             delivers_counted_payment,
             hint="A marker divides the mail in two. What happens to money that is sent after the marker?",
-            headline="In the till, but not in the count",
+            headline="In the till, but not in the report",
             why=(
-                "The money arrived behind the marker, so the branch left it out of its count. The engineer promised "
-                "too much, but no money is lost, because the sender counted that payment before sending it."
+                "The money arrived behind the marker, so the branch left it out of its report. The audit depends on "
+                "that: the sender has already reported this money, so adding it would push the total above $300."
             ),
-            last_word="Did I say every payment? I meant every payment that needs counting.",
+            last_word="Did I say every payment? I meant every payment that needs reporting.",
         ),
         Guarantee("The finished audit always finds exactly $300."),
     )
-    hint = "News that travels through Hull can beat the $10 to York. But which marker makes York’s count final?"
+    hint = "News that travels through Hull can beat the $10 to York. But which marker makes York’s report final?"
     why = (
-        "Mail on each route stays in order, so a marker divides the payments in two. The recipient counts those ahead "
-        "of the marker, and the sender has already counted those behind it. This is a Chandy–Lamport snapshot."
+        "Mail on each route stays in order, so a marker divides the payments in two. The recipient reports those ahead "
+        "of the marker, and the sender has already reported those behind it. This is a Chandy–Lamport snapshot."
     )
     triumph = "Every dollar counted once"
     boast = "Count the tills, then add what was in the mail. I don’t even close the bank."
@@ -177,7 +180,7 @@ class Branches(Story):
             return Label("counts first" if name == "a" else "counts at any marker")
         if self.is_open(name, world):
             return Label(f"awaits {self.name(PAYERS[name])}’s marker", "wait")
-        return Label("count is final", "good")
+        return Label("report is final", "good")
 
     def figure(self, name: str, world: World) -> str:
         """Return the money in a branch's till."""
@@ -185,12 +188,12 @@ class Branches(Story):
         return f"Till: ${node.balance}"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a picture of a branch's count, which is faint until it is final."""
+        """Return a picture of a branch's report, which is faint until it is final."""
         node: Any = world.nodes[name]
         shade = [*self.names].index(name)
         if node.recorded is None:
             return [Entry("Not counted", shade=shade, is_firm=False, symbol="page")]
-        count = f"${node.recorded} + ${node.in_flight}" if node.in_flight else f"Counted ${node.recorded}"
+        count = f"${node.recorded} + ${node.in_flight}" if node.in_flight else f"Reports ${node.recorded}"
         return [Entry(count, shade=shade, is_firm=not self.is_open(name, world), symbol="page")]
 
     def message(self, message: Any) -> Label:
@@ -200,20 +203,20 @@ class Branches(Story):
         return Label("Marker", symbol="check")
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the markers that return to Leeds, whose count is final by then."""
+        """Hide the markers that return to Leeds, whose report is final by then."""
         return target == "a"
 
     def explain(self, step: Happening) -> str:
-        """Return what a step does to the count."""
+        """Return what a step does to the report."""
         node: Any = step.before.nodes[step.name]
         branch, sender = self.name(step.name), self.names.get(str(step.source))
         match step.subject:
             case snapshot.Money(amount=amount) if node.recorded is None:
                 return f"{branch} hasn’t counted yet, so the ${amount} simply goes into its till."
             case snapshot.Money(amount=amount) if self.is_open(step.name, step.before):
-                return f"Caught! The ${amount} is ahead of {sender}’s marker, so {branch} adds it to its count."
+                return f"Caught! The ${amount} is ahead of {sender}’s marker, so {branch} adds it to its report."
             case snapshot.Money(amount=amount):
-                return f"The ${amount} goes into {branch}’s till but not its count, because {sender} has counted it."
+                return f"The ${amount} goes into {branch}’s till but not its report, because {sender} has counted it."
             case snapshot.Marker() | "look" if node.recorded is None:
                 return self.explain_count(step)
             case snapshot.Marker():
@@ -232,23 +235,23 @@ class Branches(Story):
         if not payer:
             return f"{counts}. Mail on each route stays in order, so no envelope can pass a marker."
         if self.is_open(step.name, step.after):
-            return f"{counts}. Money from {payer} may still be in the mail, so the count stays open."
-        return f"{counts}. Everything that {payer} sent before counting has arrived, so the count is final."
+            return f"{counts}. Money from {payer} may still be in the mail, so the report stays open."
+        return f"{counts}. Everything that {payer} sent before counting has arrived, so the report is final."
 
     def explain_second_marker(self, step: Happening) -> str:
         """Return what a marker does at a branch that has already counted."""
         branch, sender = self.name(step.name), self.name(str(step.source))
         if self.is_open(step.name, step.after):
             payer = self.name(PAYERS[step.name])
-            return f"{branch} has already counted, but its count stays open until {payer}’s marker arrives."
+            return f"{branch} has already counted, but its report stays open until {payer}’s marker arrives."
         if not self.is_open(step.name, step.before):
-            return f"{branch}’s count is already final, so this goes straight in the bin."
+            return f"{branch}’s report is already final, so this goes straight in the bin."
         return f"Any money that {sender} didn’t count was ahead of this marker, so {branch} can stop adding."
 
     def figures(self, world: World) -> list[tuple[str, str]]:
-        """Return the count so far, and the money that the player is keeping out of it."""
+        """Return the report so far, and the money that the player is keeping out of it."""
         missed = sum(each.amount for each in _hidden(world))
-        return [("Counted", f"${snapshot.adds_up(world)} of ${TOTAL}"), ("Missed", f"${missed}")]
+        return [("Reported", f"${snapshot.adds_up(world)} of ${TOTAL}"), ("Missed", f"${missed}")]
 
     def stake(self, world: World) -> Stake:
         """Return how the heist is going."""
@@ -270,10 +273,10 @@ class Branches(Story):
         return Stake(self.last_wait(world), "wait", figures)
 
     def tempting_double(self, world: World) -> str:
-        """Describe a counted payment whose payee's count isn't final yet, unless another has been missed."""
+        """Describe a counted payment whose payee's report isn't final yet, unless another has been missed."""
         for payer, payee, amount in () if _hidden(world) else _payments(world):
             if has_counted_payment(world.nodes[payer]) and (payee in uncounted(world) or self.is_open(payee, world)):
-                return f"{self.name(payer)} has counted the ${amount}. Can {self.name(payee)} count it too?"
+                return f"{self.name(payer)} has counted the ${amount}. Can {self.name(payee)} report it too?"
         return ""
 
     def tempting_theft(self, world: World) -> str:
@@ -282,7 +285,7 @@ class Branches(Story):
         if len(hidden) > 1:
             return "$30 is missing! Can you end the audit without it?"
         if hidden:
-            return f"${hidden[0].amount} is missing! Can you end {self.name(hidden[0].payee)}’s count without it?"
+            return f"${hidden[0].amount} is missing! Can you end {self.name(hidden[0].payee)}’s report without it?"
         payments = [each for each in _payments(world) if not has_counted_payment(world.nodes[each.payer])]
         for payer, payee, amount in payments:
             if payer not in uncounted(world):
@@ -323,7 +326,7 @@ class _SoundAudit(Branches):
 
     def figures(self, world: World) -> list[tuple[str, str]]:
         found = snapshot.adds_up(world)
-        return [("Counted", f"${found} of ${TOTAL}"), ("To come", _still_to_count(world))]
+        return [("Reported", f"${found} of ${TOTAL}"), ("To come", _still_to_count(world))]
 
     def tempting_double(self, world: World) -> str:
         return ""
