@@ -77,7 +77,7 @@ class _Rechecked(Audit):
         (auditor,) = world.of(_RecheckingReader)
         node: Any = world.nodes[name]
         if entries and name in auditor.doubted and not entries[0].is_firm and not node.delayed:
-            return [entries[0]._replace(text=f"${auditor.doubted[name]}")]
+            return [entries[0]._replace(text=f"Reported ${auditor.doubted[name]}")]
         return entries
 
     def explain(self, step: Happening) -> str:

@@ -182,6 +182,8 @@ class _Votes(Chat):
             return [entry]
         if not phone.votes:
             return [entry._replace(text="No vote yet")]
+        if phone.votes == (name,):
+            return [entry._replace(text=f"Proposed {entry.symbol}")]
         return [entry._replace(text="Voted twice" if len(phone.votes) > 1 else f"Voted {entry.symbol}")]
 
     def message(self, message: Any) -> Label:
@@ -196,9 +198,12 @@ class _Votes(Chat):
         if isinstance(step.subject, _Seconded):
             if dinner_of(old):
                 return f"Too late: {friend} is already reading the menu."
-            if step.subject.post.sender == "bob":
-                return f"With Bob, that’s two friends out of three. {friend} leaves for pizza."
-            return f"With Cat, that’s two friends out of three. {friend} leaves for sushi."
+            proposer = step.subject.post.sender
+            dish = DISHES[proposer].lower()
+            tally = f"{proposer.title()} proposed {dish} and {str(step.source).title()} is in: 2 votes of 3."
+            if old.votes and proposer not in old.votes:
+                return f"{tally} {friend} is outvoted, and leaves for {dish}."
+            return f"{tally} {friend} leaves for {dish}."
         if dinner_of(old):
             if dinner_of(old) == DISHES[step.subject.sender]:
                 return f"{friend} is already on the way there, and texts “I’m in”."
@@ -231,7 +236,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "everyone has acknowledged": (
         Change(
             title="Let the majority decide",
-            rule="Friends text “I’m in” for the best idea so far. Anyone who gets an “I’m in” leaves for that place.",
+            rule=(
+                "Friends text “I’m in” for the best idea so far. Counting its proposer, that’s 2 votes of 3, so "
+                "whoever gets the text goes there."
+            ),
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(
                 "Order still mattered: one friend saw sushi before pizza, voted for each in turn, and so counted in "
@@ -246,8 +254,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Appoint an organizer",
-            rule="Ann texts a new plan whenever she gets a better idea. Bob waits for them all and follows the latest.",
-            hint="How can you make Ann send two plans? And how does Bob tell which one is the latest?",
+            rule="Ann texts a new plan for each better idea. Bob waits for them all and follows the last to arrive.",
+            hint="How can you make Ann send two plans? And must they reach Bob in the order she sent them?",
             why=(
                 "Ann’s new plan overtook her old one, so the stale plan reached Bob last. Counting texts shows that "
                 "none is missing, but not the order in which they were sent."

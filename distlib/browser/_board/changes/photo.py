@@ -174,8 +174,8 @@ _HOTFIXES = (
         boast="New plan. Hoard all the old syncs you like: the phone now reads the date.",
         last_word="An old photo in a new envelope? That’s laundering.",
         star=1,
-        rule="Tombstones are dropped once both copies are deleted. The phone refuses any sync with an old postmark.",
-        so_far="Both devices have the photo. Each one’s postmark changes from old to new when it deletes its copy.",
+        rule="The phone refuses any sync with an old postmark. “Old” means sent before the sender deleted its copy.",
+        so_far="Both devices have the photo. The tombstone will be tidied away once both have deleted it.",
         why=(
             "A stale sync gave the laptop the photo again, and the laptop passed it on with a new postmark. "
             "A timestamp on the envelope says nothing about the age of the data inside."

@@ -62,7 +62,7 @@ class _Stamped(Audit):
         node = world.nodes[name]
         is_after_noon = isinstance(node, _Bank) and not node.reports_latest and max(node.versions) > _AUDIT_TIMESTAMP
         if is_after_noon and name not in given_answers(world):
-            return [Entry(f"${OPENING}", "at noon", [*world.nodes].index(name))]
+            return [Entry(f"${OPENING} at noon", shade=[*world.nodes].index(name), symbol="timer")]
         return super().entries(name, world)
 
     def message(self, message: Any) -> Label:
@@ -183,13 +183,13 @@ BLUEPRINTS = {
     "an audit without locks": Blueprint(
         goal="Bob must get paid, and the audit must find $200.",
         premise=(
-            "The audit now counts the money as of noon. When a bank gets ready, it stamps the payment 11:59, or 12:01 "
-            "if it has already answered the auditor."
+            "The audit now counts the money as of noon. Each bank stamps the payment when it gets ready. The stamp "
+            "is before noon, unless that bank has already answered the auditor."
         ),
         decisions=(
             Decision(
                 "stamps",
-                "What if the two banks’ stamps differ?",
+                "What if one stamp says 11:59, and the other 12:01?",
                 (
                     Option(
                         "own",

@@ -247,13 +247,14 @@ BLUEPRINTS = {
     "a file moves slowly": Blueprint(
         goal="Get Ann’s essay saved, and never send her back to the old server.",
         premise=(
-            "The directory gives out the new address once the move has finished, and it now numbers its answers. "
-            "Ann resends her essay only when she follows an answer."
+            "In round 1, a stale “Use old server” could arrive after the move and send Ann back. Now the directory "
+            "numbers its answers, and Ann ignores an answer if the number has gone down. She resends her essay only "
+            "when she follows an answer."
         ),
         decisions=(
             Decision(
                 "stamp",
-                "Which number goes on an answer?",
+                "The address changes when a move finishes. Which number goes with it?",
                 (
                     Option(
                         "question",
@@ -277,7 +278,7 @@ BLUEPRINTS = {
             ),
             Decision(
                 "follow",
-                "Ann ignores lower numbers. What about a tie?",
+                "What if Ann gets the same number twice?",
                 (
                     Option(
                         "higher",

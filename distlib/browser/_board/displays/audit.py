@@ -46,7 +46,7 @@ class Audit(Story):
     goal = "Make the auditor count a total that isn’t $200."
     normal = "When the payment reaches both banks first, the auditor waits for it, and counts $90 + $110."
     prelude = ("deliver writer>y Prepare", "deliver y>writer", "deliver reader>y")
-    opening = "Bob’s bank is ready, so it is making the auditor wait. Alice’s bank has heard nothing yet."
+    opening = "Bob’s bank already got “Get ready” and “Balance?”, so the auditor is waiting. Alice’s has heard nothing."
     experiments = (
         Experiment(
             "Please hold",
@@ -104,15 +104,16 @@ class Audit(Story):
         return "$10 to Bob" if name == "writer" else f"${node.versions[max(node.versions)]}"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return what a bank has told the auditor. A second box wouldn't fit beside the balance on a phone."""
+        """Return a picture of what a bank has told the auditor."""
         if name in self.top:
             return None
         node: Any = world.nodes[name]
         answer = given_answers(world).get(name)
         shade = [*world.nodes].index("reader")
         if node.delayed:
-            return [Entry("waiting", "auditor", shade, is_firm=False)]
-        return [Entry(f"${answer}" if answer else "nothing", "told auditor", shade, is_firm=bool(answer))]
+            return [Entry("Auditor waiting", shade=shade, is_firm=False, symbol="pause")]
+        text = f"Reported ${answer}" if answer else "Not audited yet"
+        return [Entry(text, shade=shade, is_firm=bool(answer), symbol="lens")]
 
     def message(self, message: Any) -> Label:
         """Return the label of an envelope."""

@@ -128,7 +128,7 @@ class Essay(Story):
         server: Any = world.nodes[name]
         if server.copy.state == sharding.NONE or (name == "s2" and not world.saved[name]):
             return [Entry("No file", is_firm=False, symbol="ban")]
-        return [Entry("Blank page", shade=1, symbol="page")]
+        return [Entry("Blank page", shade=1, symbol="blank")]
 
     def disk(self, name: str, saved: Any) -> str:
         """Return what a server has written, for its to-do list. The directory's status already shows its disk."""

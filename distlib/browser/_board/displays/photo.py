@@ -121,7 +121,7 @@ class Photo(Story):
         """Return the label of a sync."""
         if message.data.value:
             return Label("Photo", "wait")
-        return Label("Empty sync")  # a tombstone is dropped before it can be sent
+        return Label("Nothing to copy")  # a tombstone is dropped before it can be sent
 
     def explain(self, step: Happening) -> str:
         """Return what a step means for the photo."""
@@ -141,7 +141,7 @@ class Photo(Story):
         if old.data != new.data:
             return _explain_saving(step)
         if not step.subject.data.value:
-            return "An empty sync deletes nothing. Only a tombstone could do that."
+            return "This sync carries nothing, so nothing changes. Only a tombstone could delete a photo."
         return "It already has this photo." if new.data.value else "The tombstone is newer, so it refuses the photo."
 
     def stake(self, world: World) -> Stake:

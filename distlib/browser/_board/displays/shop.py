@@ -125,7 +125,7 @@ class BikeShop(Story):
     hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
     why = (
         "The shop records the payment before it sends “Ship #1”, and the warehouse’s disk remembers what has shipped, "
-        "so no bike leaves unpaid. The shop offers safety (no free bikes), but not liveness (every order ships)."
+        "so no bike leaves unpaid. A promise that something bad never happens is called a safety property."
     )
     triumph = "No free bikes"
     boast = "Three guarantees, and I stand by every one of them."
