@@ -75,7 +75,7 @@ class _Sociable(Wishes):
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.subject:
             case tpc.Prepare() if after == tpc.IN_DOUBT:
-                return "It votes yes, and tells the other bank."
+                return "It votes yes, but only the other bank is still counting votes."
             case tpc.Vote() if (before, after) == (tpc.IN_DOUBT, tpc.COMMITTED):
                 return "That makes two yes votes, so who needs a coordinator? It commits."
             case tpc.Decision() if before == tpc.COMMITTED:
@@ -92,12 +92,12 @@ _DEAF_BANK = (
     Change(
         title="Skip the middleman",
         star=0,
-        rule="To save time, the banks also send each other their votes. A bank with both yes votes commits right away.",
+        rule="The banks swap votes, and a bank with both yes votes commits right away.",
         so_far="The coordinator sent “Prepare”, timed out and sent “Abort”. The banks have heard neither.",
         hint="Can you get both banks to vote yes, even though the payment is off? Then choose what each hears next.",
         why=(
             "Both banks voted yes to a payment that was already aborted, and one took that for a commit. Only the "
-            "coordinator may decide to commit, which is why a deaf bank’s yes was harmless before."
+            "coordinator may decide to commit."
         ),
         boast="Two yes votes mean “Commit”. I’ve cut a third off Bob’s wait!",
         last_word="It seems that the coordinator had a vote too.",

@@ -76,7 +76,7 @@ class ChangedScores(Scores):
         if self.holder(world) == "Bob":
             return "Bob is in charge, so he doesn’t need Ann."
         if not self.holder(world):
-            return "The next fan who asks will be put in charge."
+            return "The next fan who asks will fetch the score."
         if nodes["r1"].state == "gone":
             return "Ann is in charge, but she has left!"
         return "Ann is in charge, and Bob is still waiting."

@@ -99,7 +99,7 @@ class _Unlocking(ChangedScores):
 
     def explain(self, step: Happening) -> str:
         if step.subject == "patience":
-            return "You keep Ann waiting until she gives up. This time she sends “Unlock” before going for tea."
+            return "Ann gives up. This time she sends “Unlock” before leaving for tea."
         if not isinstance(step.subject, _Unlock):
             return super().explain(step)
         if self.holder(step.before) == "Ann":

@@ -331,10 +331,10 @@ BLUEPRINTS = {
                     Option(
                         "database",
                         "Wait for the database",
-                        "The database must acknowledge the expiry once it is idle.",
+                        "The database must reply “All clear” once it is idle.",
                         "disk",
                     ),
-                    Option("fan", "Wait for the old holder", "That fan must first reply “I’ve stopped”.", "person"),
+                    Option("fan", "Wait for the old holder", "That fan must first reply “All clear”.", "person"),
                 ),
             ),
         ),

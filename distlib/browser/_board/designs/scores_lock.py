@@ -284,8 +284,8 @@ BLUEPRINTS = {
     "a page for two": Blueprint(
         goal="Get Bob the score, without overloading the database.",
         premise=(
-            "The database can run only one query at a time, and ignores resends of it. Fans may leave without "
-            "warning, and messages may be lost."
+            "The database can run only one query at a time. A resent query runs again, unless it’s still running. "
+            "Fans may leave, and messages may be lost."
         ),
         decisions=(
             Decision(

@@ -72,18 +72,18 @@ class Wishes(Payment):
             return None
         outlook, is_affordable = self._bike(world) if name == "p1" else self._ticket(world)
         item, price = ("bike", BIKE) if name == "p1" else ("ticket", TICKET)
-        return [Entry(outlook, f"${price} {item}", is_firm=is_affordable, symbol=item)]
+        return [Entry(f"${price} {item}: {outlook}", is_firm=is_affordable, symbol=item)]
 
     def _bike(self, world: World) -> tuple[str, bool]:
         if state_of("p1", world) == tpc.IN_DOUBT:
-            return "Card declined" if _is_declined(world) else "Only $60 free", False
-        return ("Can buy", True) if self.balance("p1", world) >= BIKE else ("$20 short", False)
+            return "declined" if _is_declined(world) else "only $60 free", False
+        return ("can buy", True) if self.balance("p1", world) >= BIKE else ("$20 short", False)
 
     def _ticket(self, world: World) -> tuple[str, bool]:
         if self.balance("p2", world) >= TICKET:
-            return "Can buy", True
+            return "can buy", True
         is_off = tpc.ABORTED in (state_of("coordinator", world), state_of("p2", world))
-        return "No concert" if is_off else "$40 short", False
+        return "can’t buy" if is_off else "$40 short", False
 
     def disk(self, name: str, saved: Any) -> str:
         is_frozen = name == "p1" and saved and TRANSFER in saved and saved[TRANSFER].state == tpc.IN_DOUBT
@@ -95,7 +95,7 @@ class DeafPayment(Wishes):
 
     title = "A deaf bank"
     story = (
-        "Alice is sending Bob $40 for a concert ticket. If the payment is aborted, she’ll buy a bike instead. "
+        "Alice is sending Bob $40 towards a $140 concert ticket. If the payment is aborted, she’ll buy a bike instead. "
         "These banks love paperwork: “Prepare” opens a file, and only payments on file get attention."
     )
     goal = "Get a bank to ignore “Abort”, and then to move the money."
@@ -144,10 +144,10 @@ class DeafPayment(Wishes):
             hint="The coordinator counts votes in memory. What could it tell a waiting bank if it lost count?",
             headline="Bob misses the concert",
             why=(
-                "No bank refused, and the coordinator never timed out. But the crash erased its count, so it found no "
-                "file when a bank asked for news, and aborted. That’s always safe, but Bob doesn’t get paid."
+                "No bank refused, and the coordinator never timed out. But the crash made the coordinator forget the "
+                "payment, so it answered “Abort” when a bank asked for news. That’s safe, but Bob doesn’t get paid."
             ),
-            last_word="No file, no payment. He can listen from the car park.",
+            last_word="When in doubt, abort. Bob can listen from the car park.",
         ),
     )
     hint = "Two yes votes normally mean “Commit”. Can you collect both, or make the coordinator forget its abort?"
@@ -173,7 +173,7 @@ class DeafPayment(Wishes):
         if _ignores_decision(step):
             return "It has no file on this payment, so the decision goes straight in the bin."
         if _aborts_without_timeout(step) and isinstance(step.subject, tpc.Ask):
-            return "“What payment?” It has no file on this one, so it plays safe and aborts."
+            return "“What payment?” The coordinator has forgotten it, so it plays safe and aborts."
         if step.name == "coordinator" and step.kind is Kind.START and not after:
             return "It has forgotten the whole payment. What will it tell a bank that asks for news?"
         if state_of("coordinator", step.before) != tpc.ABORTED:

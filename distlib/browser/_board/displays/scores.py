@@ -14,7 +14,7 @@ from distlib.node import Send, World
 site: Any = import_module("distlib.caching.fault_tolerance.protocol")
 _chapter: Any = import_module("distlib.caching.fault_tolerance")
 
-_SETTING = "Ann and Bob want the football score, but the cache is empty. Ann gives up if she’s kept waiting. "
+_SETTING = "Ann and Bob want the football score, but the cache is empty. Ann may give up and leave. "
 _STATES = {
     "away": Label("not here yet"),
     "waiting": Label("loading", "wait"),
@@ -156,14 +156,14 @@ class Scores(Story):
     symbols: ClassVar = dict.fromkeys(FANS, "person")
     timers: ClassVar = {
         "come": "Open the page",
-        "patience": "Keep her waiting",
+        "patience": "Give up and leave",
         "again": "Ask again",
         "slice": "Finish query",
     }
     normal_timers = (("r1", "come"), ("database", "slice"), ("r2", "come"))
     lock_button = ""
     when_time_passes = ""
-    when_ann_gives_up = "You keep Ann waiting so long that she gives up and goes for tea, without telling anyone."
+    when_ann_gives_up = "Ann gives up and leaves for tea, without telling anyone."
     when_stuck = "The cache will wait for Ann forever, and so will Bob."
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -227,7 +227,7 @@ class Scores(Story):
         labels = {
             site.Get: Label("Score request", symbol="question"),
             site.Hit: Label("The score", "good", "2–1"),
-            site.Miss: Label("You’re in charge"),
+            site.Miss: Label("You’re in charge", detail="of fetching"),
             site.Wait: Label("Wait", "bad", "it’s locked", "lock"),
             site.Fetch: Label("Query", symbol="lens"),
             site.Cancel: Label("Cancel query", symbol="ban"),
@@ -300,7 +300,7 @@ class Scores(Story):
             case "slice":
                 return "The query was dropped, so there is no answer to send."
             case "patience" if node.has_queried:
-                return "You keep Ann waiting so long that she tries to cancel her query, and goes for tea."
+                return "Ann gives up, tries to cancel her query and leaves for tea."
             case "patience":
                 return self.when_ann_gives_up
             case "page 1" if node.leases:
@@ -337,7 +337,7 @@ class Scores(Story):
             return "Bob is safe as long as Ann does her job."
         if ann.state == "gone":
             return "Ann has left, but the cache doesn’t know that."
-        return "The next fan who asks will be put in charge."
+        return "The next fan who asks will fetch the score."
 
 
 class Locked(Scores):
@@ -371,7 +371,7 @@ class Locked(Scores):
     )
     hint = "Ann’s query can fill the cache even after she has left. What if she never sends one?"
     why = (
-        "The cache put Ann in charge, but you stalled her until she gave up. Only the score unlocks the cache, so Bob "
+        "The cache put Ann in charge, but she gave up and left. Only the score unlocks the cache, so Bob "
         "will hear “Wait” forever. A lock with no timeout can outlive its owner."
     )
     boast = "One fan fetches the score while the rest wait. Why ask the database twice?"
@@ -414,8 +414,8 @@ class Leased(Scores):
 
     title = "A page for two, for a while"
     story = (
-        "Ann and Bob open the same web page to see the football score. To spare the database, the cache puts one fan "
-        "in charge of fetching it. Fans may leave, so a fan is in charge only for a while: that’s a lease."
+        "Ann and Bob open the same web page to see the football score. To spare the database, the cache lets only one "
+        "fan fetch it. Fans may leave, so a fan is in charge of fetching the score only for a while: that’s a lease."
     )
     prelude = ("timer r1 come", "timer r2 come")
     opening = "Both fans have asked the empty cache for the score. The first request to arrive wins the lease."
@@ -489,7 +489,7 @@ class Leased(Scores):
         fan = FANS.get(step.name) or FANS.get(step.source or "", "")
         match step.subject:
             case site.Get() if _is_haunting(step):
-                return "Ann is long gone, but her old request wins a new lease. Bob is shut out again!"
+                return "Ann is long gone, but her old request wins a new lease. The cache locks itself for nothing!"
             case site.Get() if not (node.leases or node.pages or _has_ann_walked_off(step.after)):
                 return f"It puts {fan} in charge, and locks itself until the score arrives or the lease expires."
             case site.Get() if step.source == node.holder:
