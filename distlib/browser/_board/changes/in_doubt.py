@@ -139,8 +139,8 @@ _EVERYBODY_IN_DOUBT = (
     Change(
         title="Assume the best",
         rule=(
-            "Anyone in doubt now asks the registrar. Unless the wedding is cancelled or an answer is still due, the "
-            "registrar tells them both “Married”."
+            "Anyone in doubt now asks the registrar. If the registrar isn’t waiting for an “I do”, the reply is "
+            "“Married”."
         ),
         so_far="The registrar has Ann’s “I do”, and has made a mental note to wait for Bob’s.",
         why=(

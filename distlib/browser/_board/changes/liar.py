@@ -8,7 +8,7 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.liar import OWNERS, VOTERS, Liar, RememberingVoter, payees, picture
+from distlib.browser._board.displays.liar import BALLOTS, DEBTS, OWNERS, VOTERS, Liar, RememberingVoter, payees, picture
 from distlib.fault_tolerance.byzantine.protocol import Vote, Voter
 from distlib.node import Message, Node, Send, Step, World
 from distlib.puzzles import puzzle
@@ -139,11 +139,11 @@ class _OneBox(Liar):
         if not isinstance(node, _Box):
             return super().entries(name, world)
         if node.vote:
-            return [picture(node.vote, f"For {OWNERS[node.vote]}")]
+            return [picture(node.vote, BALLOTS[node.vote])]
         return [Entry("Empty", shade=2, is_firm=False, symbol="question")]
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return f"Vote for {OWNERS[message.value]}" if source == "liar" else ""
+        return f"Vote “{BALLOTS[message.value]}”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Look):
@@ -154,17 +154,19 @@ class _OneBox(Liar):
         box: Any = step.before.nodes["box"]
         match step.subject:
             case _Look() if box.vote:
-                return f"The box holds a vote for {OWNERS[box.vote]}, and says so."
+                return f"The box holds a vote for the {DEBTS[box.vote]}, and says so."
             case _Look():
                 return "The box is empty, so it doesn’t answer. “Resend” asks again."
             case _Seal():
                 return "The box is sealed, so Mal’s vote is final."
+            case Vote(value=value) if step.name != "box" and not step.is_ignored and not self.harm(step.after):
+                return f"It pays {OWNERS[value]}, and sends “Seal the box”. Once that arrives, Mal’s vote is final."
             case Vote() if step.name != "box":
                 return super().explain(step)
             case Vote() if box.is_sealed:
                 return "Too late: the box is sealed."
             case Vote(value=value) if box.vote not in ("", value):
-                return f"Mal has had a change of heart. His vote for {OWNERS[box.vote]} goes in the bin."
+                return f"Mal has had a change of heart. His vote for the {DEBTS[box.vote]} goes in the bin."
         return "Mal’s vote is in the box, for both servers to see."
 
     def stake(self, world: World) -> Stake:
@@ -186,11 +188,18 @@ class Electorate(Liar):
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
         if name in ("c", "d"):
-            return Label("backs Ann" if name == "c" else "backs Bob")
+            return Label("honest")
         if not isinstance(node, Voter) or node.decided:
             return super().status(name, world)
         missing = [VOTERS[voter] for voter in sorted(world.nodes) if voter not in dict(node.votes)]
         return Label(f"awaits {', '.join(missing)}" if missing else "has every vote", "wait")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        node: Any = world.nodes[name]
+        if name not in ("c", "d"):
+            return super().entries(name, world)
+        value = node.sends[0].message.value
+        return [picture(value, f"Votes “{BALLOTS[value]}”")]
 
 
 class _FourVoters(Electorate):
@@ -199,11 +208,11 @@ class _FourVoters(Electorate):
     top = ("liar", "c")
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return f"As {VOTERS[message.voter]}: “{OWNERS[message.value]}!”" if source == "liar" else ""
+        return f"Pose as {VOTERS[message.voter]}: {BALLOTS[message.value]}" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Forgery):
-            return Label(f"{OWNERS[message.value]}!", "bad", f"“from {VOTERS[message.voter]}”", "mask")
+            return Label(f"Forged: {BALLOTS[message.value]}", "bad", f"in {VOTERS[message.voter]}’s name", "mask")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -227,7 +236,8 @@ class _FourVoters(Electorate):
         a, b = world.of(Voter)
         for server, wrong in ((a, {("b", "y"), ("c", "y")}), (b, {("c", "x")})):
             if server.votes & wrong:
-                return stake._replace(note=f"{OWNERS[server.value]} can’t reach three votes now. Undo!", tone="good")
+                note = f"The {DEBTS[server.value]} can’t reach three votes now. Undo!"
+                return stake._replace(note=note, tone="good")
         return stake
 
 
@@ -235,13 +245,13 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     _NAME: (
         Change(
             title="Share one ballot box",
-            rule="Mal’s vote goes into one box, which both servers read. After paying, a server asks to seal the box.",
+            rule="Mal’s vote goes into one box, which both servers read. After paying, a server sends “Seal the box”.",
             hint="The box holds one vote at a time. Must it hold the same vote when each server looks?",
             why=(
-                "Mal replaced his vote after one server had looked, and before the box was sealed. He still told the "
-                "servers different things, which is called equivocation. He just did it one server at a time."
+                "Mal replaced his vote after one server had looked, and before “Seal the box” arrived. He still told "
+                "the servers different things, which is called equivocation. He just did it one server at a time."
             ),
-            so_far="Ann and Bob have one vote each, so Mal decides. Both servers are asking what’s in the box.",
+            so_far="Each debt has one vote, so Mal decides. Both servers are asking what’s in the box.",
             boast="One box, with room for one vote. Let’s see him be two-faced in there.",
             last_word="I sealed the box. Admittedly, the horse had voted.",
             star=0,
@@ -256,9 +266,9 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "The servers believed the name on each vote, so one liar became three voters. A quorum protects you "
                 "only if each message proves who sent it, which is called authentication."
             ),
-            so_far="Mal has used his own vote on Bob, but he does excellent impressions. Bob’s envelope got lost.",
+            so_far="Mal has already voted “Pizza”, but he does excellent impressions. Bob’s envelope got lost.",
             boast="One name, one vote, and three honest voters to one liar. I almost pity him.",
-            last_word="I did wonder why Bob was so keen for Ann to win.",
+            last_word="I did wonder why Bob was so keen on the bike.",
             star=2,
             display=_FourVoters(),
             arguments=_unsigned_votes(),

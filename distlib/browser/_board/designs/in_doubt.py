@@ -56,7 +56,7 @@ class _Partner(tpc.Bank):  # type: ignore[misc]
 class _Notes(Wedding):
     """Shows any of the designs."""
 
-    triumph = "An amicable split"
+    triumph = "Happily ever after"
 
     def message(self, message: Any) -> Label:
         return Label("Not asked yet", symbol="timer") if isinstance(message, _NotVoted) else super().message(message)
@@ -76,6 +76,7 @@ _BOBS_YES = Move("deliver p2>coordinator Vote(transfer t1, answer yes)")
 _WRITE = Move("timer p1", "Ann is tired of waiting, so she tells Bob that she is in doubt.")
 _READ = "deliver p1>p2 Ask"
 _ONLY_ANN = "The registrar has Ann’s “I do”. Bob has yet to be asked."
+_BOTH_IN_DOUBT = "Both have said “I do”. The registrar has Ann’s, and Bob’s is still in the post."
 
 _STALE_REPORT: dict[str, Any] = {
     "so_far": _ONLY_ANN,
@@ -95,7 +96,7 @@ _STALE_REPORT: dict[str, Any] = {
     "last_word": "He said he hadn’t. He never said he wouldn’t.",
 }
 _LATE_WITHDRAWAL: dict[str, Any] = {
-    "so_far": "Both have said “I do”. The registrar has Ann’s, and Bob’s is still in the post.",
+    "so_far": _BOTH_IN_DOUBT,
     "script": (
         _ANN_ANSWERS,
         _ANNS_YES,
@@ -117,7 +118,7 @@ _SILENT_COMMIT: dict[str, Any] = {
         _ANNS_YES,
         _BOB_ANSWERS,
         _BOBS_YES,
-        Move("crash coordinator", "The engineer pulls the plug, and the registrar nods off."),
+        Move("crash coordinator", "The engineer may leave the registrar asleep for years."),
         _WRITE,
         Move(_READ, "Bob is in doubt too, so he gives the registrar one more year."),
         Move(f"timer p2 {_SILENCE}", "A year passes, so Bob calls it off. But “Married” is still in the post."),
@@ -133,7 +134,7 @@ _NEEDLESS_WAIT: dict[str, Any] = {
     "script": (
         _ANN_ANSWERS,
         _ANNS_YES,
-        Move("crash coordinator", "The engineer pulls the plug, and the registrar nods off."),
+        Move("crash coordinator", "The engineer may leave the registrar asleep for years."),
         Move("lose coordinator>p2 Prepare", "The question is lost, so Bob has nothing to answer."),
         _WRITE,
         Move(_READ, "Bob replies that he hasn’t been asked yet, and that Ann should hold on."),
@@ -146,21 +147,22 @@ _NEEDLESS_WAIT: dict[str, Any] = {
     "last_word": "I do love a long engagement.",
 }
 _TERMINATION: dict[str, Any] = {
-    "so_far": _ONLY_ANN,
+    "so_far": _BOTH_IN_DOUBT,
     "script": (
         _ANN_ANSWERS,
         _ANNS_YES,
+        _BOB_ANSWERS,
         _WRITE,
-        Move(_READ, "Bob hasn’t promised anything, so he calls it off for good and tells Ann."),
-        _BOB_ANSWERS._replace(note="The engineer goes for the second “I do”, as you did. Bob answers “I don’t”."),
-        Move("crash coordinator", "Out of ideas, the engineer pulls the plug."),
-        Move("deliver p2>p1", "A wedding is now impossible, so Ann is free without a word from the registrar."),
+        Move(_READ, "The engineer tries your trick. Bob is in doubt too, but this time he waits."),
+        _BOBS_YES._replace(note="That’s both of them, so the registrar signs the register."),
+        Move("deliver coordinator>p1 Decision", "Ann cuts the cake."),
+        Move("deliver coordinator>p2 Decision", "Bob still has the ring. The engineer catches the bouquet."),
     ),
     "why": (
-        "Your design never leaves just one of them married. It’s called cooperative termination: anyone who hasn’t "
-        "said yes can safely call it off. Once both have said yes, they must wait for the registrar."
+        "Once both have said yes, they must wait for the registrar. Had Bob not been asked yet, he could safely have "
+        "called it off and spared Ann the wait. This is called cooperative termination."
     ),
-    "last_word": "My first flawless wedding, and nobody got married.",
+    "last_word": "I came to object, and stayed for the cake.",
 }
 
 

@@ -10,7 +10,7 @@ from distlib.browser._board.changes.liar import CAT, Electorate, Sender, Trustin
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Label, Stake
-from distlib.browser._board.displays.liar import OWNERS, VOTERS, payees
+from distlib.browser._board.displays.liar import BALLOTS, OWNERS, VOTERS, payees
 from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, all_decided
 from distlib.node import Message, Send, Step, World
 
@@ -88,7 +88,7 @@ class _SignedVotes(Electorate):
     def message(self, message: Any) -> Label:
         if isinstance(message, _Fake):
             age = "old" if message.differs_in == "coin" else "edited"
-            return Label(f"{OWNERS[message.value]}!", "bad", f"{VOTERS[message.voter]}’s {age} vote", "mask")
+            return Label(BALLOTS[message.value], "bad", f"{VOTERS[message.voter]}’s {age} vote", "mask")
         return super().message(message)
 
     def stake(self, world: World) -> Stake:
@@ -104,11 +104,11 @@ _RIVALS = (Move("deliver a>b"), Move("deliver b>a"))
 _BOTH_WAYS = (
     Move(
         "deliver liar>a Vote(value x",
-        "Mal signs a vote for Ann. That makes three, so she is paid although Bob objects.",
+        "Mal signs a vote for the bike. That makes three, so Ann is paid although Bob objects.",
     ),
-    Move("deliver liar>b Vote(value y", "He signs one for Bob too, who now needs just one more."),
+    Move("deliver liar>b Vote(value y", "He signs one for the pizza too, which now needs just one more."),
 )
-_CAT_IS_LATE = "Ann and Cat back Ann, and Bob backs himself. The engineer is delaying Cat’s vote to Bob’s server."
+_CAT_IS_LATE = "Ann and Cat vote “Bike”, and Bob “Pizza”. The engineer is delaying Cat’s vote to Bob’s server."
 _TRICKS = {
     "choice": "Mal changes the choice on {}’s vote. That part isn’t signed, so the server counts it.",
     "coin": "Mal resends a vote that {} signed for an earlier coin. The signature is real, so it counts.",
@@ -116,7 +116,7 @@ _TRICKS = {
 _FORGED: dict[str, dict[str, Any]] = {
     "choice": {
         "why": (
-            "The signature proved who had voted, but not for whom, so Mal could reverse an honest vote. A signature "
+            "The signature proved who had voted, but not for what, so Mal could reverse an honest vote. A signature "
             "protects only what it covers."
         ),
         "last_word": "A signed blank cheque! You shouldn’t have.",
@@ -143,8 +143,11 @@ def _draft(election: str, unsigned: str) -> Draft:
         script = (*_RIVALS, Move("deliver c>b"), Move("deliver d>a"), Move("deliver c>a"))
         script += (Move("deliver d>b", "Both servers now count two votes each way, so Mal decides."), _BOTH_WAYS[0])
         return Draft(
-            so_far="Cat backs Ann, and Dan backs Bob. Only Dan’s vote to Bob’s server is still in flight.",
-            script=(*script, Move("deliver liar>b Vote(value y", "He signs one for Bob too. That also makes three.")),
+            so_far="Cat votes “Bike”, and Dan “Pizza”. Only Dan’s vote to Bob’s server is still in flight.",
+            script=(
+                *script,
+                Move("deliver liar>b Vote(value y", "He signs one for the pizza too. That also makes three."),
+            ),
             why=(
                 "Every vote was real. With five voters, two majorities may overlap in only one voter. Here that was "
                 "Mal, who will sign anything."
@@ -155,17 +158,17 @@ def _draft(election: str, unsigned: str) -> Draft:
     if election == "all four" and unsigned in _FORGED:
         script = (Move("deliver c>a"), *(move._replace(note="") for move in _BOTH_WAYS))
         return Draft(
-            so_far="Mal has voted both ways, and Cat backs Ann. The engineer is delaying three honest votes.",
+            so_far="Mal has voted both ways, and Cat votes “Bike”. The engineer is delaying three honest votes.",
             script=(*script, _fake("a", "b", unsigned), _fake("b", "a", unsigned), _fake("b", "c", unsigned)),
             **_FORGED[unsigned],
             **protocol,
         )
     if election == "all four":
         return Draft(
-            so_far="Both servers have Cat’s vote for Ann. The engineer sits back, and Mal behaves himself.",
+            so_far="Both servers have Cat’s vote for the bike. The engineer sits back, and Mal behaves himself.",
             script=(
                 *(Move(f"deliver {key}") for key in ("c>a", "c>b", "liar>b Vote(value x")),
-                Move("deliver liar>a Vote(value x", "Mal backs Ann too. She needs just one more vote."),
+                Move("deliver liar>a Vote(value x", "Mal backs the bike too. It needs just one more vote."),
                 Move("deliver b>a", "That vote is Bob’s, and he still wants his pizza money."),
                 Move("deliver a>b", "Every vote is in, and three to one isn’t enough."),
             ),
@@ -182,11 +185,11 @@ def _draft(election: str, unsigned: str) -> Draft:
             *script,
             _fake("b", "c", "choice", "He changes the choice on Cat’s vote, but her signature no longer matches."),
             _fake("b", "c", "coin", "He resends one of Cat’s old votes, but she signed it for another coin."),
-            Move("deliver c>b", "The real Cat tells both servers the same thing, so Bob is stuck on two votes."),
+            Move("deliver c>b", "The real Cat tells both servers the same thing, so the pizza is stuck on two votes."),
         ),
         why=(
-            "Three votes are enough, so no single voter has a veto. Two payouts would take six votes, and there are "
-            "only five: one from each honest voter, and two from Mal. This is a Byzantine quorum."
+            "Signing the choice stops edits, signing the coin stops replays, and a signature already shows who voted. "
+            "Two payouts take six votes, but even with Mal’s two there are only five. This is a Byzantine quorum."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design. Just my name.",
         **protocol,
@@ -221,9 +224,12 @@ BLUEPRINTS = {
                 "unsigned",
                 "What does a voter sign?",
                 (
-                    Option("coin", "Sign the name and the choice", "“This is Cat, and I vote for Ann.”", "check"),
+                    Option("coin", "Sign the name and the choice", "“This is Cat, and I vote for the bike.”", "check"),
                     Option(
-                        "name", "Sign the choice and the coin", "“I vote for Ann to get this week’s coin.”", "ticket"
+                        "name",
+                        "Sign the choice and the coin",
+                        "“I vote for the bike to get this week’s coin.”",
+                        "ticket",
                     ),
                     Option(
                         "choice", "Sign the name and the coin", "“This is Cat, voting on this week’s coin.”", "page"

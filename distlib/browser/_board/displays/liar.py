@@ -15,6 +15,8 @@ OWNERS = {"x": "Ann", "y": "Bob"}
 """The payee for each vote value."""
 DEBTS = {"x": "bike", "y": "pizza"}
 """What Mal owes each payee for, which is also the icon on that payee's votes."""
+BALLOTS = {"x": "Bike", "y": "Pizza"}
+"""What each vote says. Votes name debts rather than payees, because the payees are also voters."""
 VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
 """Everyone who may vote. Cat and Dan join only in later rounds."""
 _MOODS = (
@@ -47,6 +49,11 @@ def picture(value: str, text: str, *, is_firm: bool = True) -> Entry:
     return Entry(text, shade=[*OWNERS].index(value), is_firm=is_firm, symbol=DEBTS[value])
 
 
+def _backers(server: Voter, value: str) -> str:
+    """Return the names of the voters that a server has counted for a value."""
+    return " + ".join(VOTERS[voter] for voter, vote in sorted(server.votes) if vote == value)
+
+
 def _pays_the_rival(step: Happening) -> bool:
     server: Any = step.after.nodes[step.name]
     return not step.is_ignored and server.decided not in ("", server.value)
@@ -68,11 +75,11 @@ class Liar(Story):
 
     title = "A majority with a liar"
     story = (
-        "Mal owes Ann for a bike and Bob for a pizza, so all three vote on who gets his only coin. You speak for Mal. "
-        "Ann and Bob each have a server, which pays whoever gets two votes first."
+        "Mal owes Ann for a bike and Bob for a pizza, so all three vote on which debt gets his only coin. "
+        "You speak for Mal. Ann and Bob each have a server, which pays the first debt to get two votes."
     )
     goal = "Get Mal’s one coin paid to both Ann and Bob."
-    opening = "Ann and Bob have voted for themselves. Mal’s vote goes to both servers, and you choose what arrives."
+    opening = "Ann has voted “Bike”, and Bob “Pizza”. You choose what Mal says, and what arrives."
     experiments = (
         Experiment(
             "Own goal",
@@ -112,26 +119,25 @@ class Liar(Story):
         if not isinstance(node, Voter):
             return _MOODS[len(payees(world)) + bool(self.harm(world))]
         if node.decided:
-            backers = (VOTERS[voter] for voter in sorted(world.nodes) if (voter, node.decided) in node.votes)
-            return Label(" + ".join(backers), "good")
+            return Label(_backers(node, node.decided), "good")
         missing = node.quorum - max(count(node.votes, value) for value in OWNERS)
         return Label("needs 1 more vote" if missing == 1 else f"needs {missing} more votes", "wait")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a picture of each debt with its number of votes, or only of the debt that the server has paid."""
+        """Return a picture of each debt with its voters, or only of the debt that the server has paid."""
         node = world.nodes[name]
         if not isinstance(node, Voter):
             return None
         if node.decided:
             return [picture(node.decided, f"Pays {OWNERS[node.decided]}")]
-        tally = {value: count(node.votes, value) for value in OWNERS}
-        return [picture(value, f"{OWNERS[value]} {votes}", is_firm=votes > 0) for value, votes in tally.items()]
+        tally = {value: _backers(node, value) for value in OWNERS}
+        return [picture(value, voters or "No votes", is_firm=bool(voters)) for value, voters in tally.items()]
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return f"Tell both “{OWNERS[message.value]}!”" if source == "liar" else ""
+        return f"Tell {VOTERS[target]} “{BALLOTS[message.value]}”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
-        return Label(f"{OWNERS[message.value]}!", detail="a vote", symbol=DEBTS[message.value])
+        return Label(BALLOTS[message.value], detail="a vote", symbol=DEBTS[message.value])
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]
@@ -142,7 +148,7 @@ class Liar(Story):
         if step.is_ignored:
             return "Nice try, but it counts each vote once, however often you stuff the ballot box."
         if not after.decided:
-            return "Ann and Bob now have one vote each here, so the next vote takes the coin."
+            return "The bike and the pizza now have one vote each here, so the next vote takes the coin."
         if self.harm(step.after):
             return f"It also has a majority, so it pays {owner} a coin that has already been spent."
         if len(payees(step.after)) > 1:

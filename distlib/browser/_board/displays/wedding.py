@@ -102,7 +102,7 @@ class Wedding(Story):
     def timer(self, name: str, timer: Hashable) -> str:
         if name not in COUPLE:
             return ""
-        return "Ask for news" if self.asks_registrar else f"Write to {PARTNER[name]}"
+        return "Ask for news" if self.asks_registrar else f"Tell {PARTNER[name]} “I’m in doubt”"
 
     def pauses(self, step: Happening) -> bool:
         return False
@@ -127,7 +127,7 @@ class Wedding(Story):
     def _explain_partner(self, step: Happening, before: str, after: str) -> str:
         person = COUPLE[step.name]
         if step.kind is Kind.CRASH:
-            return f"{person} faints. It’s been a big day."
+            return "It’s been a big day."
         if step.kind is Kind.START:
             return f"{person} comes round, and remembers everything."
         if step.kind is Kind.TIMER:
@@ -195,7 +195,7 @@ class Wedding(Story):
 def _explain_registrar(step: Happening, before: str, after: str) -> str:
     awaited = _awaited(step.after)
     if step.kind is Kind.CRASH:
-        return "The registrar nods off. Only what is in the register will survive the nap."
+        return "Whatever is written in the register is safe."
     if step.kind is Kind.START:
         return "The decision is still in the register." if after else "Wedding? What wedding? The register is blank."
     if isinstance(step.subject, tpc.Begin):
@@ -251,7 +251,7 @@ class _ColdFeet(Wedding):
     hint = "Suppose neither of them has heard from the registrar. Does that mean that they aren’t married?"
     why = (
         "Neither had heard a decision, but that didn’t stop the registrar from making one. This is why two-phase "
-        "commit blocks: once everybody has said yes, they must all wait for the coordinator."
+        "commit blocks: once everybody has said yes, they must all wait for the coordinator (here, the registrar)."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
