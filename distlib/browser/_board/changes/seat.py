@@ -116,7 +116,7 @@ def _just_restarted() -> dict[str, Any]:
 class _CautiousSeat(Seat):
     """Shows what the box office assumes after a crash, and which fans it has turned away."""
 
-    goal = "Get both Ann and Bob turned away."
+    goal = "Make sure that nobody can ever buy the seat."
 
     def status(self, name: str, world: World) -> Label:
         if _is_slip_imaginary(world) and name in world.of(_CautiousOffice)[0].refused:
@@ -201,7 +201,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="Assuming that Bob has a slip keeps Ann out. When would that be wrong?",
             why=(
                 "The box office crashed before Bob’s request arrived, so it held the seat for a slip it never issued. "
-                "It kept safety (no double sale) but lost liveness (no sale at all)."
+                "Safety means never selling the seat twice. Liveness means eventually selling it, and that failed."
             ),
             display=_CautiousSeat(),
             arguments=_both_asking(),

@@ -139,10 +139,10 @@ _REUSED = {
         "I sent the same request twice. You kindly gave it the same stamp twice.",
     ),
     "log": (
-        "The abort was never saved, so the log hasn’t grown, and the stamp is #1 again.",
-        "An abort adds nothing to this log, so the stamp was the same before and after the crash. A yes from the "
+        "It finds no new commit on its disk, so the stamp is #1 again.",
+        "An abort isn’t a commit, so the stamp was the same before and after the crash. A yes from the "
         "first round passed for a fresh one.",
-        "You measured my log? I’ve spent my whole career keeping it empty.",
+        "You counted my bookings? I’ve spent my whole career avoiding them.",
     ),
 }
 """For each stamp that a crash doesn't change: the note on the restart, the explanation and the last word."""
@@ -238,7 +238,7 @@ def _draft(counts: str, guard: str) -> Draft:
 BLUEPRINTS = {
     "a short log": Blueprint(
         goal="Get Alice a whole holiday, still without saving aborts.",
-        premise=("The agent stamps each message with a number, and counts only votes with its current stamp."),
+        premise="To spot old votes, the agent stamps its messages #1, #2 and so on. A vote needs the current stamp.",
         decisions=(
             Decision(
                 "counts",
@@ -258,8 +258,8 @@ BLUEPRINTS = {
                     ),
                     Option(
                         "log",
-                        "Stamp with the log’s length",
-                        "The log is on disk already, so this costs no extra writes.",
+                        "Stamp with a count of commits",
+                        "Commits are on disk already, so this costs no extra writes.",
                         "disk",
                     ),
                 ),

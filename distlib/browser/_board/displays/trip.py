@@ -108,7 +108,7 @@ class Trip(Story):
             case tpc.Prepare():
                 return Label("Prepare", detail="hold a room?", symbol="bed")
             case tpc.Vote(answer="yes"):
-                return Label("Yes", detail="it’s on hold", symbol="thumb")
+                return Label("Yes", symbol="thumb")
             case tpc.Vote():
                 return Label("No", "bad", "it’s resold", "ban")
             case tpc.Decision(state=tpc.COMMITTED):
@@ -280,14 +280,17 @@ class _ShortLog(Trip):
     )
     hint = "You need an “Abort” and a “Commit” for the same trip. What would make the agent decide twice?"
     why = (
-        "The agent aborted, crashed and forgot. Alice’s retry then looked like a new booking, and this time the agent "
-        "committed, although its “Abort” still stood."
+        "The agent aborted, crashed and forgot, so Alice’s retry looked like a new booking. Even stale yes votes could "
+        "now make it commit. But its “Abort” had already gone out."
     )
 
     def pauses(self, step: Happening) -> bool:
         return is_decision(step) and state_of(AGENT, step.after) == tpc.ABORTED
 
     def twist(self, step: Happening, before: str, after: str) -> str:
+        is_counted = isinstance(step.subject, tpc.Vote) and not step.is_ignored and not after
+        if is_counted and _has_forgotten_an_abort(step.before):
+            return "It can’t tell a stale yes from a fresh one, so it counts this vote."
         if not is_decision(step):
             return ""
         if after == tpc.ABORTED:
