@@ -59,7 +59,7 @@ def test_a_run_goes_on_if_it_can_still_break_the_other_guarantee(page):
     press(board, "timer a b", "timer b", "timer a look", "deliver a>c", "deliver c>b")
     board.get_by_role("button", name="Play on").click()
     press(board, "timer a b", "deliver a>b Money", "deliver a>b Marker", "deliver a>b Money")
-    expect(board.locator(".db-verdict")).to_have_text("In the till, but not in the count")
+    expect(board.locator(".db-verdict")).to_have_text("In the till, but not in the report")
     press(board, "next guarantee")
     expect(board.locator(".db-amounts")).to_contain_text("$300 of $300")  # the audit recovers from both
 

@@ -185,12 +185,12 @@ def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # rather than a timeout and an abort
 
 
-def test_the_liars_vote_goes_to_both_servers_and_one_undo_takes_it_back(page: Page) -> None:
+def test_the_liars_button_sends_one_vote_and_one_undo_takes_it_back(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-majority-with-a-liar]")
     board.scroll_into_view_if_needed()
-    board.get_by_role("button", name="Tell both “Ann!”", exact=True).click()
-    expect(board.locator("[data-do^='deliver liar'] b")).to_have_text(["Ann!", "Ann!"])
+    board.get_by_role("button", name="Tell Ann “Bike”", exact=True).click()
+    expect(board.locator("[data-do^='deliver liar'] b")).to_have_text(["Bike"])
     press(board, "undo")
     expect(board.locator("[data-do^='deliver liar']")).to_have_count(0)
 
@@ -371,8 +371,8 @@ def test_every_vote_is_in_the_diagram_even_if_sending_it_was_not_a_step(page):
     board = page.locator("[data-boards=a-majority-with-a-liar]")
     board.scroll_into_view_if_needed()
     press(board, "send liar>a Vote(value x", "deliver liar>a")
-    press(board, "send liar>a Vote(value y")
+    press(board, "send liar>b Vote(value y")
     press(board, "deliver liar>b Vote(value y", "replay")
     board.get_by_role("slider").press("End")
     expect(board.get_by_role("button", name="Back to the result")).to_be_visible()
-    expect(board.locator(".db-arrow")).to_have_count(6)  # only two of them arrived, both from Mal
+    expect(board.locator(".db-arrow")).to_have_count(4)  # the two honest votes never arrived
