@@ -56,9 +56,9 @@ def test_a_guarantee_stays_broken_after_an_undo_and_cannot_be_broken_twice(page)
 
 def test_a_run_goes_on_if_it_can_still_break_the_other_guarantee(page):
     board = open_puzzle(page, "money-in-flight")
-    press(board, "timer a b", "timer b", "timer a look", "deliver a>c", "deliver c>b")
+    press(board, "timer a b", "timer a look", "deliver a>c", "deliver c>b")
     board.get_by_role("button", name="Play on").click()
-    press(board, "timer a b", "deliver a>b Money", "deliver a>b Marker", "deliver a>b Money")
+    press(board, "timer b", "deliver b>c Marker", "deliver b>c Money")
     expect(board.locator(".db-verdict")).to_have_text("In the till, but not in the report")
     press(board, "next guarantee")
     expect(board.locator(".db-amounts")).to_contain_text("$300 of $300")  # the audit recovers from both

@@ -191,14 +191,14 @@ def test_a_to_do_list_that_covers_the_commentary_can_be_tapped_and_does_not_hide
     phone.set_viewport_size({"width": 390, "height": 740})
     phone.goto("/book/puzzles.html")
     board = enter(phone, "vote-then-save")
-    press(board, "deliver coordinator>p1")
+    press(board, "deliver coordinator>p2")
     expect(board.locator(".db-todo")).to_have_attribute("data-place", "note")
     press(board, "hint")
     expect(board.locator(".db-note")).to_have_css("opacity", "1")
     hint, todo = (board.locator(part).bounding_box() for part in (".db-note", ".db-todo"))
     assert hint["y"] + hint["height"] <= todo["y"]
     press(board, "next", "plug")
-    expect(board.get_by_role("group", name="Alice’s bank", exact=True)).to_contain_text("Crashed")
+    expect(board.get_by_role("group", name="Bob’s bank", exact=True)).to_contain_text("Crashed")
 
 
 def test_a_photo_does_not_cover_the_button_on_its_card(phone):

@@ -126,7 +126,6 @@ def test_a_run_that_a_duplicate_can_still_win_is_not_called_over(page):
     press(board, "round 2")
     board.get_by_role("button", name="Skip round").click()
     expect(board.locator(".db-title")).to_contain_text("Round 3")
-    while board.locator("button.db-letter").count():
-        board.locator("button.db-letter").first.click()
-        board.locator("[aria-busy=false]").wait_for()
+    press(board, "deliver s1>s2", "deliver s2>directory", "deliver directory>s1")  # The file moves.
+    press(board, "deliver client>directory", "deliver directory>client", "deliver client>s2", "deliver s2>client")
     expect(board.locator(".db-note")).to_contain_text("you can still resend")

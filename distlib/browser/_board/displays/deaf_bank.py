@@ -96,7 +96,7 @@ class DeafPayment(Wishes):
     title = "A deaf bank"
     story = (
         "Alice is sending Bob $40 towards a $140 concert ticket. If the payment is aborted, she’ll buy a bike instead. "
-        "These banks love paperwork: “Prepare” opens a file, and only payments on file get attention."
+        "These banks love paperwork, and only “Prepare” opens a file. Until “Prepare” arrives, a bank ignores “Abort”."
     )
     goal = "Get a bank to ignore “Abort”, and then to move the money."
     boast = "No “Prepare”, no file. No file, nothing to abort. We have procedures here."
@@ -205,13 +205,13 @@ class DeafPayment(Wishes):
         if state_of("coordinator", world) != tpc.ABORTED:
             return super().warning(world)
         if _is_declined(world):
-            return "The payment is off, but Alice’s $40 is frozen. No bike!"
+            return "Aborted, but Alice’s $40 is frozen. No bike!"
         if state_of("p2", world) == tpc.IN_DOUBT:
-            return "The payment is off, but Bob’s bank still expects $40."
+            return "Aborted, but Bob’s bank still expects $40."
         unaware = [bank for bank in OWNERS if not state_of(bank, world)]
         if len(unaware) == 1:
-            return f"The payment is off, but {OWNERS[unaware[0]]}’s bank could still vote yes."
-        return "The payment is off, but neither bank knows." if unaware else ""
+            return f"Aborted, but {OWNERS[unaware[0]]}’s bank could still vote yes."
+        return "Aborted, but neither bank knows." if unaware else ""
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
