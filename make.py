@@ -220,7 +220,8 @@ class Tasks:
     def test_all(self) -> None:
         """Run the ordinary tests and then the slow ones."""
         self.need("test")
-        run(*self.pytest, "-m", "slow", "tests", echo=True)
+        # A few files hold most of the slow tests, so a worker that runs out of tests takes some from the other.
+        run(*self.pytest, "--dist", "worksteal", "-m", "slow", "tests", echo=True)
 
     def lab(self) -> None:
         """Open the reader's copy of the chapters in JupyterLab."""
