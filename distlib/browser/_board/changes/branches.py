@@ -25,7 +25,7 @@ mistakes: Any = import_module("distlib.fault_tolerance.checkpointing.mistakes")
 
 
 def _is_within_total(world: World) -> bool:
-    """Return whether the report is at most $300. A report only grows, so an excess is final even mid-audit."""
+    """Return whether the reported total is at most $300. It only grows, so it can be checked mid-audit."""
     return bool(snapshot.adds_up(world) <= TOTAL)
 
 

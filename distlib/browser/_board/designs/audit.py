@@ -183,7 +183,7 @@ BLUEPRINTS = {
     "an audit without locks": Blueprint(
         goal="Bob must get paid, and the audit must find $200.",
         premise=(
-            "The audit now counts the money as of noon. Each bank stamps the payment when it gets ready. The stamp "
+            "The audit now counts the money as of noon. Each bank timestamps the payment on “Get ready”. The stamp "
             "is before noon, unless that bank has already answered the auditor."
         ),
         decisions=(

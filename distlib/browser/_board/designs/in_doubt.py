@@ -118,7 +118,7 @@ _SILENT_COMMIT: dict[str, Any] = {
         _ANNS_YES,
         _BOB_ANSWERS,
         _BOBS_YES,
-        Move("crash coordinator", "The engineer may leave the registrar asleep for years."),
+        Move("crash coordinator", "The engineer can leave the registrar asleep for years."),
         _WRITE,
         Move(_READ, "Bob is in doubt too, so he gives the registrar one more year."),
         Move(f"timer p2 {_SILENCE}", "A year passes, so Bob calls it off. But “Married” is still in the post."),
@@ -134,7 +134,7 @@ _NEEDLESS_WAIT: dict[str, Any] = {
     "script": (
         _ANN_ANSWERS,
         _ANNS_YES,
-        Move("crash coordinator", "The engineer may leave the registrar asleep for years."),
+        Move("crash coordinator", "The engineer can leave the registrar asleep for years."),
         Move("lose coordinator>p2 Prepare", "The question is lost, so Bob has nothing to answer."),
         _WRITE,
         Move(_READ, "Bob replies that he hasn’t been asked yet, and that Ann should hold on."),

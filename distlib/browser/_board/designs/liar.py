@@ -116,7 +116,7 @@ _TRICKS = {
 _FORGED: dict[str, dict[str, Any]] = {
     "choice": {
         "why": (
-            "The signature proved who had voted, but not for what, so Mal could reverse an honest vote. A signature "
+            "The signature proved who had voted, but not how, so Mal could flip an honest vote. A signature "
             "protects only what it covers."
         ),
         "last_word": "A signed blank cheque! You shouldn’t have.",
@@ -188,8 +188,8 @@ def _draft(election: str, unsigned: str) -> Draft:
             Move("deliver c>b", "The real Cat tells both servers the same thing, so the pizza is stuck on two votes."),
         ),
         why=(
-            "Signing the choice stops edits, signing the coin stops replays, and a signature already shows who voted. "
-            "Two payouts take six votes, but even with Mal’s two there are only five. This is a Byzantine quorum."
+            "Signing the choice stops edits, signing the coin stops replays, and any signature shows who voted. "
+            "Two payouts take six votes, but even with Mal’s two only five exist. Three of four is a Byzantine quorum."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design. Just my name.",
         **protocol,
@@ -228,7 +228,7 @@ BLUEPRINTS = {
                     Option(
                         "name",
                         "Sign the choice and the coin",
-                        "“I vote for the bike to get this week’s coin.”",
+                        "“This week’s coin should pay for the bike.”",
                         "ticket",
                     ),
                     Option(

@@ -258,7 +258,7 @@ BLUEPRINTS = {
                     ),
                     Option(
                         "log",
-                        "Stamp with a count of commits",
+                        "Stamp with the commit count",
                         "Commits are on disk already, so this costs no extra writes.",
                         "disk",
                     ),

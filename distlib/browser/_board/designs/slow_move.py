@@ -254,7 +254,7 @@ BLUEPRINTS = {
         decisions=(
             Decision(
                 "stamp",
-                "The address changes when a move finishes. Which number goes with it?",
+                "The address changes when a move finishes. How are answers numbered?",
                 (
                     Option(
                         "question",

@@ -46,7 +46,7 @@ class Audit(Story):
     goal = "Make the auditor count a total that isn’t $200."
     normal = "When the payment reaches both banks first, the auditor waits for it, and counts $90 + $110."
     prelude = ("deliver writer>y Prepare", "deliver y>writer", "deliver reader>y")
-    opening = "Bob’s bank already got “Get ready” and “Balance?”, so the auditor is waiting. Alice’s has heard nothing."
+    opening = "Bob’s bank got “Get ready”, then “Balance?”, so the auditor is waiting. Alice’s bank has heard nothing."
     experiments = (
         Experiment(
             "Please hold",

@@ -92,7 +92,7 @@ class Branches(Story):
         "Three bank branches audit their $300 while they keep paying each other. "
         "A branch counts its till, then mails markers that say “I’ve counted.” "
         "It adds incoming payments to its report until the sender’s marker arrives. "
-        "Leeds counts first, and needs no marker because no branch pays it. "
+        "Leeds counts first and awaits no marker, since no branch pays it. "
         "York and Hull count when any marker arrives."
     )
     key_sentence = 1  # both sentences of the rule, because the board doesn't split a story at a closing quote
@@ -273,7 +273,7 @@ class Branches(Story):
         return Stake(self.last_wait(world), "wait", figures)
 
     def tempting_double(self, world: World) -> str:
-        """Describe a counted payment whose payee's report isn't final yet, unless another has been missed."""
+        """Describe a payment that looks as if it could be reported twice, unless one has been missed."""
         for payer, payee, amount in () if _hidden(world) else _payments(world):
             if has_counted_payment(world.nodes[payer]) and (payee in uncounted(world) or self.is_open(payee, world)):
                 return f"{self.name(payer)} has counted the ${amount}. Can {self.name(payee)} report it too?"

@@ -415,7 +415,7 @@ class Leased(Scores):
     title = "A page for two, for a while"
     story = (
         "Ann and Bob open the same web page to see the football score. To spare the database, the cache lets only one "
-        "fan fetch it. Fans may leave, so a fan is in charge of fetching the score only for a while: that’s a lease."
+        "fan fetch it. Fans may leave, so the right to fetch the score expires after a while: that’s a lease."
     )
     prelude = ("timer r1 come", "timer r2 come")
     opening = "Both fans have asked the empty cache for the score. The first request to arrive wins the lease."

@@ -281,7 +281,7 @@ class _ShortLog(Trip):
     hint = "You need an “Abort” and a “Commit” for the same trip. What would make the agent decide twice?"
     why = (
         "The agent aborted, crashed and forgot, so Alice’s retry looked like a new booking. Even stale yes votes could "
-        "now make it commit. But its “Abort” had already gone out."
+        "now make it commit, although it had already sent “Abort”."
     )
 
     def pauses(self, step: Happening) -> bool:

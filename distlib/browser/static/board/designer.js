@@ -23,7 +23,7 @@
       return this.blueprint.designs.find(({ keys }) => keys.every((key, place) => key === this.keys[place]));
     }
 
-    /* The chosen option of each decision, or undefined where there is none yet. */
+    /* The option chosen for each decision, or undefined if there is none yet. */
     get chosen() {
       return this.blueprint.decisions.map(({ options }, place) => options.find(({ key }) => key === this.keys[place]));
     }

@@ -248,7 +248,7 @@
       sheet.hidden = true;
     }
 
-    /* Show the first round's story over the stage, followed by the rule of a later round. A phone has no other room for it. */
+    /* Show the first round's story over the stage, then the current round's rule. On a phone it fits nowhere else. */
     showStory(first) {
       const story = [dsBoard.storyOf(first), this.level.isChange && [el("b", {}, this.level.title), dsBoard.storyOf(this.level)]];
       this.openSheet(text("story"), el(".choices.recap", {}, story, this.dismissal("backToGame")), "[data-do=cancel]");
@@ -258,7 +258,7 @@
       return button("cancel", () => this.closeSheet(), { look: "cancel", symbol: "cross" }, text(word));
     }
 
-    /* Show `content` over the stage, and return a promise of the value with which `closeSheet` is called. */
+    /* Show `content` over the stage, and return a promise that resolves to `closeSheet`'s argument. */
     openSheet(label, content, selector) {
       const { sheet } = this;
       this.closeSheet?.();
