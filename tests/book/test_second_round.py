@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from copy import copy
+
 import pytest
 from playwright.sync_api import expect
 
@@ -102,11 +104,16 @@ def test_the_engineer_boasts_and_complains(page):
 
 
 def test_the_engineer_does_not_blame_the_player_for_a_prelude(page):
-    name = "a short log"  # whose prelude delivers a duplicate
+    name = "a bank times out"
+    game = games.board(name)
+    game.display = copy(game.display)
+    game.display.prelude = (*game.display.prelude, "crash p1")
+    with_a_crash = f"\nbook.levels['a-bank-times-out'].prelude = '{game.level()['prelude']}';"
+    page.route("**/boards/a-bank-times-out.js", lambda route: route.fulfill(body=route.fetch().text() + with_a_crash))
     page.goto("/book/puzzles.html")
-    expect(board_of(page, name).locator("[aria-busy=false] .db-speech")).to_contain_text(
-        games.board(name).display.boast
-    )
+    board = board_of(page, name)
+    expect(board.locator("[aria-busy=false] .db-speech")).to_contain_text(game.display.boast)
+    expect(board.locator("[data-do='start p1']")).to_be_visible()
 
 
 def test_a_round_that_fails_to_load_says_so_and_can_be_tried_again(page):
