@@ -237,8 +237,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Let the majority decide",
             rule=(
-                "Friends text “I’m in” for the best restaurant so far. With its proposer, that’s 2 votes of 3, so "
-                "any recipient goes there."
+                "Friends text “I’m in” for the best restaurant so far. Add whoever suggested it, and that’s 2 votes "
+                "of 3, so any recipient goes there."
             ),
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(

@@ -75,7 +75,7 @@ class _Sociable(Wishes):
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.subject:
             case tpc.Prepare() if after == tpc.IN_DOUBT:
-                return "It votes yes, but only the other bank is still counting votes."
+                return "It votes yes. The coordinator has stopped counting, but the other bank hasn’t."
             case tpc.Vote() if (before, after) == (tpc.IN_DOUBT, tpc.COMMITTED):
                 return "That makes two yes votes, so who needs a coordinator? It commits."
             case tpc.Decision() if before == tpc.COMMITTED:

@@ -234,7 +234,7 @@ _ONE_YES = (
     ),
     Change(
         title="Count to two",
-        rule="The coordinator commits once it has two yes votes. Each vote is numbered, so a duplicate never counts.",
+        rule="The coordinator commits once it has two yes votes. Votes are numbered, and each number counts once.",
         so_far="Today Bob’s account is frozen, so his bank has voted no. Alice’s bank has yet to vote.",
         hint="A duplicate yes doesn’t count. What else could you resend, to get a new one?",
         why=(

@@ -189,7 +189,8 @@ def _draft(election: str, unsigned: str) -> Draft:
         ),
         why=(
             "Signing the choice stops edits, signing the coin stops replays, and any signature shows who voted. "
-            "Two payouts take six votes, but even with Mal’s two only five exist. Three of four is a Byzantine quorum."
+            "Two payouts need six votes. Even if Mal votes twice, there are only five. "
+            "Three of four is a Byzantine quorum."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design. Just my name.",
         **protocol,

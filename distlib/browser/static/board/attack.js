@@ -79,7 +79,7 @@
         ],
         opponent: dsBoard.drawEngineer({ mood: holds ? "sheepish" : "happy", words: level.lastWord }),
         tools: [
-          button("back", options.revise.go, { symbol: "previous" }, text("redesign")),
+          holds && button("back", options.revise.go, { symbol: "previous" }, text("redesign")), // otherwise revising is the main button
           button("replay", () => this.play(true), { symbol: "diagram" }, text("replay")),
         ],
       });

@@ -93,8 +93,7 @@
       const hasFailed = latest && latest.verdict !== "holds";
       fill(this.brief, el(".title", {}, rounds.designTitle), el(".goal", {}, el("b", {}, text("designer")), " ", blueprint.goal), el(".story", {}, blueprint.story));
       const part = (option, place) => el(option ? "span.part.fitted" : "span.part", {}, option ? icon(option.symbol) : place + 1);
-      const outlook = this.shipped.includes(design) ? icon(design.verdict === "holds" ? "check" : "cross") : "?";
-      fill(this.sketch, this.chosen.map((option, place) => [place > 0 && el("span", {}, "+"), part(option, place)]), el("span", {}, "="), el("span.outlook", {}, outlook));
+      fill(this.sketch, this.chosen.map((option, place) => [place > 0 && el("span.joint"), part(option, place)]));
       fill(this.decisions, blueprint.decisions.map((decision, place) => this.decision(decision, place)));
       const fate = this.shipped.includes(design) && el("span.pill", { "data-tone": design.verdict === "holds" ? "good" : "bad" }, design.harm);
       const ship = button("ship", () => this.ship(), { look: "ship", symbol: "next", isOff: !design }, text(fate ? "shipAgain" : "ship"));
