@@ -139,7 +139,7 @@ class DeafPayment(Wishes):
         ),
         Guarantee("No money moves once a payment is aborted."),
         Guarantee(
-            "Bob gets paid unless the coordinator times out.",
+            "The coordinator aborts only if it times out.",
             _aborts_without_timeout,
             hint="The coordinator counts votes in memory. What could it tell a waiting bank if it lost count?",
             headline="Bob misses the concert",
