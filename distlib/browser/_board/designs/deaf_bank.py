@@ -2,43 +2,33 @@
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
-from distlib.browser._board.displays.deaf_bank import Wishes
+from distlib.browser._board.displays.banks import OWNERS, state_of, tpc
+from distlib.browser._board.displays.deaf_bank import BikeMoney, is_frozen
 from distlib.browser._board.displays.payments import REQUEST
-from distlib.node import Message, Save, Send, World
+from distlib.node import Message, Save, Send, SetTimer, World
 from distlib.puzzles import tpc as chapter
+
+_EXPIRY = "expiry"
+"""The name of the timer with which a bank forgets a cancelled payment."""
 
 
 @dataclass(frozen=True)
 class _Receipt(Message):
-    """A bank's acknowledgement of an abort, which may ask the coordinator to repeat it."""
-
-    wants_repeat: bool = False
+    """A ghost message, which only tells the invariant that a bank has received an abort."""
 
 
-@dataclass(frozen=True)
-class _AllClear(Message):
-    """The coordinator's promise to send no further `Prepare`."""
-
-
-@dataclass(frozen=True)
 class _Coordinator(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator that answers receipts."""
-
-    gives_all_clear: bool = False
+    """A coordinator that ignores receipts."""
 
     def on_message(self, source: str, message: Any) -> Any:
-        if not isinstance(message, _Receipt):
-            return super().on_message(source, message)
-        if message.wants_repeat:
-            return self.on_ask(source, TRANSFER)
-        return self, (Send(source, _AllClear()),) if self.gives_all_clear else ()
+        return (self, ()) if isinstance(message, _Receipt) else super().on_message(source, message)
 
 
 @dataclass(frozen=True)
@@ -52,61 +42,51 @@ class _Bank(tpc.Bank):  # type: ignore[misc]
         node, effects = super().on_decision(source, transfer, state)
         if state != tpc.ABORTED:
             return node, effects
-        if transfer not in self.log and self.early == "return":
-            return self, (Send(source, _Receipt(wants_repeat=True)),)
+        if transfer not in self.log and self.early == "reply":
+            node, effects = self, (Send(source, tpc.Vote(transfer, "no")),)
         if transfer not in self.log and self.early == "memory":
             effects = ()
+        if transfer in node.log and self.forget == "timeout":
+            effects = (*effects, SetTimer(_EXPIRY, self.timeout))
         return node, (*effects, Send(source, _Receipt()))
 
     def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
         node, effects = super().on_prepare(coordinator, transfer, amount)
-        if self.forget == "refusal" and transfer in self.log and transfer not in self.in_doubt():
-            node, erasure = self._forget_abort()
+        if self.forget == "refusal":
+            node, erasure = node._forget_aborts()
             return node, (*effects, *erasure)
         return node, effects
 
-    def on_message(self, source: str, message: Any) -> Any:
-        return self._forget_abort() if isinstance(message, _AllClear) else super().on_message(source, message)
+    def on_timer(self, timer: str) -> Any:
+        return self._forget_aborts() if timer == _EXPIRY else super().on_timer(timer)
 
-    def _forget_abort(self) -> Any:
-        if TRANSFER not in self.log or self.log[TRANSFER].state != tpc.ABORTED:
-            return self, ()
-        log = self.log - {TRANSFER}
-        return replace(self, log=log), (Save(log),)  # type: ignore[call-arg]
-
-
-def _has_had_abort(world: World) -> bool:
-    """Return whether Alice's bank has ever acknowledged an abort. In this game, a sent message stays in flight."""
-    return any(source == "p1" and isinstance(message, _Receipt) for source, _, message in world.in_flight)
+    def _forget_aborts(self) -> Any:
+        log = self.log - {transfer for transfer, entry in self.log.items() if entry.state == tpc.ABORTED}
+        return (self, ()) if log == self.log else (replace(self, log=log), (Save(log),))  # type: ignore[call-arg]
 
 
 def _alice_can_shop(world: World) -> bool:
     """Check that Alice's money is never frozen once her bank has received an abort."""
-    return not (_has_had_abort(world) and state_of("p1", world) == tpc.IN_DOUBT)
+    return not (is_frozen(world) and ("p1", "coordinator", _Receipt()) in world.in_flight)
 
 
-class _ListeningBanks(Wishes):
+class _ListeningBanks(BikeMoney):
     """Shows what Alice's bank remembers about an abort, and whether her money is frozen."""
 
     triumph = "Alice gets her bike"
     shows_bank_memory = True
 
-    def __init__(self, *, shows_receipts: bool) -> None:
-        super().__init__()
-        self.shows_receipts = shows_receipts
-
     def status(self, name: str, world: World) -> Label:
-        return Label("no file") if name in OWNERS and not state_of(name, world) else super().status(name, world)
+        return Label("no record") if name in OWNERS and not state_of(name, world) else super().status(name, world)
 
-    def message(self, message: Any) -> Label:
-        if isinstance(message, _Receipt):
-            return Label("Send it again" if message.wants_repeat else "Got it")
-        return Label("All clear") if isinstance(message, _AllClear) else super().message(message)
+    def timer(self, name: str, timer: Hashable) -> str:
+        if timer == _EXPIRY:
+            return "Time out: forget" if name == "p1" else ""
+        return super().timer(name, timer)
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        if isinstance(message, _Receipt):
-            return not self.shows_receipts
-        return isinstance(message, tpc.Vote) or super().is_redundant(target, message)  # voting is over
+        is_refusal = isinstance(message, tpc.Vote) and message.answer == "no"
+        return (target == "coordinator" and not is_refusal) or super().is_redundant(target, message)
 
     def explain(self, step: Happening) -> str:
         return ""  # every step that is shown has a scripted note
@@ -115,34 +95,32 @@ class _ListeningBanks(Wishes):
         return super().harm(world) if _alice_can_shop(world) else "Alice’s card is declined"
 
     def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
         if not _alice_can_shop(world):
-            figures = [*stake.figures[:2], ("Frozen", "$40")]
-            return stake._replace(note="The payment is off, but Alice’s $40 is frozen. No bike!", figures=figures)
+            return self.wallet(world, "The payment is off, but $40 is frozen. No bike!", "bad")
         if state_of("p1", world) == tpc.ABORTED:
-            return stake._replace(note="Nothing is frozen, so Alice can buy her bike.", tone="good")
-        return stake._replace(note="Alice’s bank has no file, so it would vote yes.", tone="wait")
+            return self.wallet(world, "Her bank knows that the payment is off.", "good")
+        return self.wallet(world, "Her bank has no record, so it would vote yes.", "wait")
 
 
 _SO_FAR = (Move(REQUEST), Move("deliver coordinator>p2 Prepare"), Move("timer coordinator"))
 _BOB_CANCELS = Move("deliver coordinator>p2 Decision")
 _ABORT, _PREPARE = "deliver coordinator>p1 Decision", "deliver coordinator>p1 Prepare"
-_FILED = Move(_ABORT, "“Abort” arrives first. The bank opens a file on disk, and marks it “cancelled”.")
+_SAVED = Move(_ABORT, "“Abort” arrives first, and the bank saves “cancelled” on its disk.")
 _CRASH = Move("crash p1", "The engineer whistles innocently.")
-_FROZEN = Move(_PREPARE, "The old “Prepare” looks brand new. The bank votes yes, and freezes Alice’s $40.")
+_FROZEN = Move(_PREPARE, "The old “Prepare” looks brand new. The bank votes yes and freezes Alice’s $40.")
 
 _ENDINGS: dict[str, dict[str, Any]] = {
-    "return": {
+    "reply": {
         "script": (
-            Move(_ABORT, "“Abort” arrives first, so the bank asks for it to be sent again."),
-            Move("deliver p1>coordinator _Receipt", "The coordinator resends “Abort”, and the engineer sits on it."),
+            Move(_ABORT, "“Abort” arrives first. The bank votes no and thinks no more about it."),
+            Move("deliver p1>coordinator Vote", "It has already aborted, and it can’t recall its “Prepare”."),
             _FROZEN,
         ),
         "why": (
-            "The bank returned “Abort” and kept no record, so it was as deaf as before when “Prepare” arrived. "
-            "Alice’s money stays frozen for as long as the network delays the second “Abort”."
+            "The no told the coordinator nothing new, and the bank itself kept no record. When “Prepare” arrived, "
+            "nothing stopped it from voting yes."
         ),
-        "last_word": "Your “Abort” is in the post. I am the post.",
+        "last_word": "Your bank talks, but it still doesn’t listen.",
     },
     "memory": {
         "script": (
@@ -159,41 +137,40 @@ _ENDINGS: dict[str, dict[str, Any]] = {
     },
     "refusal": {
         "script": (
-            _FILED,
-            Move(_PREPARE, "It finds the file and votes no. Job done, so it shreds the file."),
-            Move(_PREPARE, "The engineer delivers a duplicate. With no file, the bank votes yes and freezes $40."),
+            _SAVED,
+            Move(_PREPARE, "It finds the record and votes no. Job done, so it forgets the payment."),
+            Move(_PREPARE, "The engineer delivers a duplicate. With no record, the bank votes yes and freezes $40."),
         ),
         "why": (
-            "The file stopped the first “Prepare”, but the network can deliver a message twice. The duplicate arrived "
-            "after the file had been shredded, so it looked like a new payment."
+            "The record stopped the first “Prepare”, but the network can deliver a message twice. The duplicate "
+            "arrived after the record had gone, so it looked like a new payment."
         ),
         "last_word": "First no, then yes. Your position has evolved.",
     },
-    "clear": {
+    "timeout": {
         "script": (
-            _FILED,
-            Move("deliver p1>coordinator _Receipt", "The coordinator promises never to send another “Prepare”."),
-            Move("deliver coordinator>p1 _AllClear", "The bank shreds the file. But look what’s still in flight…"),
+            _SAVED,
+            Move(f"timer p1 {_EXPIRY}", "The engineer sits on “Prepare” for a day, and the bank forgets the payment."),
             _FROZEN,
         ),
         "why": (
-            "The coordinator kept its word and sent nothing more, but it couldn’t recall the “Prepare” that was "
-            "already in flight. “All clear” overtook that message, just as “Abort” had."
+            "The record expired while “Prepare” was still in flight. A longer timeout makes that less likely, but "
+            "this network can delay a message for any length of time."
         ),
-        "last_word": "The coordinator had no more to send. I had a spare.",
+        "last_word": "You waited a day. I waited a day and a minute.",
     },
     "never": {
         "script": (
-            _FILED,
+            _SAVED,
             _CRASH,
-            Move("start p1", "It restarts, and finds the file on its disk."),
+            Move("start p1", "It restarts and finds the record on its disk."),
             Move(_PREPARE, "Your old trick: “Prepare” arrives late. The bank votes no, and Alice buys her bike."),
         ),
         "why": (
             "A saved record that says “this is cancelled” is called a tombstone. It survives a crash, and stops every "
             "late or duplicate “Prepare”. The price is a permanent record of every aborted payment."
         ),
-        "last_word": "A file for a payment that never happened? More paperwork! I love it.",
+        "last_word": "A record of a payment that never happened? More paperwork! I love it.",
     },
 }
 """Each attack and its explanation, keyed by the option that determines the verdict."""
@@ -201,13 +178,11 @@ _ENDINGS: dict[str, dict[str, Any]] = {
 
 def _draft(early: str, forget: str) -> Draft:
     nodes = chapter.banks(2, coordinator=_Coordinator, bank=_Bank)
-    nodes["coordinator"] = replace(nodes["coordinator"], gives_all_clear=forget == "clear")
     for bank in OWNERS:
         nodes[bank] = replace(nodes[bank], early=early, forget=forget, others=())
-    flaw = forget if early == "disk" else early
-    ending = _ENDINGS[flaw]
+    ending = _ENDINGS[forget if early == "disk" else early]
     return Draft(
-        display=_ListeningBanks(shows_receipts=flaw in ("return", "clear")),
+        display=_ListeningBanks(),
         arguments={
             "nodes": nodes,
             "always": {"all or nothing": tpc.all_or_nothing, "Alice can shop": _alice_can_shop},
@@ -222,39 +197,24 @@ def _draft(early: str, forget: str) -> Draft:
 BLUEPRINTS = {
     "a deaf bank": Blueprint(
         goal="Once her bank gets “Abort”, Alice can buy her bike.",
-        premise="A bank votes no if it knows that a payment is off. Banks can crash, and messages can arrive twice.",
+        premise="A bank that remembers an “Abort” won’t freeze the money. The engineer will try all your tricks.",
         decisions=(
             Decision(
                 "early",
-                "What if “Abort” arrives and there’s no file?",
+                "What if “Abort” arrives before “Prepare”?",
                 (
-                    Option(
-                        "memory", "Memorize an early “Abort”", "No money is involved yet, so memory will do.", "memory"
-                    ),
-                    Option(
-                        "disk", "File an early “Abort”", "The bank opens a file on disk, just to cancel it.", "disk"
-                    ),
-                    Option(
-                        "return", "Return an early “Abort”", "The coordinator resends it until there’s a file.", "undo"
-                    ),
+                    Option("memory", "Keep “Abort” in memory", "No money is involved yet, so skip the disk.", "memory"),
+                    Option("disk", "Save “Abort” on disk", "Record a payment just to cancel it.", "disk"),
+                    Option("reply", "Vote no immediately", "Tell the coordinator, and store nothing.", "send"),
                 ),
             ),
             Decision(
                 "forget",
                 "When may a bank forget a cancelled payment?",
                 (
-                    Option(
-                        "never", "Never forget a payment", "Old records pile up, even if no “Prepare” comes.", "lock"
-                    ),
-                    Option(
-                        "refusal",
-                        "Forget after voting no",
-                        "Once “Prepare” is refused, the record has done its job.",
-                        "ban",
-                    ),
-                    Option(
-                        "clear", "Forget on “All clear”", "The coordinator promises never to resend “Prepare”.", "check"
-                    ),
+                    Option("refusal", "Forget after “Prepare”", "Once that is refused, the job is done.", "ban"),
+                    Option("never", "Never forget", "Old records pile up for ever.", "lock"),
+                    Option("timeout", "Forget after a day", "Messages usually take under a second.", "timer"),
                 ),
             ),
         ),

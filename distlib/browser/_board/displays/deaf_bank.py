@@ -6,21 +6,15 @@ from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
-from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake, Token
+from distlib.browser._board.displays.banks import COIN, OPENING, OWNERS, TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import REQUEST, Payment, bank_states, change_in
 from distlib.node import World
 from distlib.puzzles import banks as mistakes
 from distlib.runtimes.trace import Kind
 
-BIKE, TICKET = 80, 140
-"""The prices of what Alice and Bob want to buy, in dollars."""
-
-
-def _is_frozen(world: World) -> bool:
-    """Return whether both banks are in doubt about an abort that only a crashed coordinator has on record."""
-    is_silent = world.nodes["coordinator"] is None and state_of("coordinator", world) == tpc.ABORTED
-    return is_silent and bank_states(world) == {tpc.IN_DOUBT}
+BIKE = 80
+"""The price of Alice's bike in dollars, which she can afford only if her payment to Bob is cancelled."""
 
 
 @dataclass(frozen=True)
@@ -31,17 +25,22 @@ class _TrackedBank(mistakes.DeafBank):  # type: ignore[misc]
 
     def on_message(self, source: str, message: Any) -> Any:
         node, effects = super().on_message(source, message)
-        has_ignored_abort = not node.log and (self.has_ignored_abort or isinstance(message, tpc.Decision))
-        return replace(node, has_ignored_abort=has_ignored_abort), effects
+        is_ignored = isinstance(message, tpc.Decision) and not self.log
+        has_cancelled = bool(node.log) and not node.in_doubt()
+        return replace(node, has_ignored_abort=(self.has_ignored_abort or is_ignored) and not has_cancelled), effects
 
 
 def _has_ignored_abort(name: str, world: World) -> bool:
     return getattr(world.nodes[name], "has_ignored_abort", False)
 
 
-def _is_declined(world: World) -> bool:
-    """Return whether Alice's money is frozen for a payment that has been aborted."""
-    return bool(state_of("p1", world) == tpc.IN_DOUBT and state_of("coordinator", world) == tpc.ABORTED)
+def _is_aborted(world: World) -> bool:
+    return bool(state_of("coordinator", world) == tpc.ABORTED)
+
+
+def is_frozen(world: World) -> bool:
+    """Return whether Alice's bank has frozen her money."""
+    return bool(state_of("p1", world) == tpc.IN_DOUBT)
 
 
 def _freezes_after_abort(step: Happening) -> bool:
@@ -49,68 +48,81 @@ def _freezes_after_abort(step: Happening) -> bool:
     return step.name == "p1" and _has_ignored_abort("p1", step.before) and change_in(step) == ("", tpc.IN_DOUBT)
 
 
-def _aborts_without_timeout(step: Happening) -> bool:
-    """Return whether a message makes the coordinator abort."""
-    return step.name == "coordinator" and step.kind is Kind.DELIVER and change_in(step) == ("", tpc.ABORTED)
+def _blocks_after_abort(step: Happening) -> bool:
+    """Return whether a bank has ignored an abort, and no running node can repeat it."""
+    world = step.after
+    is_blocked = world.nodes["coordinator"] is None and bank_states(world) == {tpc.IN_DOUBT}
+    return is_blocked and any(_has_ignored_abort(bank, world) for bank in OWNERS)
 
 
-def _is_idle(world: World) -> bool:
-    """Return whether the coordinator isn't waiting for any votes."""
-    return not getattr(world.nodes["coordinator"], "missing", None)
+def _presumes_abort(step: Happening) -> bool:
+    """Return whether a bank's question makes the coordinator abort."""
+    return step.name == "coordinator" and isinstance(step.subject, tpc.Ask) and change_in(step) == ("", tpc.ABORTED)
 
 
-def _ignores_decision(step: Happening) -> bool:
-    """Return whether a decision reaches a bank that hasn't voted."""
-    return step.kind is Kind.DELIVER and isinstance(step.subject, tpc.Decision) and not state_of(step.name, step.after)
+def ignores_decision(step: Happening) -> bool:
+    """Return whether a decision reaches a bank that has no record of the payment."""
+    is_unknown = change_in(step) == ("", "")
+    return step.kind is Kind.DELIVER and isinstance(step.subject, tpc.Decision) and is_unknown
 
 
-class Wishes(Payment):
-    """Shows on each bank's card what its customer wants to buy, and whether the money for it is available."""
+class BikeMoney(Payment):
+    """Shows how much Alice can spend, and whether that is enough for her bike."""
+
+    bank_timer = "Time out: ask"
+
+    def spendable(self, world: World) -> int:
+        """Return the number of Alice's dollars that aren't frozen."""
+        return self.balance("p1", world) - self.dollars_per_unit * is_frozen(world)
+
+    def status(self, name: str, world: World) -> Label:
+        if missing := getattr(world.nodes[name], "missing", None):
+            return Label(f"{len(OWNERS) - len(missing[TRANSFER])} of 2 votes", "wait")
+        return Label("hasn’t voted") if name in OWNERS and not state_of(name, world) else super().status(name, world)
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        return super().memory(name, node, changing) if name in OWNERS else None
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if name not in OWNERS:
+        if name != "p1":
             return None
-        outlook, is_affordable = self._bike(world) if name == "p1" else self._ticket(world)
-        item, price = ("bike", BIKE) if name == "p1" else ("ticket", TICKET)
-        return [Entry(f"${price} {item}: {outlook}", is_firm=is_affordable, symbol=item)]
-
-    def _bike(self, world: World) -> tuple[str, bool]:
-        if state_of("p1", world) == tpc.IN_DOUBT:
-            return "declined" if _is_declined(world) else "only $60 free", False
-        return ("can buy", True) if self.balance("p1", world) >= BIKE else ("$20 short", False)
-
-    def _ticket(self, world: World) -> tuple[str, bool]:
-        if self.balance("p2", world) >= TICKET:
-            return "can buy", True
-        is_off = tpc.ABORTED in (state_of("coordinator", world), state_of("p2", world))
-        return "can’t buy" if is_off else "$40 short", False
+        shortfall = BIKE - self.spendable(world)
+        outlook = f"${shortfall} short" if shortfall > 0 else "can buy"
+        return [Entry(f"${BIKE} bike: {outlook}", is_firm=shortfall <= 0, symbol="bike")]
 
     def disk(self, name: str, saved: Any) -> str:
-        is_frozen = name == "p1" and saved and TRANSFER in saved and saved[TRANSFER].state == tpc.IN_DOUBT
-        return "$40 frozen" if is_frozen else super().disk(name, saved)
+        has_promised = name == "p1" and saved and TRANSFER in saved and saved[TRANSFER].state == tpc.IN_DOUBT
+        return "$40 frozen" if has_promised else super().disk(name, saved)
+
+    def wallet(self, world: World, note: str, tone: str) -> Stake:
+        """Return a stake that shows Alice's coins, with a lock in place of each frozen one."""
+        free, owned = self.spendable(world), self.balance("p1", world)
+        coins = [Token("$")] * (free // COIN) + [Token("lock", 1)] * ((owned - free) // COIN)
+        spent = [Token("$", 1, is_missing=True)] * ((OPENING - owned) // COIN)
+        return Stake(note, tone, [("Alice can spend", f"${free}")], coins + spent)
 
 
-class DeafPayment(Wishes):
+class _DeafPayment(BikeMoney):
     """The story of the banks that ignore a decision that arrives before `Prepare`."""
 
     title = "A deaf bank"
     story = (
-        "Alice is sending Bob $40 towards a $140 concert ticket. If the payment is aborted, she’ll buy a bike instead. "
-        "These banks love paperwork, and only “Prepare” opens a file. Until “Prepare” arrives, a bank ignores “Abort”."
+        "Alice is paying Bob $40, but she’d rather buy a bike. “Prepare” makes her bank freeze the $40, and “Abort” "
+        "calls the payment off. Until “Prepare” arrives, a bank ignores “Abort”."
     )
     goal = "Get a bank to ignore “Abort”, and then to move the money."
-    boast = "No “Prepare”, no file. No file, nothing to abort. We have procedures here."
-    last_word = "Vote all you like. No money moves without a “Commit”, properly stamped."
+    boast = "Why cancel a payment that you’ve never heard of? We have procedures here."
+    last_word = "My banks may be deaf, but they never lose a cent."
     scenery = "village"
     prelude = (REQUEST,)
-    opening = "The coordinator has sent each bank a “Prepare”. If Alice’s bank votes yes, it freezes her $40."
-    asked = ("coordinator",)
+    opening = "The coordinator wants both banks to vote on Alice’s payment. If it times out, it sends “Abort”."
+    asked = ("coordinator", *OWNERS)
     experiments = (
         Experiment(
             "La la la",
             "Get a bank to ignore an “Abort”.",
             "The payment is off, but this bank would still happily vote for it.",
-            _ignores_decision,
+            ignores_decision,
         ),
         Experiment(
             "Zombie payment",
@@ -119,41 +131,41 @@ class DeafPayment(Wishes):
             lambda step: change_in(step) == ("", tpc.IN_DOUBT) and tpc.ABORTED in bank_states(step.after),
         ),
         Experiment(
-            "Frozen assets",
-            "Leave both banks in doubt about an aborted payment, with nobody to ask.",
-            "One crash froze Alice’s $40, because only the coordinator knew the outcome.",
-            lambda step: _is_frozen(step.after),
+            "Never heard of it",
+            "Make the coordinator abort without a timeout or a no.",
+            "A crash made it forget the payment, so “Abort” was the only safe answer.",
+            _presumes_abort,
         ),
     )
     guarantees = (
         Guarantee(
             "Once her bank gets “Abort”, Alice can shop.",
             _freezes_after_abort,
-            hint="Make the coordinator give up early. Can its “Abort” overtake its “Prepare”?",
+            hint="Make the coordinator time out. Can its “Abort” overtake its “Prepare”?",
             headline="Alice’s card is declined",
             why=(
-                "“Abort” overtook “Prepare” and found no file, so Alice’s bank binned it. The bank then voted yes and "
-                "froze $40 for a dead payment. Alice can’t buy her bike until the bank hears “Abort” again."
+                "“Abort” overtook “Prepare”, so Alice’s bank ignored it. The bank then froze $40 for a dead payment, "
+                "and the money stays frozen until it hears “Abort” again."
             ),
-            last_word="It hadn’t been asked yet. You can’t expect it to listen as well.",
+            last_word="So it missed one “Abort”. It can ask the coordinator, or Bob’s bank.",
+        ),
+        Guarantee(
+            "Someone can always repeat an ignored “Abort”.",
+            _blocks_after_abort,
+            hint="Alice’s bank can ask two machines, and you can crash only one. How can you keep the other in doubt?",
+            headline="Alice is on hold",
+            why=(
+                "Both banks voted yes, so neither may cancel by itself, and the only machine that knows the decision "
+                "is down. Until it restarts, asking is useless. This is called blocking."
+            ),
+            last_word="All right, the money is stuck. But stuck money is very safe money.",
         ),
         Guarantee("No money moves once a payment is aborted."),
-        Guarantee(
-            "The coordinator aborts only if it times out.",
-            _aborts_without_timeout,
-            hint="The coordinator counts votes in memory. What could it tell a waiting bank if it lost count?",
-            headline="Bob misses the concert",
-            why=(
-                "No bank refused, and the coordinator never timed out. But the crash made the coordinator forget the "
-                "payment, so it answered “Abort” when a bank asked for news. That’s safe, but Bob doesn’t get paid."
-            ),
-            last_word="When in doubt, abort. Bob can listen from the car park.",
-        ),
     )
     hint = "Two yes votes normally mean “Commit”. Can you collect both, or make the coordinator forget its abort?"
     why = (
-        "A deaf bank can miss “Abort” and vote yes, but a yes moves no money. Only “Commit” does, and an abort is "
-        "final, so the bank just hears “Abort” again when it asks."
+        "A deaf bank can freeze money, but only “Commit” moves it. The coordinator saves its abort on disk and never "
+        "changes its mind, so a bank that keeps asking will hear “Abort” again."
     )
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -164,64 +176,63 @@ class DeafPayment(Wishes):
         }
 
     def status(self, name: str, world: World) -> Label:
-        if _has_ignored_abort(name, world):
-            return Label("ignored “Abort”", "wait")
-        is_deaf = name in OWNERS and not state_of(name, world)
-        return Label("no file yet") if is_deaf else super().status(name, world)
+        is_deaf = _has_ignored_abort(name, world) and not state_of(name, world)
+        return Label("ignored “Abort”", "wait") if is_deaf else super().status(name, world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        if _ignores_decision(step):
-            return "It has no file on this payment, so the decision goes straight in the bin."
-        if _aborts_without_timeout(step) and isinstance(step.subject, tpc.Ask):
-            return "“What payment?” The coordinator has forgotten it, so it plays safe and aborts."
-        if step.name == "coordinator" and step.kind is Kind.START and not after:
-            return "It has forgotten the whole payment. What will it tell a bank that asks for news?"
-        if state_of("coordinator", step.before) != tpc.ABORTED:
-            return ""
         if step.name not in OWNERS:
-            return self._coordinator_twist(step)
+            return self._coordinator_twist(step, after)
+        if ignores_decision(step):
+            return "“Abort what?” It hasn’t had “Prepare”, so this goes straight in the bin."
         if (before, after) == ("", tpc.IN_DOUBT):
-            if bank_states(step.after) == {tpc.IN_DOUBT}:
-                return "It votes yes too. Two yes votes normally mean “Commit”…"
-            if step.name == "p1":
-                return "It solemnly votes yes, and freezes $40 for an aborted payment."
-            return "It solemnly votes yes to an aborted payment."
-        return "Now that it has a file, it listens, and cancels its half." if before != after == tpc.ABORTED else ""
+            vote = "It votes yes and freezes Alice’s $40." if step.name == "p1" else "It votes yes."
+            return f"{vote} Now it is in doubt: it may not cancel until it hears the decision."
+        if (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
+            outcome = "unfreezes Alice’s $40" if step.name == "p1" else "cancels"
+            return f"It has had “Prepare”, so it listens and {outcome}."
+        if (before, after) == ("", tpc.ABORTED):
+            return "It hasn’t voted, so it is free to cancel. It saves that on disk and answers “Abort”."
+        return "It asks the coordinator and the other bank what was decided." if step.kind is Kind.TIMER else ""
 
-    def _coordinator_twist(self, step: Happening) -> str:
-        has_restarted = any(isinstance(message, tpc.Recover) for *_, message in step.before.in_flight)
+    def _coordinator_twist(self, step: Happening, after: str) -> str:
+        if _presumes_abort(step):
+            return "“What payment?” It has forgotten the vote, so it plays safe and aborts."
         match step.kind, step.subject:
-            case Kind.DELIVER, tpc.Vote(answer="yes") if has_restarted:
-                return "It isn’t counting votes, so it ignores this one."
-            case Kind.DELIVER, tpc.Vote(answer="yes"):
-                return "It stopped counting votes when it aborted."
-            case Kind.DELIVER, tpc.Ask():
-                return "It answers “Abort”. Whether that arrives is up to you."
-            case Kind.START, _:
-                return "It reads “abort” from its disk."
+            case Kind.TIMER, _:
+                return "It gives up and sends “Abort”. You choose what arrives first."
+            case Kind.START, _ if not after:
+                return "It has forgotten the whole payment. What will it tell a bank that asks?"
+            case Kind.DELIVER, tpc.Vote() if _is_aborted(step.before):
+                return "Too late: it stopped counting votes when it aborted."
         return ""
 
-    def warning(self, world: World) -> str:
-        if state_of("coordinator", world) != tpc.ABORTED:
-            return super().warning(world)
-        if _is_declined(world):
-            return "Aborted, but Alice’s $40 is frozen. No bike!"
-        if state_of("p2", world) == tpc.IN_DOUBT:
-            return "Aborted, but Bob’s bank still expects $40."
-        unaware = [bank for bank in OWNERS if not state_of(bank, world)]
-        if len(unaware) == 1:
-            return f"Aborted, but {OWNERS[unaware[0]]}’s bank could still vote yes."
-        return "Aborted, but neither bank knows." if unaware else ""
-
     def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        if bank_states(world) == {tpc.ABORTED} and state_of("coordinator", world) == tpc.ABORTED:
-            return stake._replace(note="No money has moved, and Alice can buy her bike.")
-        return stake
+        if state_of("p1", world) == tpc.COMMITTED:
+            return self.wallet(world, "Alice has paid, so no bike today.", "good")
+        if is_frozen(world):
+            return self.wallet(world, self._outlook(world), "wait")
+        if _has_ignored_abort("p1", world):
+            return self.wallet(world, "Her bank could still freeze $40.", "wait")
+        return self.wallet(world, "Alice can afford her bike.", "good")
+
+    def _outlook(self, world: World) -> str:
+        """Say who could unfreeze Alice's money."""
+        if not _is_aborted(world):
+            return "$40 is frozen until her bank hears the decision."
+        if world.nodes["coordinator"] is not None:
+            return "$40 is frozen, but the coordinator can repeat “Abort”."
+        if not state_of("p2", world):
+            return "Bob’s bank hasn’t voted, so it can still answer “Abort”."
+        if state_of("p2", world) == tpc.ABORTED:
+            return "Bob’s bank has cancelled, so it can repeat “Abort”."
+        if any(_has_ignored_abort(bank, world) for bank in OWNERS):
+            return "$40 is frozen, and no running machine knows the decision."
+        return "Both banks are stuck, but neither has ignored “Abort”."
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
-        waiting = (bank for bank in OWNERS if state_of(bank, world) == tpc.IN_DOUBT)
-        return next(((bank, TRANSFER) for bank in waiting), None) if _is_idle(world) else ("coordinator", TRANSFER)
+        if getattr(world.nodes["coordinator"], "missing", None):
+            return "coordinator", TRANSFER
+        return next(((bank, TRANSFER) for bank in OWNERS if state_of(bank, world) == tpc.IN_DOUBT), None)
 
 
-DISPLAYS: dict[str, Display] = {"a deaf bank": DeafPayment()}
+DISPLAYS: dict[str, Display] = {"a deaf bank": _DeafPayment()}
