@@ -58,13 +58,12 @@ def follow_the_hints(board: Locator) -> str:
 def break_the_false_guarantees(board: Locator) -> list[str]:
     """Follow the hints by keyboard until only the true guarantee is left, and return the two headlines."""
     headlines = []
-    for is_last in (False, True):
+    for _ in range(2):
         turn_on_the_hints(board)
         follow_the_hints(board)
         headlines.append(str(board.locator(".db-stamp .db-verdict").text_content()))
-        if not is_last:
-            board.locator("[data-do='next guarantee']:focus").press("Enter")
-            board.locator(".db-stamp .db-verdict").wait_for(state="detached")
+        board.locator("[data-do='next guarantee']:focus").press("Enter")
+        board.locator(".db-stamp .db-verdict").wait_for(state="detached")
     return headlines
 
 

@@ -1,4 +1,4 @@
-"""A puzzle whose protocol is correct is solved by breaking the two false guarantees among the engineer's three."""
+"""A puzzle whose protocol is correct is solved by breaking the first two of the engineer's three guarantees."""
 
 from __future__ import annotations
 
@@ -30,13 +30,15 @@ def open_puzzle(page, name):
 
 def test_breaking_both_false_guarantees_and_testing_the_third_solves_the_puzzle(page):
     board = open_puzzle(page, SHOP)
+    lose_the_order(board)
+    expect(board.locator(".db-verdict")).to_have_text("Paid for, never sent")
+    press(board, "next guarantee")
     deliver_after_failing(board)
     expect(board.locator(".db-verdict")).to_have_text("“Failed”, but delivered")
     press(board, "next guarantee")
-    lose_the_order(board)
-    expect(board.locator(".db-verdict")).to_have_text("Paid for, never sent")
+    expect(board.locator("[data-do=declare]")).to_be_focused()
     assert not page.locator(".solved").count()
-    press(board, "next guarantee")
+    press(board, "declare")
     expect(board.locator(".db-guarantee[data-tone=good]")).to_contain_text("Mia never gets a bike without paying.")
     assert not page.locator(".why:visible").count()  # it would repeat the board's explanation
     page.reload()
@@ -47,29 +49,34 @@ def test_breaking_both_false_guarantees_and_testing_the_third_solves_the_puzzle(
 
 def test_a_guarantee_stays_broken_after_an_undo_and_cannot_be_broken_twice(page):
     board = open_puzzle(page, SHOP)
-    deliver_after_failing(board)
-    press(board, "undo", "deliver shop>warehouse")
+    lose_the_order(board)
+    press(board, "undo", "deliver shop>")
     board.locator("[aria-busy=false]").wait_for()
-    expect(board.locator(".db-ruling")).to_have_text(["Broken"])
+    expect(board.locator(".db-wording")).to_have_text("“Failed” means that no bike will come.")
     assert not board.locator(".db-verdict, [data-do=declare]").count()
 
 
-def test_a_run_goes_on_if_it_can_still_break_the_other_guarantee(page):
-    board = open_puzzle(page, "money-in-flight")
-    press(board, "timer a b", "timer a look", "deliver a>c", "deliver c>b")
-    board.get_by_role("button", name="Play on").click()
-    press(board, "timer b", "deliver b>c Marker", "deliver b>c Money")
-    expect(board.locator(".db-verdict")).to_have_text("In the till, but not in the report")
-    press(board, "next guarantee")
-    expect(board.locator(".db-amounts")).to_contain_text("$300 of $300")  # the audit recovers from both
+def test_a_guarantee_cannot_be_broken_before_the_engineer_has_made_it(page):
+    board = open_puzzle(page, SHOP)
+    deliver_after_failing(board)
+    board.locator("[aria-busy=false]").wait_for()
+    expect(board.locator(".db-wording")).to_have_text("“Confirmed” means that “Ship #1” was sent.")
+    assert not board.locator(".db-verdict").count()
 
 
-def test_the_board_says_when_a_run_can_break_no_more_guarantees(page):
+def test_the_audit_recovers_from_the_run_that_broke_its_second_guarantee(page):
     board = open_puzzle(page, "money-in-flight")
-    press(board, "timer a b", "deliver a>b Money", "timer b")
-    expect(board.locator(".db-remark")).to_contain_text("No guarantee can be broken from here")
+    break_the_false_guarantees(board)
+    press(board, "declare")
+    expect(board.locator(".db-amounts")).to_contain_text("$300 of $300")
+
+
+def test_the_board_says_when_a_run_can_no_longer_break_the_guarantee(page):
+    board = open_puzzle(page, SHOP)
+    press(board, "deliver customer", "all")
+    expect(board.locator(".db-remark")).to_contain_text("Nothing can break it from here")
     press(board, "rewind")
-    expect(board.get_by_role("group", name="York", exact=True)).to_contain_text("Not counted")
+    expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("no order yet")
 
 
 def test_the_gold_ring_forfeits_the_star_until_both_guarantees_are_broken_again_without_it(page):
@@ -78,9 +85,10 @@ def test_the_gold_ring_forfeits_the_star_until_both_guarantees_are_broken_again_
     press(board, "reset", "declare")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 0 of 3")
     press(board, "reset")
-    for attack in (deliver_after_failing, lose_the_order):
+    for attack in (lose_the_order, deliver_after_failing):
         attack(board)
         press(board, "next guarantee")
+    press(board, "declare")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
 
 
@@ -109,21 +117,22 @@ def test_the_guarantees_and_their_endings_fit_a_phone_and_are_accessible(page, t
         assert board.locator("dialog").evaluate("screen => screen.scrollHeight <= screen.clientHeight")
         assert not barriers(page)
 
-    for attack in (deliver_after_failing, lose_the_order):
+    for attack in (lose_the_order, deliver_after_failing):
         attack(board)
         check()
         press(board, "next guarantee")
         check()
+    press(board, "declare")
+    check()
 
 
-def test_the_covers_tabs_cover_neither_the_guarantees_nor_a_to_do_list(page):
+def test_the_covers_tabs_give_way_to_a_to_do_list(page):
     page.set_viewport_size({"width": 1440, "height": 900})
     page.goto("/book/index.html")
     page.evaluate("book.store.set('solved cover-hasty', true)")
     page.reload()
     page.get_by_role("button", name="Round 3").click()
-    guarantees, tabs = (page.locator(part).bounding_box() for part in (".db-guarantees", ".board-levels"))
-    assert guarantees["y"] + guarantees["height"] <= tabs["y"]
+    page.locator(".db-guarantee").wait_for()
     press(page.locator(".board-place"), "timer coordinator")
     expect(page.locator(".db-todo")).to_be_visible()
     expect(page.locator(".board-levels")).to_be_hidden()

@@ -87,8 +87,8 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
         if traces := [*found.violations.values(), *found.stuck.values()]:
             win_in(board, traces[0][-1].time_seconds - len(DISPLAYS[name].prelude))
         else:
-            headlines = {guarantee.headline for guarantee in DISPLAYS[name].guarantees if guarantee.is_broken_by}
-            assert {*break_the_false_guarantees(board)} == headlines
+            headlines = [guarantee.headline for guarantee in DISPLAYS[name].guarantees if guarantee.is_broken_by]
+            assert break_the_false_guarantees(board) == headlines
             board.get_by_role("button", name="Send in the model checker").press("Enter")
             board.locator(".db-held").wait_for()
     assert not [url for url in loaded if "pyodide" in url]
@@ -175,11 +175,11 @@ def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_
     page.evaluate("book.store.set('solved cover-hasty', true)")  # a returning reader can choose between the games
     page.reload()
     board.get_by_role("button", name="Round 3").click()
-    board.locator(".db-guarantees").wait_for()
+    board.locator(".db-guarantee").wait_for()
+    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "timer coordinator", "all", "next guarantee")
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("deciding")
     press(board, "plug", "reset")  # the crash has left both banks stuck
-    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "timer coordinator", "all", "reset")
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "declare")
     board.locator(".db-held").wait_for()
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # rather than a timeout and an abort
@@ -201,7 +201,7 @@ def test_the_recovery_can_be_skipped(page: Page) -> None:
     board.scroll_into_view_if_needed()
     break_the_false_guarantees(board)
     page.emulate_media(reduced_motion="no-preference")
-    press(board, "next guarantee")
+    press(board, "declare")
     # Timers are disabled after the click, so the recovery can end only if it doesn't pause again.
     board.locator("[data-do=skip]").evaluate("skip => { skip.click(); window.setTimeout = () => {}; }")
     board.locator(".db-stamp .db-held").wait_for()

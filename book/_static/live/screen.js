@@ -52,8 +52,7 @@
       };
       const actions = [button("enter", play, { look: "primary", symbol: "play" }, text("enter")), level.normalRun.length > 0 && button("preview", watch, {}, text("normalRun"))];
       const actors = el(".actors", {}, dsBoard.scenery(level.scenery), dsBoard.actorsOf(level));
-      const [avatar, boast] = dsBoard.drawEngineer({ mood: "smug", words: level.boast });
-      const engineer = el(".opponent", {}, avatar, level.guarantees?.length ? new dsBoard.Guarantees(level.guarantees).draw() : boast);
+      const engineer = el(".opponent", {}, dsBoard.drawEngineer({ mood: "smug", words: level.boast }));
       const poster = el(".poster", {}, actors, dsBoard.storyOf(level), engineer, el(".goal", {}, dsBoard.goalOf(level)), el(".actions", {}, actions));
       this.place.prepend(el(".board", {}, poster));
       return play;

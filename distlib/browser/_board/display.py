@@ -138,6 +138,8 @@ class Display:
     """Two or three sentences that introduce the actors and the protocol."""
     key_sentence: int | None = None
     """The index of the story's sentence that is highlighted, because it states the rule that is under test."""
+    role: str = ""
+    """The sentence that says whom the player plays, if that isn't the network."""
     goal: str = ""
     """What the player must bring about. By default, the board names the claims."""
     opening: str = ""
@@ -157,7 +159,10 @@ class Display:
     experiments: Sequence[Experiment] = ()
     """Three things to try once the puzzle is solved, each of which earns a medal, from the easiest to the hardest."""
     guarantees: Sequence[Guarantee] = ()
-    """Three guarantees, exactly one of which holds. In the book, they replace a `goal` that nobody can reach."""
+    """Three guarantees, exactly one of which holds. In the book, they replace a `goal` that nobody can reach.
+
+    The engineer makes them one at a time: the false ones in this order, and then the true one.
+    """
     hint: str = ""
     """A nudge that is shown before the board gives away any moves."""
     why: str = ""

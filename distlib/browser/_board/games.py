@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from operator import itemgetter
 from typing import Any
 
 from distlib.browser._board import cover
@@ -52,12 +53,16 @@ def levels(name: str) -> Iterator[Json]:
 
 
 def _guarantees(display: Display, scenes: Sequence[Json]) -> list[Json]:
-    """Return the text of each of the display's guarantees. A guarantee `holds` if nothing in any scene breaks it."""
+    """Return the display's guarantees in the order in which the engineer makes them, with the false ones first.
+
+    A guarantee `holds` if nothing in any scene breaks it. Events refer to it by its `number`.
+    """
     broken = {number for scene in scenes for event in events_in(scene) for number in event.get("breaks", ())}
     if any(scene["won"] for scene in scenes):
         broken |= {number for number, guarantee in enumerate(display.guarantees) if not guarantee.is_broken_by}
-    return [
+    guarantees = [
         {key: getattr(guarantee, key) for key in ("text", "hint", "why")}
-        | {"harm": guarantee.headline, "lastWord": guarantee.last_word, "holds": number not in broken}
+        | {"harm": guarantee.headline, "lastWord": guarantee.last_word, "number": number, "holds": number not in broken}
         for number, guarantee in enumerate(display.guarantees)
     ]
+    return sorted(guarantees, key=itemgetter("holds"))

@@ -19,6 +19,7 @@ Json: TypeAlias = dict[str, Any]
 
 PROSE = {"title", "story", "goal", "normal", "hint", "why", "name", "text", "detail", "note", "harm", "label"}
 PROSE |= {"caption", "value", "disk", "tag", "figure", "triumph", "finding", "offer", "prompt", "boast", "lastWord"}
+PROSE |= {"role"}
 """The keys whose values a reader sees, and which a translated edition therefore translates."""
 _LISTS = (list, tuple)
 
@@ -52,7 +53,8 @@ class Painter:
         experiments = [
             {"title": each.title, "text": each.text, "finding": each.finding} for each in display.experiments
         ]
-        texts |= {"prompt": display.opening, "boast": display.boast, "lastWord": display.last_word}
+        texts |= {"role": display.role, "prompt": display.opening}
+        texts |= {"boast": display.boast, "lastWord": display.last_word}
         layout = {"top": [*top], "keySentence": display.key_sentence, "scenery": display.scenery}
         return {**texts, "experiments": experiments, **layout, "offstage": [*display.offstage]}
 

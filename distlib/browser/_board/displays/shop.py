@@ -128,7 +128,7 @@ class BikeShop(Story):
         "so no bike leaves unpaid. A promise that something bad never happens is called a safety property."
     )
     triumph = "No free bikes"
-    boast = "Three guarantees, and I stand by every one of them."
+    boast = "Every word of that guarantee is true. Our lawyers have read it twice."
     last_word = "We may lose the odd order, but we have never lost a bike."
     scenery = "road"
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}

@@ -2,7 +2,7 @@
 "use strict";
 dsBoard.Adviser = class {
   /* `known` is the level's own `search`, if it has one. `onProgress` is called with the number of states checked, while a
-   * search is still running. While any of the `guarantees` can be broken, the advice leads there. */
+   * search is still running. While the current one of the `guarantees` can be broken, the advice leads there. */
   constructor(run, known, guarantees, onProgress) {
     Object.assign(this, { run, known, guarantees, onProgress });
     this.searches = 0;
@@ -15,7 +15,7 @@ dsBoard.Adviser = class {
 
   /* Search from the end of a run until there is a verdict. It is "cancelled" if the player moves first. */
   async search(steps) {
-    if (this.guarantees.haveTargets) return this.guarantees.advice(steps);
+    if (this.guarantees.hasTarget) return this.guarantees.advice(steps);
     if (this.known?.distance === null) return { verdict: "safe", states: dsBoard.statesIn(this.known) };
     const mine = this.searches;
     for (;;) {

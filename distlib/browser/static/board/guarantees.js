@@ -1,8 +1,9 @@
-/* The first round of a puzzle whose protocol is correct. The engineer gives three guarantees, only one of which is true,
- * and the player finds it by breaking the others. A guarantee stays broken after Undo and Start over. */
+/* The first round of a puzzle whose protocol is correct. The engineer makes three guarantees, one at a time, and the player
+ * breaks the first two. The model checker confirms the last. A guarantee stays broken after Undo and Start over. */
 "use strict";
 (() => {
-  const { el, icon, text, isStill } = dsBoard;
+  const { el, icon, text } = dsBoard;
+  const TASKS = ["firstGuarantee", "secondGuarantee", "thirdGuarantee"];
 
   dsBoard.Guarantees = class {
     /* `list` is the `guarantees` of a level, and `source` supplies its scenes (see run.js). */
@@ -12,8 +13,9 @@
     }
 
     reset() {
-      this.broken = new Set();
-      this.latest = null; // the most recently broken guarantee: its number, and the frame that broke it
+      this.brokenCount = 0;
+      this.latest = null; // the frame that has most recently broken a guarantee
+      this.isNextMade = true; // whether the player has moved on from that breach
       this.wereGuided = false; // whether the gold ring has helped to break one
       this.ways = new Map(); // the advice for each run
     }
@@ -24,65 +26,57 @@
       this.reset();
     }
 
-    /* The numbers of the guarantees that haven't been broken yet. */
-    get standing() {
-      return [...this.list.keys()].filter((number) => !this.broken.has(number));
+    /* The first guarantee that is still standing. */
+    get current() {
+      return this.list[this.brokenCount];
     }
 
     get truth() {
       return this.list.find(({ holds }) => holds);
     }
 
-    /* Whether any false guarantee is still standing. */
-    get haveTargets() {
-      return this.standing.some((number) => !this.list[number].holds);
+    /* Whether the current guarantee can be broken. */
+    get hasTarget() {
+      return Boolean(this.current && !this.current.holds);
     }
 
-    /* Return, as a source's advice, the shortest path from the end of a run that breaks a standing guarantee. */
+    isBrokenBy({ breaks }) {
+      return Boolean(breaks?.includes(this.current?.number));
+    }
+
+    /* Return, as a source's advice, the shortest path from the end of a run that breaks the current guarantee. */
     advice(run) {
-      const target = ({ breaks }) => breaks?.find((number) => !this.broken.has(number));
-      if (!this.ways.has(run)) this.ways.set(run, this.source.wayTo(run, (event) => target(event) !== undefined));
+      if (!this.ways.has(run)) this.ways.set(run, this.source.wayTo(run, (event) => this.isBrokenBy(event)));
       const way = this.ways.get(run);
-      return way ? { verdict: "breakable", distance: way.distance, step: way.step, number: target(way.event) } : { verdict: "safe" };
+      return way ? { verdict: "breakable", distance: way.distance, step: way.step } : { verdict: "safe" };
     }
 
-    /* Return a nudge towards the guarantee that is easiest to break after a run or, failing that, towards any false one. */
-    hint(run) {
-      const { number = this.standing.find((one) => !this.list[one].holds) } = this.advice(run);
-      return this.list[number].hint;
-    }
-
-    /* Cross off the first standing guarantee that a frame's event breaks, and return whether there was one. */
+    /* Cross off the current guarantee if a frame's event breaks it, and return whether it does. */
     credit(frame, isGuided) {
-      const number = this.standing.find((one) => frame.event.breaks?.includes(one));
-      if (number === undefined) return false;
-      this.broken.add(number);
-      this.latest = { number, frame };
+      if (!this.isBrokenBy(frame.event)) return false;
+      this.brokenCount++;
+      this.latest = frame;
+      this.isNextMade = false;
       this.wereGuided ||= isGuided;
       this.ways.clear();
       return true;
     }
 
     /* Return the guarantee that a frame has just broken, or undefined. */
-    brokenBy(frame) {
-      return this.latest?.frame === frame ? this.list[this.latest.number] : undefined;
+    breachAt(frame) {
+      return this.latest === frame && !this.isNextMade ? this.list[this.brokenCount - 1] : undefined;
     }
 
-    /* Return the list. If `isProved`, the model checker has confirmed the true guarantee. */
-    draw(isProved) {
-      const item = ({ text: words, holds }, number) => {
-        const state = this.broken.has(number) ? "broken" : isProved ? "holds" : "";
-        const seal = el("span.seal", { "aria-hidden": true }, state ? icon(holds ? "check" : "cross") : number + 1);
-        const attributes = { role: "listitem", "data-tone": { broken: "bad", holds: "good" }[state] };
-        return el(".guarantee", attributes, seal, el("span.wording", {}, words), state && el("span.ruling", {}, text(state)));
-      };
-      return el(".guarantees", { role: "list", "aria-label": text("guarantees") }, this.list.map(item));
-    }
-
-    /* Draw attention to the guarantee that a frame has just broken, in the list that `draw` has put in `element`. */
-    flash(frame, element) {
-      if (!this.brokenBy(frame) || isStill()) return;
-      element.querySelectorAll(".db-guarantee")[this.latest.number].animate({ rotate: ["0deg", "-3deg", "2deg", "-1deg", "0deg"] }, 600);
+    /* Return the player's task and its guarantee: the `breach` if there is one, and otherwise the current guarantee.
+     * If `isProved`, the model checker has confirmed it. */
+    draw(breach, isProved) {
+      const shown = breach ?? this.current;
+      const place = this.list.indexOf(shown);
+      const state = breach ? "broken" : isProved ? "holds" : "";
+      const seal = el("span.seal", { "aria-hidden": true }, icon({ broken: "cross", holds: "check" }[state] ?? "shield"));
+      const attributes = { "data-tone": { broken: "bad", holds: "good" }[state] };
+      const ruling = state && el("span.ruling", {}, text(state));
+      return [text(TASKS[place]), " ", el("span.guarantee", attributes, seal, el("span.wording", {}, shown.text), " ", ruling)];
     }
   };
 })();

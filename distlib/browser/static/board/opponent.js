@@ -1,6 +1,6 @@
 /* The engineer who designed the protocol, and who comments on the player's attempts to break it.
  *
- * Nothing that the engineer says or does may give away whether a protocol or a guarantee can be broken. */
+ * Nothing that the engineer says or does may give away whether a protocol can be broken. */
 "use strict";
 (() => {
   const { el, text } = dsBoard;
@@ -53,11 +53,13 @@
     if (won || scene.flaw) return remark("shocked", "onFlaw");
     if (run.flawedFrame) return remark("sheepish", "onEscape");
     if (game.message && game.isRefuted) return remark("sheepish", "onWrongVerdict");
+    if (game.isAtLastGuarantee) return remark("worried", "thirdBoast");
     if (run.job) return remark("worried", "onToDoList");
     const { isKnownBreakable, distance } = game;
     if (isKnownBreakable ? distance === null : game.isPlayedOut) return remark("happy", "onDeadEnd");
     if (isKnownBreakable && run.length && distance <= CLOSE_CALL_STEPS) return remark("worried", distance === 1 ? PLEAS[level.story.length % PLEAS.length] : "onCloseCall");
-    return complaint(game) ?? { mood: "smug", words: level.boast };
+    const boasts = [level.boast, text("secondBoast"), text("thirdBoast")];
+    return complaint(game) ?? { mood: "smug", words: boasts[game.guarantees.brokenCount] };
   };
 
   /* Return the engineer's mood and words after the frames of an attack on the player's design. */

@@ -9,14 +9,14 @@
   const offer = (game, action, perform, looks, ...content) => button(action, () => game.act(perform), looks, ...content);
 
   /* Return a level's goal, or the `task` that takes its place. */
-  dsBoard.goalOf = ({ goal, claims, guarantees }, task = guarantees?.length && text("threeGuarantees")) => {
+  dsBoard.goalOf = ({ role, goal, claims, guarantees }, task = guarantees?.length && new dsBoard.Guarantees(guarantees).draw()) => {
     const aims = claims.map(({ name, isGoal }) => text(isGoal ? "blockGoal" : "breakClaim", { name }));
-    return [el("b.role", {}, text("role")), " ", task || goal || aims.join(" ") || text("noClaim")];
+    return [el("b.role", {}, role || text("role")), " ", task || goal || aims.join(" ") || text("noClaim")];
   };
 
-  const taskIn = ({ isHuntingMedals, showsGuarantees, guarantees, proof }) => {
+  const taskIn = ({ isHuntingMedals, showsGuarantees, guarantees, breach, proof }) => {
     if (isHuntingMedals) return text("earnMedals");
-    return showsGuarantees && text(proof ? "trueGuarantee" : ["oneGuarantee", "twoGuarantees", "threeGuarantees"][guarantees.standing.length - 1]);
+    return showsGuarantees && guarantees.draw(breach, Boolean(proof));
   };
 
   /* Return the buttons that lead on from a finished game. */
@@ -135,7 +135,7 @@
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
       run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend),
       hasClaims && tool("hint", () => game.hint(), "hint", hintWord, isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
-      hasClaims && game.acceptsVerdict && !game.proof && declare,
+      hasClaims && game.acceptsVerdict && !game.proof && !game.isAtLastGuarantee && declare,
     ];
   };
 
@@ -151,19 +151,19 @@
     const { won, level, options } = game;
     const headline = headlineOf(game);
     const onward = options.rounds && button("onward", options.onward.go, { look: "invitation", symbol: "next" }, options.onward.label);
-    const invitation = game.breach ? afterBreach(game) : onward || secondRound(game, "invitation");
+    const nextGuarantee = offer(game, "next guarantee", () => game.nextGuarantee(), { look: "invitation", symbol: "next" }, text("nextGuarantee"));
+    const invitation = game.breach ? nextGuarantee : onward || secondRound(game, "invitation");
     return [el(won || game.breach ? ".verdict" : ".verdict.held", {}, headline), dsBoard.reactionTo(headline, level), invitation];
   };
 
-  const afterBreach = (game) => {
-    const invite = (perform, word) => offer(game, "next guarantee", perform, { look: "invitation", symbol: "next" }, text(word));
-    if (!game.guarantees.haveTargets) return invite(() => game.declare(), "lastGuarantee");
-    return game.distance === null ? invite(() => game.startOver(), "restartForNext") : invite(() => game.playOn(), "playOnForNext");
-  };
+  const lastGuaranteeNote = (game) => [
+    el(".said", {}, text("testLastGuarantee")),
+    el(".actions", {}, offer(game, "declare", () => game.declare(), { look: "primary", symbol: "shield" }, text("sendInChecker"))),
+  ];
 
   const breachNote = ({ breach, guarantees }) => [
-    el(".headline", {}, text(guarantees.haveTargets ? "firstBreach" : "secondBreach")),
-    el(".facts", {}, text("disproved"), " ", el("s", {}, breach.text)),
+    el(".headline", {}, text(guarantees.hasTarget ? "firstBreach" : "secondBreach")),
+    el(".facts.disproved", {}, text("disproved"), " ", el("s", {}, breach.text)),
     el(".said", {}, breach.why),
   ];
 
@@ -206,7 +206,7 @@
       if (!isGuided && (game.isHuntingMedals || !game.isKnownBreakable)) return playedOut;
       if (advice.isHopeless) return el(".remark", {}, text("noWay"));
       const rewind = offer(game, "rewind", () => game.rewind(), { look: "primary", symbol: "undo" }, text("rewind"));
-      return el(".actions", {}, el(".remark", {}, el("b", {}, text("deadEnd")), " ", text(game.showsGuarantees ? "noGuaranteeAhead" : "deadEndWhy")), rewind);
+      return el(".actions", {}, el(".remark", {}, el("b", {}, text("deadEnd")), " ", text("deadEndWhy")), rewind);
     }
     if (!advice || !isGuided) return null;
     if (advice.verdict === "unknown") return el(".remark", {}, say("unknown", { count: advice.states.toLocaleString("en") }));
@@ -244,6 +244,7 @@
     const { now, job } = run;
     const copy = (part) => part?.cloneNode?.(true) ?? part; // a redraw would take the original out of the page
     if (game.message) return [el(".said.message", {}, [game.message].flat(Infinity).map(copy)), guidance(game)];
+    if (game.isAtLastGuarantee) return lastGuaranteeNote(game);
     if (job) {
       const isLesson = !run.isMidway && run.frames.filter((frame) => frame.job).length < LESSONS;
       const said = el(".said", {}, view.cast.narrate({ event: job.event, scene: now.scene }, true));
@@ -273,7 +274,7 @@
   };
 
   dsBoard.drawGame = (game, isLively) => {
-    const { run, view, won, proof, breach, advice, experiments, guarantees, showsGuarantees, isHuntingMedals } = game;
+    const { run, view, won, proof, breach, advice, experiments, isHuntingMedals } = game;
     const hasEnded = game.hasEnded || Boolean(breach);
     const { scene, flying } = run.picture;
     const isOver = Boolean(won || proof || breach);
@@ -298,20 +299,21 @@
       todo: run.job && todo(game),
       tools: tools(game, isOver),
       opponent: game.level.boast && dsBoard.drawEngineer(dsBoard.engineerIn(game)),
-      experiments: showsGuarantees ? guarantees.draw(Boolean(proof)) : isHuntingMedals && experiments.draw(run.now, () => game.draw()),
+      experiments: isHuntingMedals && experiments.draw(run.now, () => game.draw()),
       badge: !hasEnded && isHuntingMedals && !run.job && experiments.badge(run.now),
     });
-    if (isLively && !run.job) (showsGuarantees ? guarantees : experiments).flash(run.now, view.experiments);
+    if (isLively && !run.job) experiments.flash(run.now, view.experiments);
 
     // With hints on, the focus follows the ring, so that pressing Enter repeatedly plays the shortest win.
     const pointed = view.point(!game.waiting && (finale ? "finale" : game.isGuided && advice?.action));
     if (pointed && view.root.contains(document.activeElement)) pointed.focus({ preventScroll: true });
     view.root.setAttribute("aria-busy", game.waiting > 0);
-    if (game.waiting || (isFresh && !game.message && !advice && !isOver)) return;
+    if (game.waiting || (isFresh && !game.message && !advice && !isOver && !game.guarantees.brokenCount)) return;
     const line = run.job && el("span", {}, view.cast.line(run.job.event.effects[run.job.done])).textContent;
     const hint = pointed && !finale && text("hintIs", { move: pointed.getAttribute("aria-label") ?? pointed.textContent });
     const sentences = [...view.note.querySelectorAll(".db-headline, .db-said, .db-facts, .db-remark")].map((part) => part.textContent);
     const finding = !run.job && experiments.list[game.newMedal]?.finding;
-    view.announce(...sentences, finding, line && text("upNext", { line }), scene.stake?.tone !== "good" && scene.stake?.note, hint);
+    const guarantee = game.isAtLastGuarantee || isFresh ? game.guarantees.current?.text : "";
+    view.announce(guarantee, ...sentences, finding, line && text("upNext", { line }), scene.stake?.tone !== "good" && scene.stake?.note, hint);
   };
 })();

@@ -59,19 +59,25 @@
 
     /* The guarantee that the last move has broken, or undefined. */
     get breach() {
-      return this.proof ? undefined : this.guarantees.brokenBy(this.run.now);
+      return this.proof ? undefined : this.guarantees.breachAt(this.run.now);
     }
 
-    /* The number of steps to a win or to a broken guarantee, or null if there is no way. It is undefined if unknown. */
+    /* Whether the engineer has just made the last guarantee, and the player hasn't moved since. */
+    get isAtLastGuarantee() {
+      const { guarantees, run } = this;
+      return guarantees.latest === run.now && !guarantees.hasTarget && !this.breach && !this.proof && !run.job;
+    }
+
+    /* The number of steps to a win or to a breach of the guarantee, or null if there is no way. It is undefined if unknown. */
     get distance() {
       const { guarantees, run } = this;
-      return guarantees.haveTargets ? (guarantees.advice(this.steps).distance ?? null) : run.now.scene.distance;
+      return guarantees.hasTarget ? (guarantees.advice(this.steps).distance ?? null) : run.now.scene.distance;
     }
 
     /* Whether the player may say that nobody can break the protocol. In a puzzle, an attack must just have failed. */
     get acceptsVerdict() {
       const { options, guarantees } = this;
-      if (this.showsGuarantees) return !guarantees.haveTargets;
+      if (this.showsGuarantees) return !guarantees.hasTarget;
       if (options.showsDeadEnds || options.par || this.isHuntingMedals) return false;
       return !options.isPuzzle || (this.isPlayedOut && !this.isKnownBreakable);
     }
@@ -79,7 +85,7 @@
     /* Whether the player knows that the protocol can be broken. */
     get isKnownBreakable() {
       const { options, level, guarantees } = this;
-      if (this.showsGuarantees) return guarantees.haveTargets;
+      if (this.showsGuarantees) return guarantees.hasTarget;
       return Boolean(options.showsDeadEnds || options.par || this.hasGuessedWrongly || this.run.flawedFrame || (this.isDecided && level.search?.distance));
     }
 
@@ -148,7 +154,7 @@
     get watchesForDeadEnds() {
       const { run, options } = this;
       const hasTried = run.length >= Math.min(options.par ?? Infinity, run.now.flying.length ? STEPS_BEFORE_DEAD_END : STEPS_BEFORE_QUIET_END);
-      return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || this.guarantees.haveTargets || run.flawedFrame || this.hasGuessedWrongly));
+      return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || this.guarantees.hasTarget || run.flawedFrame || this.hasGuessedWrongly));
     }
 
     /* Look ahead, if the player has asked for hints or the level points out dead ends. */
@@ -160,7 +166,7 @@
       const before = this.message;
       try {
         const advice = await this.adviser.advise();
-        const isHopeless = advice.verdict === "safe" && !this.guarantees.haveTargets && (await this.adviser.search("")).verdict === "safe";
+        const isHopeless = advice.verdict === "safe" && !this.guarantees.hasTarget && (await this.adviser.search("")).verdict === "safe";
         if (advice.verdict === "cancelled" || this.waiting) return;
         this.advice = { ...advice, isHopeless, ...(advice.step && this.adviser.buttonFor(advice.step)) };
         this.tell(before);
@@ -387,10 +393,11 @@
       return this.startOver();
     }
 
-    /* Continue the run that has just broken a guarantee. */
-    playOn() {
-      this.guarantees.latest = null;
+    /* Move on from a broken guarantee. The last one inherits the run, so that the protocol can be seen to recover. */
+    async nextGuarantee() {
+      this.guarantees.isNextMade = true;
       this.isGuided = false;
+      if (this.guarantees.hasTarget) await this.startOver();
     }
 
     /* Undo moves until a win is possible again. */
@@ -403,7 +410,7 @@
 
     /* Give the level's own hint first. After that, turn the countdown and the gold ring on or off. */
     hint() {
-      const nudge = this.guarantees.haveTargets ? this.guarantees.hint(this.steps) : this.level.hint;
+      const nudge = this.guarantees.hasTarget ? this.guarantees.current.hint : this.level.hint;
       if (nudge && !this.wasNudged) this.message = [nudge, " ", say(this.stars === undefined ? "pressAgain" : "pressAgainAndPay")];
       else this.isGuided = !this.isGuided;
       this.wasNudged = true;
@@ -414,7 +421,7 @@
     async declare() {
       const { search } = this.level;
       if (this.showsGuarantees) {
-        this.playOn();
+        await this.nextGuarantee();
         this.tell(say("attackingGuarantee", this.guarantees.truth));
       }
       const [advice] = await Promise.all([this.adviser.search(""), search && this.view.showSearch(search)]);
