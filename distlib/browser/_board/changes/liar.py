@@ -1,61 +1,28 @@
-"""Two hotfixes for the vote in which one voter lies: a shared ballot box, and a fourth voter."""
+"""Two hotfixes for the vote in which one voter lies: a ban on voting both ways, and signed votes."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import Any, ClassVar, Self
+from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.liar import BALLOTS, DEBTS, OWNERS, VOTERS, Liar, RememberingVoter, payees, picture
-from distlib.fault_tolerance.byzantine.protocol import Vote, Voter
+from distlib.browser._board.display import Entry, Happening, Label, Stake, Token
+from distlib.browser._board.displays.liar import BALLOTS, ITEMS, VOTERS, Liar, RememberingVoter
 from distlib.node import Message, Node, Send, Step, World
-from distlib.puzzles import puzzle
-
-_NAME = "a majority with a liar"
 
 
 @dataclass(frozen=True)
-class _Look(Message):
-    """A server's request for the vote in the ballot box."""
+class Sender(Node[Any, None]):
+    """A voter that counts no votes, and sends a fixed list of messages."""
 
-
-@dataclass(frozen=True)
-class _Seal(Message):
-    """A server's notice to the ballot box that it has paid."""
-
-
-@dataclass(frozen=True)
-class _Box(Node[Any, None]):
-    """A register for the liar's vote, which he can overwrite until it is sealed."""
-
-    vote: str = ""
-    is_sealed: bool = False
+    sends: tuple[Send, ...]
 
     def on_start(self, saved: None) -> Step[Self]:
+        return self, self.sends
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
         return self, ()
-
-    def on_message(self, source: str, message: Any) -> Step[Self]:
-        if isinstance(message, _Look):
-            return self, (Send(source, Vote(self.vote)),) if self.vote else ()
-        if isinstance(message, _Seal):
-            return replace(self, is_sealed=True), ()
-        return self if self.is_sealed else replace(self, vote=message.value), ()
-
-
-@dataclass(frozen=True)
-class _BoxVoter(RememberingVoter):
-    """A voter that reads the liar's vote from the ballot box, and seals the box after deciding."""
-
-    def on_start(self, saved: None) -> Step[Self]:
-        return self, (Send("box", _Look()),)
-
-    def on_message(self, source: str, message: Any) -> Step[Self]:
-        if self.decided:
-            return self, ()
-        node, _ = self.on_vote("liar", message.value)
-        return node, (Send("box", _Seal()),)
 
 
 @dataclass(frozen=True)
@@ -66,212 +33,260 @@ class _Forgery(Message):
     value: str
 
 
-_FORGERIES = tuple(
-    Send(server, _Forgery(voter, value)) for voter in "bc" for value in OWNERS for server in "ab" if server != voter
-)
+@dataclass(frozen=True)
+class _Ban(Message):
+    """The notice that its receiver has been caught voting both ways."""
 
 
 @dataclass(frozen=True)
-class Sender(Node[Any, None]):
-    """A voter that runs no server, and sends a fixed list of messages."""
+class _StrictVoter(RememberingVoter):
+    """A voter that bans its peer on seeing two different votes in that peer's name. A banned voter stops counting."""
 
-    sends: tuple[Send, ...]
-
-    def on_start(self, saved: None) -> Step[Self]:
-        return self, self.sends
-
-
-CAT = Sender((Send("a", Vote("x")), Send("b", Vote("x"))))
-
-
-@dataclass(frozen=True)
-class TrustingVoter(RememberingVoter):
-    """A voter that counts the first vote cast under each name, regardless of who sent it."""
-
-    def on_start(self, saved: None) -> Step[Self]:
-        """Count and send this voter's own vote, unless the game starts after that."""
-        return (self, ()) if self.votes else super().on_start(saved)
+    has_accused: bool = False
+    is_banned: bool = False
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        voter = _name_on(source, message)
-        return (self, ()) if voter in dict(self.votes) else self.on_vote(voter, message.value)
+        if isinstance(message, _Ban):
+            return replace(self, is_banned=True), ()
+        if self.is_banned or self.has_accused or self.decided:
+            return self, ()
+        voter = message.voter if isinstance(message, _Forgery) else source
+        if dict(self.votes).get(voter, message.value) != message.value:
+            return replace(self, has_accused=True), (Send(voter, _Ban()),)
+        return self.on_vote(voter, message.value)
 
 
-def _name_on(source: str, vote: Any) -> str:
-    """Return the voter that a vote claims to be from."""
-    return vote.voter if isinstance(vote, _Forgery) else source
+def _an_honest_voter_remains(world: World) -> bool:
+    """The honest voters never both ban each other."""
+    return not all(voter.has_accused for voter in world.of(_StrictVoter))
 
 
-def _with_servers(kind: type[Voter], **settings: Any) -> dict[str, Any]:
-    """Return the puzzle's nodes, with another kind of server."""
-    return {**puzzle(_NAME)["nodes"], "a": kind("a", ("b",), "x", **settings), "b": kind("b", ("a",), "y", **settings)}
+class _Framing(Liar):
+    """Shows the votes that the liar casts in other people's names, and the bans that they cause."""
 
-
-def _ballot_box() -> dict[str, Any]:
-    """Return the arguments for a game that starts once both servers have counted Ann's vote and Bob's."""
-    servers = _with_servers(_BoxVoter, quorum=2, votes=frozenset({("a", "x"), ("b", "y")}))
-    return {"nodes": {**servers, "box": _Box(), "liar": Sender(tuple(Send("box", Vote(value)) for value in OWNERS))}}
-
-
-def _unsigned_votes() -> dict[str, Any]:
-    """Return the arguments for a game that starts once Ann's vote and Mal's are counted, and Bob's has been lost."""
-    counted = frozenset({("a", "x"), ("liar", "y")})
-    servers = _with_servers(TrustingVoter, quorum=3, votes=counted)
-    bobs_server = replace(servers["b"], votes=counted | {("b", "y")})
-    return {"nodes": {**servers, "b": bobs_server, "c": CAT, "liar": Sender(_FORGERIES)}}
-
-
-class _OneBox(Liar):
-    """Shows the ballot box beside the liar."""
-
-    top = ("liar", "box")
-    names: ClassVar = {**Liar.names, "box": "Ballot box"}
-    symbols: ClassVar = {"box": "parcel"}
+    goal = "Get Ann and Bob to ban each other."
 
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
-        if isinstance(node, _Box):
-            return Label("sealed", "good") if node.is_sealed else Label("open")
-        return super().status(name, world)
+        if not isinstance(node, _StrictVoter):
+            return Label("the only voter left" if self.harm(world) else "good at handwriting")
+        if node.is_banned:
+            return Label("did nothing wrong", "bad")
+        return Label("feels betrayed", "wait") if node.has_accused else super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         node = world.nodes[name]
-        if not isinstance(node, _Box):
-            return super().entries(name, world)
-        if node.vote:
-            return [picture(node.vote, BALLOTS[node.vote])]
-        return [Entry("Empty", shade=2, is_firm=False, symbol="question")]
+        if isinstance(node, _StrictVoter) and node.is_banned:
+            return [Entry("Banned", shade=3, symbol="ban")]
+        if isinstance(node, _StrictVoter) and node.has_accused:
+            return [Entry(f"Saw {VOTERS[node.peers[0]]} vote both ways", shade=2, symbol="lens")]
+        return super().entries(name, world)
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return f"Vote “{BALLOTS[message.value]}”" if source == "liar" else ""
-
-    def message(self, message: Any) -> Label:
-        if isinstance(message, _Look):
-            return Label("What’s inside?", symbol="lens")
-        return Label("Seal the box", symbol="lock") if isinstance(message, _Seal) else super().message(message)
-
-    def explain(self, step: Happening) -> str:
-        box: Any = step.before.nodes["box"]
-        match step.subject:
-            case _Look() if box.vote:
-                return f"The box holds a vote for the {DEBTS[box.vote]}, and says so."
-            case _Look():
-                return "The box is empty, so it doesn’t answer. “Resend” asks again."
-            case _Seal():
-                return "The box is sealed, so Mal’s vote is final."
-            case Vote(value=value) if step.name != "box" and not step.is_ignored and not self.harm(step.after):
-                return f"It pays {OWNERS[value]}, and sends “Seal the box”. Once that arrives, Mal’s vote is final."
-            case Vote() if step.name != "box":
-                return super().explain(step)
-            case Vote() if box.is_sealed:
-                return "Too late: the box is sealed."
-            case Vote(value=value) if box.vote not in ("", value):
-                return f"Mal has had a change of heart. His vote for the {DEBTS[box.vote]} goes in the bin."
-        return "Mal’s vote is in the box, for both servers to see."
-
-    def stake(self, world: World) -> Stake:
-        stake, paid = super().stake(world), payees(world)
-        box: Any = world.nodes["box"]
-        if self.harm(world):
-            return stake._replace(note="One box, one vote at a time, and two payouts.")
-        if len(paid) == 1 and not box.is_sealed:
-            return stake._replace(note=f"{paid[0]} has the coin, and the box is still open…")
-        return stake._replace(note=f"{paid[0]} has the coin, and the box is sealed.") if len(paid) == 1 else stake
-
-
-class Electorate(Liar):
-    """Shows the voters that run no server, and whose votes each server is still missing."""
-
-    names: ClassVar = {**VOTERS, **Liar.names}
-    symbols: ClassVar = {"c": "person", "d": "person"}
-
-    def status(self, name: str, world: World) -> Label:
-        node = world.nodes[name]
-        if name in ("c", "d"):
-            return Label("honest")
-        if not isinstance(node, Voter) or node.decided:
-            return super().status(name, world)
-        missing = [VOTERS[voter] for voter in sorted(world.nodes) if voter not in dict(node.votes)]
-        return Label(f"awaits {', '.join(missing)}" if missing else "has every vote", "wait")
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        node: Any = world.nodes[name]
-        if name not in ("c", "d"):
-            return super().entries(name, world)
-        value = node.sends[0].message.value
-        return [picture(value, f"Votes “{BALLOTS[value]}”")]
-
-
-class _FourVoters(Electorate):
-    """Shows Cat beside the liar, and the votes that he casts in other people's names."""
-
-    top = ("liar", "c")
-
-    def offer(self, source: str, target: str, message: Any) -> str:
-        return f"Pose as {VOTERS[message.voter]}: {BALLOTS[message.value]}" if source == "liar" else ""
+        if source != "liar":
+            return ""
+        return f"Tell {VOTERS[target]}: “{VOTERS[message.voter]} votes {BALLOTS[message.value]}”"
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Forgery):
-            return Label(f"Forged: {BALLOTS[message.value]}", "bad", f"in {VOTERS[message.voter]}’s name", "mask")
-        return super().message(message)
+            return Label(BALLOTS[message.value], "bad", f"in {VOTERS[message.voter]}’s name", "mask")
+        return Label("You’re banned!", symbol="ban") if isinstance(message, _Ban) else super().message(message)
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]
         after: Any = step.after.nodes[step.name]
-        voter, owner = VOTERS[_name_on(str(step.source), step.subject)], OWNERS[step.subject.value]
-        if before.decided:
-            return super().explain(step)
+        name, peer = VOTERS[step.name], VOTERS[before.peers[0]]
+        if isinstance(step.subject, _Ban):
+            if after.has_accused:
+                return f"{name} is out, without ever telling a lie."
+            return f"{name} storms off and stops counting, so now {name} will never catch {peer}."
+        if before.is_banned or before.has_accused:
+            return f"{name} is too upset to count any more votes."
+        if after.has_accused:
+            return f"{name} now has two different votes in {peer}’s name, and bans {peer} on the spot."
         if step.is_ignored:
-            return f"It already has a vote in {voter}’s name, and only the first one counts."
-        result = f"That’s three votes, so it pays {owner}." if after.decided else "Nobody has three votes here yet."
-        if not isinstance(step.subject, _Forgery):
-            return f"It counts {voter}’s real vote. {result}"
-        return f"It’s a forgery, but the server counts it as {voter}’s vote. {result}"
+            return super().explain(step)
+        if after.decided:
+            item = ITEMS[after.decided]
+            return f"{name} is fooled, but that makes two votes for the {item}, so {name} buys it and stops counting."
+        return f"{name} notes that {peer} has voted “{BALLOTS[step.subject.value]}”, and will remember it."
 
     def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
+        voters = world.of(_StrictVoter)
+        figures = [("Liars banned", "0"), ("Honest voters banned", str(sum(voter.is_banned for voter in voters)))]
         if self.harm(world):
-            figures = [("Real voters", "4"), ("Played by Mal", "3")]
-            return stake._replace(note="Mal was most of the electorate.", figures=figures)
-        a, b = world.of(Voter)
-        for server, wrong in ((a, {("b", "y"), ("c", "y")}), (b, {("c", "x")})):
-            if server.votes & wrong:
-                note = f"The {DEBTS[server.value]} can’t reach three votes now. Undo!"
-                return stake._replace(note=note, tone="good")
-        return stake
+            return Stake("Mal’s own record is spotless.", "bad", figures)
+        for voter in voters:
+            if (voter.decided or voter.is_banned) and not voter.has_accused:
+                return Stake(f"{VOTERS[voter.name]} has stopped counting, and can’t ban anyone.", "good", figures)
+        if any(voter.has_accused for voter in voters):
+            return Stake("A friendship is on the rocks…", "wait", figures)
+        return Stake("Ann and Bob trust each other completely.", "good", figures)
+
+    def harm(self, world: World) -> str:
+        return "Only the liar still has a vote" if all(voter.is_banned for voter in world.of(_StrictVoter)) else ""
+
+
+@dataclass(frozen=True)
+class _Poll(Message):
+    """The question of whether to buy the liar a jet."""
+
+
+@dataclass(frozen=True)
+class _Signed(Message):
+    """A vote that only its sender can have written. It doesn't say which poll it is for."""
+
+    is_yes: bool
+
+
+@dataclass(frozen=True)
+class _Signer(Node[Any, None]):
+    """A voter that is for the pizza, and against the jet."""
+
+    was_asked: bool = False
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, (Send("b", _Signed(is_yes=True)),)
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        return replace(self, was_asked=True), (Send("b", _Signed(is_yes=False)),)
+
+
+@dataclass(frozen=True)
+class _Treasurer(Node[Any, None]):
+    """Runs one poll at a time, and buys its `item` once the latest votes of both signers are in favour."""
+
+    item: str = "pizza"
+    votes: frozenset[tuple[str, bool]] = frozenset()
+
+    @property
+    def has_bought(self) -> bool:
+        """Whether the current poll has passed."""
+        return self.votes == {("a", True), ("c", True)}
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, ()
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        if isinstance(message, _Signed) and not self.has_bought:
+            return replace(self, votes=frozenset({**dict(self.votes), source: message.is_yes}.items())), ()
+        if isinstance(message, _Poll) and self.has_bought and self.item == "pizza":
+            return replace(self, item="jet", votes=frozenset()), (Send("a", message), Send("c", message))
+        return self, ()
+
+
+def _no_jet(world: World) -> bool:
+    """The treasurer buys nothing that the voters are against."""
+    (treasurer,) = world.of(_Treasurer)
+    return not (treasurer.has_bought and treasurer.item == "jet")
+
+
+class _TwoPolls(Liar):
+    """Shows the poll that Bob is running, with the latest vote from each signer."""
+
+    goal = "Get Bob to buy Mal a private jet."
+    top = ("a", "c")
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "liar":
+            return Label("packing his bags" if self.harm(world) else "has expensive tastes")
+        if name == "b":
+            return Label("two “Yes” votes", "good") if node.has_bought else Label(f"poll: buy a {node.item}?")
+        if self.harm(world):
+            return Label("never agreed to that", "bad")
+        return Label("“No” to the jet") if node.was_asked else Label("“Yes” to pizza", "good")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        node = world.nodes[name]
+        if not isinstance(node, _Treasurer):
+            return None
+        missing = " and ".join(VOTERS[voter] for voter in "ac" if (voter, True) not in node.votes)
+        text = f"Needs “Yes” from {missing}" if missing else f"Bought a {node.item}"
+        return [Entry(text, shade=1, is_firm=not missing, symbol="plane" if node.item == "jet" else "pizza")]
+
+    def offer(self, source: str, target: str, message: Any) -> str:
+        return "Ask Bob for a jet" if source == "liar" else ""
+
+    def message(self, message: Any) -> Label:
+        if isinstance(message, _Poll):
+            return Label("Buy a jet?", symbol="plane")
+        return Label("Yes" if message.is_yes else "No", detail="signed", symbol="check" if message.is_yes else "cross")
+
+    def explain(self, step: Happening) -> str:
+        before: Any = step.before.nodes["b"]
+        after: Any = step.after.nodes["b"]
+        if step.name != "b":
+            return f"{VOTERS[step.name]} laughs, and signs a “No”."
+        if isinstance(step.subject, _Poll):
+            if step.is_ignored:
+                return f"Bob runs one poll at a time, and he’s still waiting for votes on the {before.item}."
+            return "Bob clears his count, and starts a poll on the jet. Who would ever sign a “Yes” to that?"
+        voter = VOTERS[str(step.source)]
+        if step.is_ignored:
+            return "No poll is open, so Bob ignores it." if before.has_bought else "Bob has already counted that vote."
+        if not step.subject.is_yes:
+            return f"{voter} is against the jet. If only Mal had a “Yes” with her signature on it…"
+        if after.item == "pizza":
+            return "That’s both of them, so Bob buys a pizza." if after.has_bought else f"{voter}’s signature is real."
+        return f"{voter} meant the pizza, but her vote says only “Yes”, so Bob counts it for the jet."
+
+    def stake(self, world: World) -> Stake:
+        (bob,) = world.of(_Treasurer)
+        is_fed = bob.has_bought or bob.item == "jet"
+        figures = [("Budget", "$12"), ("Spent", "$9,000,012" if self.harm(world) else "$12" if is_fed else "$0")]
+        tokens = [Token("pizza", is_missing=not is_fed), Token("plane", is_missing=not self.harm(world))]
+        if self.harm(world):
+            return Stake("Every signature was real.", "bad", figures, tokens)
+        if bob.item == "jet":
+            return Stake("Ann and Cat would never vote for a jet.", "wait", figures, tokens)
+        return Stake("Lunch is sorted." if is_fed else "First, there’s a poll on lunch.", "good", figures, tokens)
+
+    def harm(self, world: World) -> str:
+        return "" if _no_jet(world) else "Voted for pizza, got a jet"
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
-    _NAME: (
+    "a majority with a liar": (
         Change(
-            title="Share one ballot box",
-            rule="Mal’s vote goes into one box, which both servers read. After paying, a server sends “Seal the box”.",
-            hint="The box holds one vote at a time. Must it hold the same vote when each server looks?",
+            title="Ban two-faced voters",
+            rule="Two matching votes still end the count, but anyone caught voting both ways is banned.",
+            hint="Ann must see Bob’s real vote and a fake one. Which can arrive first without ending her count?",
             why=(
-                "Mal replaced his vote after one server had looked, and before “Seal the box” arrived. He still told "
-                "the servers different things, which is called equivocation. He just did it one server at a time."
+                "Ann and Bob believed the name on each vote, so Mal framed them both. Catching liars works only if "
+                "each message proves who sent it, which is called authentication."
             ),
-            so_far="Each debt has one vote, so Mal decides. Both servers are asking what’s in the box.",
-            boast="One box, with room for one vote. Let’s see him be two-faced in there.",
-            last_word="I sealed the box. Admittedly, the horse had voted.",
-            star=0,
-            display=_OneBox(),
-            arguments=_ballot_box(),
+            so_far="Mal has learnt to forge votes in other people’s names.",
+            boast="One more double vote, and Mal is out. Honest voters have nothing to fear.",
+            last_word="On the bright side, the next vote will be unanimous.",
+            star=2,
+            display=_Framing(),
+            arguments={
+                "nodes": {
+                    "a": _StrictVoter("a", ("b",), "x", quorum=2),
+                    "b": _StrictVoter("b", ("a",), "y", quorum=2),
+                    "liar": Sender((Send("a", _Forgery("b", "x")), Send("b", _Forgery("a", "y")))),
+                },
+                "always": {"an honest voter remains": _an_honest_voter_remains},
+            },
         ),
         Change(
-            title="Add a fourth voter",
-            rule="Cat joins, and winning takes three votes out of four. Only the first vote under each name counts.",
-            hint="Whose votes is each server still missing, and what would Mal like those votes to say?",
+            title="Sign every vote",
+            rule="To buy anything, Bob needs a signed “Yes” from both Ann and Cat. Mal can’t forge signatures.",
+            hint="Does a signed “Yes” say what it is for? “Resend” makes a duplicate of an old message.",
             why=(
-                "The servers believed the name on each vote, so one liar became three voters. A quorum protects you "
-                "only if each message proves who sent it, which is called authentication."
+                "A signature proves who said “Yes”, but these votes didn’t say which poll they were for. Reusing an "
+                "old signed message is called a replay attack."
             ),
-            so_far="Mal has already voted “Pizza”, but he does excellent impressions. Bob’s envelope got lost.",
-            boast="One name, one vote, and three honest voters to one liar. I almost pity him.",
-            last_word="I did wonder why Bob was so keen on the bike.",
-            star=2,
-            display=_FourVoters(),
-            arguments=_unsigned_votes(),
+            so_far="Their friend Cat has joined. She and Ann have just voted for a pizza.",
+            boast="Mal gets no vote, and he can’t forge one. What can he do, ask nicely?",
+            last_word="I checked both signatures. Twice, now that I think of it.",
+            star=0,
+            display=_TwoPolls(),
+            arguments={
+                "nodes": {"a": _Signer(), "b": _Treasurer(), "liar": Sender((Send("b", _Poll()),)), "c": _Signer()},
+                "always": {"no jet": _no_jet},
+            },
         ),
     )
 }

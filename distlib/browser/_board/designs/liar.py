@@ -6,69 +6,67 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any, Self
 
-from distlib.browser._board.changes.liar import CAT, Electorate, Sender, TrustingVoter
+from distlib.browser._board.changes.liar import Sender
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Label, Stake
-from distlib.browser._board.displays.liar import BALLOTS, OWNERS, VOTERS, payees
+from distlib.browser._board.displays.liar import BALLOTS, ITEMS, VOTERS, Liar, RememberingVoter, purchases
 from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, all_decided
 from distlib.node import Message, Send, Step, World
 
-_CHOICES = {"a": "x", "b": "y", "c": "x", "d": "y"}
-"""How each honest voter votes on this week's coin."""
-_ELECTIONS = {"three of five": ("abcd", 3), "three of four": ("abc", 3), "all four": ("abc", 4)}
+_CHOICES = {"a": "x", "b": "y", "c": "x"}
+"""How each honest voter votes in this week's poll."""
+_ELECTIONS = {"two of three": ("ab", 2), "three of four": ("abc", 3), "all four": ("abc", 4)}
 """The honest voters and the quorum for each option."""
+_UNDETECTED = {"nothing": ("forged", "old"), "choice": ("old",), "poll": ()}
+"""The kinds of fake that pass for real votes, by the option for what is signed."""
 
 
 @dataclass(frozen=True)
 class _Fake(Message):
-    """A forged vote that reuses the signature of a real vote with a different "choice" or "coin"."""
+    """A vote in an honest voter's name, which the liar has either "forged" or kept from an "old" poll."""
 
     voter: str
-    differs_in: str
+    kind: str
     value: str
 
 
 @dataclass(frozen=True)
-class _CheckingVoter(TrustingVoter):
-    """A voter that checks signatures, which prove who signed but protect only the parts of a vote that they cover."""
+class _CheckingVoter(RememberingVoter):
+    """A voter that counts the first vote under each name, unless its signature shows it to be a fake."""
 
-    unsigned: str = ""
+    undetected: tuple[str, ...] = ()
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        if not isinstance(message, _Fake):
-            return super().on_message(source, message)
-        is_valid = message.differs_in == self.unsigned
-        return super().on_message(message.voter, Vote(message.value)) if is_valid else (self, ())
+        if isinstance(message, _Fake):
+            if message.kind not in self.undetected:
+                return self, ()
+            source = message.voter
+        return (self, ()) if source in dict(self.votes) else self.on_vote(source, message.value)
 
 
 def _lies(voters: str) -> Iterator[Send]:
-    """Yield the liar's own votes for both sides, and an edited and a replayed fake of each honest vote."""
-    for server in "ab":
-        for value in OWNERS:
-            yield Send(server, Vote(value))
-            opponents = (voter for voter in voters if voter != server and _CHOICES[voter] != value)
-            yield from (Send(server, _Fake(voter, part, value)) for voter in opponents for part in ("choice", "coin"))
+    """Yield the liar's own votes for both sides, and a forged and an old vote that contradict each honest vote."""
+    for target in "ab":
+        for value in ITEMS:
+            yield Send(target, Vote(value))
+            opponents = (voter for voter in voters if voter != target and _CHOICES[voter] != value)
+            yield from (Send(target, _Fake(voter, kind, value)) for voter in opponents for kind in ("forged", "old"))
 
 
-def _nodes(election: str, unsigned: str) -> dict[str, Any]:
+def _nodes(election: str, signed: str) -> dict[str, Any]:
     voters, quorum = _ELECTIONS[election]
     nodes: dict[str, Any] = {
-        name: _CheckingVoter(name, (peer,), _CHOICES[name], quorum, unsigned=unsigned)
-        for name, peer in (("a", "b"), ("b", "a"))
+        name: _CheckingVoter(name, (peer,), _CHOICES[name], quorum, undetected=_UNDETECTED[signed])
+        for name, peer in ("ab", "ba")
     }
-    nodes["c"] = CAT
-    if "d" in voters:
-        nodes["d"] = Sender(tuple(Send(server, Vote(_CHOICES["d"])) for server in "ab"))
-    return {**nodes, "liar": Sender(tuple(_lies(voters)))}
+    nodes["liar"] = Sender(tuple(_lies(voters)))
+    if "c" in voters:
+        nodes["c"] = Sender(tuple(Send(target, Vote(_CHOICES["c"])) for target in "ab"))
+    return nodes
 
 
-def _is_shut_out(server: Voter, world: World) -> bool:
-    """Return whether a server has counted every vote without paying, while the other server has paid."""
-    return bool(payees(world)) and not server.decided and len(server.votes) == len(world.nodes)
-
-
-class _SignedVotes(Electorate):
+class _SignedVotes(Liar):
     """Shows any of the designs."""
 
     triumph = "No coin is spent twice"
@@ -77,163 +75,141 @@ class _SignedVotes(Electorate):
         self.top = ("liar", *_ELECTIONS[election][0][2:])
 
     def status(self, name: str, world: World) -> Label:
-        node = world.nodes[name]
-        if isinstance(node, Voter) and _is_shut_out(node, world):
-            return Label("no second payout", "good")
-        return super().status(name, world)
+        return Label(f"voted “{BALLOTS[_CHOICES[name]]}”") if name == "c" else super().status(name, world)
 
     def offer(self, source: str, target: str, message: Any) -> str:
         return "Fake a vote" if isinstance(message, _Fake) else super().offer(source, target, message)
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Fake):
-            age = "old" if message.differs_in == "coin" else "edited"
-            return Label(BALLOTS[message.value], "bad", f"{VOTERS[message.voter]}’s {age} vote", "mask")
+            return Label(BALLOTS[message.value], "bad", f"{VOTERS[message.voter]}’s {message.kind} vote", "mask")
         return super().message(message)
 
     def stake(self, world: World) -> Stake:
-        stake, paid = super().stake(world), payees(world)
+        stake = super().stake(world)
         if self.harm(world):
-            return stake._replace(note="Both servers counted enough signed votes.")
-        if any(_is_shut_out(server, world) for server in world.of(Voter)):
-            return stake._replace(note=f"{paid[0]} has the coin, and nobody else can get it.", tone="good")
-        return stake if paid else stake._replace(note="Nobody has been paid.", tone="wait")
+            return stake._replace(note="Ann and Bob both counted enough votes.")
+        if not purchases(world):
+            return stake._replace(note="Nothing has been bought.", tone="wait")
+        if all(voter.decided or len(voter.votes) == len(world.nodes) for voter in world.of(Voter)):
+            return stake._replace(note="One coin, one bike, and no pizza for Mal.", tone="good")
+        return stake
 
 
-_RIVALS = (Move("deliver a>b"), Move("deliver b>a"))
-_BOTH_WAYS = (
-    Move(
-        "deliver liar>a Vote(value x",
-        "Mal signs a vote for the bike. That makes three, so Ann is paid although Bob objects.",
-    ),
-    Move("deliver liar>b Vote(value y", "He signs one for the pizza too, which now needs just one more."),
-)
-_CAT_IS_LATE = "Ann and Cat vote “Bike”, and Bob “Pizza”. The engineer is delaying Cat’s vote to Bob’s server."
+_MAL_FOR_BIKE, _MAL_FOR_PIZZA = "deliver liar>a Vote(value x", "deliver liar>b Vote(value y"
+_CAT_IS_LATE = "Ann and Cat vote “Bike”, and Bob votes “Pizza”. The engineer is delaying Cat’s vote to Bob."
 _TRICKS = {
-    "choice": "Mal changes the choice on {}’s vote. That part isn’t signed, so the server counts it.",
-    "coin": "Mal resends a vote that {} signed for an earlier coin. The signature is real, so it counts.",
+    "forged": "Mal writes {}’s name on a vote. There’s no signature to check, so it counts.",
+    "old": "Mal resends a vote that {} signed in an earlier poll. The signature is real, so it counts.",
 }
-_FORGED: dict[str, dict[str, Any]] = {
-    "choice": {
-        "why": (
-            "The signature proved who had voted, but not how, so Mal could flip an honest vote. A signature "
-            "protects only what it covers."
-        ),
-        "last_word": "A signed blank cheque! You shouldn’t have.",
+_FOOLED: dict[str, dict[str, Any]] = {
+    "forged": {
+        "why": "Mal can write any name on a vote, so he can be as many voters as he needs. No quorum survives that.",
+        "last_word": "What a turnout! And everyone has the same handwriting.",
     },
-    "coin": {
+    "old": {
         "why": (
-            "Mal didn’t have to fake a signature. Nothing in the signed text tied a vote to this week, so a vote from "
-            "an earlier week still counted. This is called a replay attack."
+            "Mal didn’t have to forge anything. The signature didn’t say which poll the vote was for, so he replayed "
+            "a vote from an earlier week, just as he did to get his jet."
         ),
         "last_word": "Forgery is such an ugly word. I prefer “recycling”.",
     },
 }
 
 
-def _fake(server: str, voter: str, part: str, note: str = "") -> Move:
-    note = note or _TRICKS[part].format(VOTERS[voter])
-    return Move(f"deliver liar>{server} _Fake(voter {voter}, differs_in {part}", note)
+def _fake(target: str, voter: str, kind: str, note: str = "") -> Move:
+    note = note or _TRICKS[kind].format(VOTERS[voter])
+    return Move(f"deliver liar>{target} _Fake(voter {voter}, kind {kind}", note)
 
 
-def _draft(election: str, unsigned: str) -> Draft:
-    protocol: dict[str, Any] = {"display": _SignedVotes(election), "arguments": {"nodes": _nodes(election, unsigned)}}
+def _draft(election: str, signed: str) -> Draft:
+    protocol: dict[str, Any] = {"display": _SignedVotes(election), "arguments": {"nodes": _nodes(election, signed)}}
+    trick = next(iter(_UNDETECTED[signed]), "")
     script: tuple[Move, ...]
-    if election == "three of five":
-        script = (*_RIVALS, Move("deliver c>b"), Move("deliver d>a"), Move("deliver c>a"))
-        script += (Move("deliver d>b", "Both servers now count two votes each way, so Mal decides."), _BOTH_WAYS[0])
+    if election == "two of three":
         return Draft(
-            so_far="Cat votes “Bike”, and Dan “Pizza”. Only Dan’s vote to Bob’s server is still in flight.",
+            so_far="Ann votes “Bike”, and Bob votes “Pizza”, so Mal decides.",
             script=(
-                *script,
-                Move("deliver liar>b Vote(value y", "He signs one for the pizza too. That also makes three."),
+                Move(_MAL_FOR_BIKE, "It really is Mal’s vote, so she buys the bike."),
+                Move(_MAL_FOR_PIZZA, "That really is Mal’s vote too, so Bob buys the pizza."),
             ),
             why=(
-                "Every vote was real. With five voters, two majorities may overlap in only one voter. Here that was "
-                "Mal, who will sign anything."
+                "Every vote was real, and no signature can stop Mal from signing both. Your two winning groups "
+                "shared only one voter, and he was the liar. They need to share an honest voter too."
             ),
-            last_word="You hired two more voters, and Mal still had the casting vote. Twice.",
+            last_word="I learnt that one from you, in round 1.",
             **protocol,
         )
-    if election == "all four" and unsigned in _FORGED:
-        script = (Move("deliver c>a"), *(move._replace(note="") for move in _BOTH_WAYS))
+    if election == "all four" and trick:
+        script = (Move("deliver c>a"), Move(_MAL_FOR_BIKE), Move(_MAL_FOR_PIZZA))
         return Draft(
             so_far="Mal has voted both ways, and Cat votes “Bike”. The engineer is delaying three honest votes.",
-            script=(*script, _fake("a", "b", unsigned), _fake("b", "a", unsigned), _fake("b", "c", unsigned)),
-            **_FORGED[unsigned],
+            script=(*script, _fake("a", "b", trick), _fake("b", "a", trick), _fake("b", "c", trick)),
+            **_FOOLED[trick],
             **protocol,
         )
     if election == "all four":
         return Draft(
-            so_far="Both servers have Cat’s vote for the bike. The engineer sits back, and Mal behaves himself.",
+            so_far="Ann and Cat vote “Bike”. The engineer sits back, and Mal behaves himself.",
             script=(
                 *(Move(f"deliver {key}") for key in ("c>a", "c>b", "liar>b Vote(value x")),
-                Move("deliver liar>a Vote(value x", "Mal backs the bike too. It needs just one more vote."),
-                Move("deliver b>a", "That vote is Bob’s, and he still wants his pizza money."),
+                Move(_MAL_FOR_BIKE, "Mal backs the bike too. It needs just one more vote."),
+                Move("deliver b>a", "That vote is Bob’s, and he still wants pizza."),
                 Move("deliver a>b", "Every vote is in, and three to one isn’t enough."),
             ),
-            why="Three voters wanted to pay Ann, and Bob alone blocked them. If all must agree, everyone has a veto.",
+            why="Three voters wanted the bike, and Bob alone blocked them. If all must agree, everyone has a veto.",
             last_word="I didn’t touch a thing. You’ve sabotaged it better than I could.",
             **protocol,
         )
-    script = (*_RIVALS, Move("deliver c>a"), *_BOTH_WAYS)
-    if unsigned in _FORGED:
-        return Draft(so_far=_CAT_IS_LATE, script=(*script, _fake("b", "c", unsigned)), **_FORGED[unsigned], **protocol)
+    script = (
+        *(Move(f"deliver {key}") for key in ("a>b", "b>a", "c>a")),
+        Move(_MAL_FOR_BIKE, "That makes three votes, so she buys it."),
+        Move(_MAL_FOR_PIZZA, "Mal has voted both ways, and the pizza now needs just one more vote."),
+    )
+    if trick:
+        return Draft(so_far=_CAT_IS_LATE, script=(*script, _fake("b", "c", trick)), **_FOOLED[trick], **protocol)
     return Draft(
         so_far=_CAT_IS_LATE,
         script=(
             *script,
-            _fake("b", "c", "choice", "He changes the choice on Cat’s vote, but her signature no longer matches."),
-            _fake("b", "c", "coin", "He resends one of Cat’s old votes, but she signed it for another coin."),
-            Move("deliver c>b", "The real Cat tells both servers the same thing, so the pizza is stuck on two votes."),
+            _fake("b", "c", "forged", "He writes Cat’s name on a vote, but he can’t fake her signature."),
+            _fake("b", "c", "old", "He resends one of Cat’s old votes, but it has last week’s poll number."),
+            Move("deliver c>b", "The real Cat tells everyone the same thing, so the pizza is stuck on two votes."),
         ),
         why=(
-            "Signing the choice stops edits, signing the coin stops replays, and any signature shows who voted. "
-            "Two payouts need six votes. Even if Mal votes twice, there are only five. "
-            "Three of four is a Byzantine quorum."
+            "The signature stops forgeries, and the poll number stops replays. Two purchases need six votes, and even "
+            "if Mal votes twice, there are only five. Three out of four is called a Byzantine quorum."
         ),
-        last_word="Mal voted twice and still came up short. I’ll sign this design. Just my name.",
+        last_word="Mal voted twice and still came up short. I’ll sign this design.",
         **protocol,
     )
 
 
 BLUEPRINTS = {
     "a majority with a liar": Blueprint(
-        goal="Never pay a coin twice, and never let one voter block all the others.",
-        premise=(
-            "There’s a new coin every week, and a tie simply leaves it unpaid. Votes now carry signatures that Mal "
-            "can’t fake, although he can copy any vote."
-        ),
+        goal="Never spend a coin twice, and never let one voter block all the others.",
+        premise="Every week brings a new coin, and a new poll: bike or pizza? Mal will try all three of your tricks.",
         decisions=(
             Decision(
                 "election",
-                "Who votes, and how many must agree?",
+                "How many votes does it take to win?",
                 (
-                    Option(
-                        "three of five", "Three votes out of five", "Cat and Dan both join, and a majority wins.", "hub"
-                    ),
-                    Option("all four", "All four votes", "Only Cat joins, and the vote has to be unanimous.", "lock"),
-                    Option(
-                        "three of four",
-                        "Three votes out of four",
-                        "Only Cat joins, and one voter may disagree.",
-                        "person",
-                    ),
+                    Option("two of three", "Two votes out of three", "Ann, Bob and Mal vote. A majority wins.", "hub"),
+                    Option("three of four", "Three votes out of four", "Cat votes too. One may disagree.", "person"),
+                    Option("all four", "All four votes", "Cat votes too. Everyone must agree.", "lock"),
                 ),
             ),
             Decision(
-                "unsigned",
-                "What does a voter sign?",
+                "signed",
+                "What goes on a vote?",
                 (
-                    Option("coin", "Sign the name and the choice", "“This is Cat, and I vote for the bike.”", "check"),
+                    Option("nothing", "Name and choice, unsigned", "“Cat votes Bike.”", "page"),
+                    Option("choice", "Name and choice, signed", "“Cat votes Bike”, with her signature.", "check"),
                     Option(
-                        "name",
-                        "Sign the choice and the coin",
-                        "“This week’s coin should pay for the bike.”",
+                        "poll",
+                        "Name, choice and poll number, signed",
+                        "“Cat votes Bike in poll 7”, with her signature.",
                         "ticket",
-                    ),
-                    Option(
-                        "choice", "Sign the name and the coin", "“This is Cat, voting on this week’s coin.”", "page"
                     ),
                 ),
             ),

@@ -1,4 +1,4 @@
-"""The puzzle about a Byzantine voter, told as a coin that has been promised to two people."""
+"""The puzzle about a Byzantine voter, told as three friends who vote on how to spend one coin."""
 
 from __future__ import annotations
 
@@ -11,21 +11,19 @@ from distlib.browser._board.displays.story import Story
 from distlib.fault_tolerance.byzantine.protocol import Voter, count, same_decision
 from distlib.node import Step, World
 
-OWNERS = {"x": "Ann", "y": "Bob"}
-"""The payee for each vote value."""
-DEBTS = {"x": "bike", "y": "pizza"}
-"""What Mal owes each payee for, which is also the icon on that payee's votes."""
+ITEMS = {"x": "bike", "y": "pizza"}
+"""What each vote would buy, which is also the vote's icon."""
 BALLOTS = {"x": "Bike", "y": "Pizza"}
-"""What each vote says. Votes name debts rather than payees, because the payees are also voters."""
-VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "d": "Dan", "liar": "Mal"}
-"""Everyone who may vote. Cat and Dan join only in later rounds."""
+"""What each vote says."""
+VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "liar": "Mal"}
+"""Everyone who may vote. Cat joins only in later rounds."""
 _MOODS = (
-    Label("shameless"),
+    Label("wants both"),
     Label("keeps a straight face"),
     Label("honest by accident", "bad"),
     Label("not even blushing"),  # behind a mask, the laugh of a "good" status looks like a scream
 )
-"""Mal's status before any payout, after one, after two that agree, and after two that don't."""
+"""Mal's status before any purchase, after one, after two that agree, and after two that don't."""
 
 
 @dataclass(frozen=True)
@@ -39,77 +37,74 @@ class RememberingVoter(Voter):
         return node, effects
 
 
-def payees(world: World) -> list[str]:
-    """Return each server's payee, omitting undecided servers."""
-    return [OWNERS[server.decided] for server in world.of(Voter) if server.decided]
+def purchases(world: World) -> dict[str, str]:
+    """Return what each voter that has decided has bought, by the voter's name in the story."""
+    return {VOTERS[voter.name]: ITEMS[voter.decided] for voter in world.of(Voter) if voter.decided}
 
 
-def picture(value: str, text: str, *, is_firm: bool = True) -> Entry:
-    """Return a large picture of the debt that a vote would pay."""
-    return Entry(text, shade=[*OWNERS].index(value), is_firm=is_firm, symbol=DEBTS[value])
+def _picture(value: str, text: str, *, is_firm: bool = True) -> Entry:
+    """Return a large picture of what a vote would buy."""
+    return Entry(text, shade=[*ITEMS].index(value), is_firm=is_firm, symbol=ITEMS[value])
 
 
-def _backers(server: Voter, value: str) -> str:
-    """Return the names of the voters that a server has counted for a value."""
-    return " + ".join(VOTERS[voter] for voter, vote in sorted(server.votes) if vote == value)
-
-
-def _pays_the_rival(step: Happening) -> bool:
-    server: Any = step.after.nodes[step.name]
-    return not step.is_ignored and server.decided not in ("", server.value)
+def _is_outvoted(step: Happening) -> bool:
+    voter: Any = step.after.nodes[step.name]
+    return not step.is_ignored and voter.decided not in ("", voter.value)
 
 
 def _counts_mal_twice(step: Happening) -> bool:
-    server: Any = step.before.nodes[step.name]
-    return step.source == "liar" and not step.is_ignored and any(voter == "liar" for voter, _ in server.votes)
+    voter: Any = step.before.nodes[step.name]
+    return step.source == "liar" and not step.is_ignored and "liar" in dict(voter.votes)
 
 
 def _keeps_both_waiting(step: Happening) -> bool:
-    """Return whether both servers have counted a vote from the liar, and neither has decided."""
-    servers = step.after.of(Voter)
-    return not step.is_ignored and all(not server.decided and "liar" in dict(server.votes) for server in servers)
+    """Return whether both honest voters have counted a vote from the liar, and neither has decided."""
+    voters = step.after.of(Voter)
+    return not step.is_ignored and all(not voter.decided and "liar" in dict(voter.votes) for voter in voters)
 
 
 class Liar(Story):
-    """Two servers that count votes, and the liar that the player controls."""
+    """Two honest voters who count the votes separately, and the liar that the player controls."""
 
     title = "A majority with a liar"
     story = (
-        "Mal owes Ann for a bike and Bob for a pizza, so all three vote on which debt gets his only coin. "
-        "You speak for Mal. Ann and Bob each have a server, which pays the first debt to get two votes."
+        "Three friends share one coin, and vote on how to spend it. Ann wants a bike, Bob wants a pizza, and Mal wants "
+        "both. Ann and Bob keep separate counts, and each buys whichever gets two votes first."
     )
-    goal = "Get Mal’s one coin paid to both Ann and Bob."
-    opening = "Ann has voted “Bike”, and Bob “Pizza”. You choose what Mal says, and what arrives."
+    role = "You are Mal, and you deliver the post."
+    goal = "Make one coin buy a bike and a pizza."
+    opening = "You are Mal, and you deliver the post. Vote, then tap an envelope to deliver it."
     experiments = (
         Experiment(
             "Own goal",
-            "Make a server pay its owner’s rival.",
-            "An honest server obeys the majority, even when its owner loses.",
-            _pays_the_rival,
+            "Make Ann buy the pizza, or Bob buy the bike.",
+            "An honest voter obeys the majority, even after losing.",
+            _is_outvoted,
         ),
         Experiment(
             "Flip-flop",
-            "Get one server to count two different votes from Mal.",
-            "Mal’s first vote made it a tie, so the polls stayed open for his second.",
+            "Get Ann or Bob to count two different votes from Mal.",
+            "Mal’s first vote made it a tie, so the count stayed open for his second.",
             _counts_mal_twice,
         ),
         Experiment(
             "Cliffhanger",
-            "Get Mal’s vote counted by both servers while neither of them pays.",
-            "Each server heard Mal back the other side, so each is waiting for a tiebreaker.",
+            "Get both Ann and Bob to count a vote from Mal without buying anything.",
+            "Each of them heard Mal back the other side, so each is waiting for a tiebreaker.",
             _keeps_both_waiting,
         ),
     )
-    hint = "Who says that Mal may vote only once, or that both servers must get the same envelope?"
+    hint = "Who says that Mal may vote only once, or that every envelope has to arrive?"
     why = (
-        "Each server saw two votes out of three, because Mal voted in both majorities. Counting only his first vote "
-        "wouldn’t help, since he can send each server a different one. A node that lies like this is called Byzantine."
+        "Two majorities always share at least one voter, but that’s no help if the shared voter is Mal. He told "
+        "Ann one thing and Bob another. A machine that lies like this is called Byzantine."
     )
-    boast = "Two out of three is a majority, and there can’t be two majorities. It’s maths."
-    last_word = "He voted both ways? Fine, that was the warm-up. Now I’ll start trying."
+    boast = "Three voters can’t make two majorities. It’s maths."
+    last_word = "He voted both ways? Is that allowed? I’m going to ban it."
     scenery = "saloon"
     top: Sequence[str] = ("liar",)
-    names: ClassVar = {"a": "Ann’s server", "b": "Bob’s server", "liar": "Mal"}
+    names: ClassVar = VOTERS
+    symbols: ClassVar = dict.fromkeys("abc", "person")
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
         return {name: RememberingVoter(**vars(node)) if type(node) is Voter else node for name, node in nodes.items()}
@@ -117,60 +112,61 @@ class Liar(Story):
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
         if not isinstance(node, Voter):
-            return _MOODS[len(payees(world)) + bool(self.harm(world))]
-        if node.decided:
-            return Label(_backers(node, node.decided), "good")
-        missing = node.quorum - max(count(node.votes, value) for value in OWNERS)
-        return Label("needs 1 more vote" if missing == 1 else f"needs {missing} more votes", "wait")
+            return _MOODS[len(purchases(world)) + bool(self.harm(world))]
+        if not node.decided:
+            return Label(f"voted “{BALLOTS[node.value]}”")
+        backers = ", ".join(VOTERS[voter] for voter, vote in sorted(node.votes) if vote == node.decided)
+        return Label(f"votes: {backers}", "bad" if self.harm(world) else "good")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a picture of each debt with its voters, or only of the debt that the server has paid."""
+        """Return the votes that a voter has counted for each item, or only the item that the voter has bought."""
         node = world.nodes[name]
         if not isinstance(node, Voter):
             return None
         if node.decided:
-            return [picture(node.decided, f"Pays {OWNERS[node.decided]}")]
-        tally = {value: _backers(node, value) for value in OWNERS}
-        return [picture(value, voters or "No votes", is_firm=bool(voters)) for value, voters in tally.items()]
+            return [_picture(node.decided, f"Bought the {ITEMS[node.decided]}")]
+        tally = {value: count(node.votes, value) for value in ITEMS}
+        return [_picture(value, "1 vote" if n == 1 else f"{n} votes", is_firm=n > 0) for value, n in tally.items()]
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return f"Tell {VOTERS[target]} “{BALLOTS[message.value]}”" if source == "liar" else ""
+        return f"Vote “{BALLOTS[message.value]}”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
-        return Label(BALLOTS[message.value], detail="a vote", symbol=DEBTS[message.value])
+        return Label(BALLOTS[message.value], detail="a vote", symbol=ITEMS[message.value])
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]
         after: Any = step.after.nodes[step.name]
-        owner = OWNERS[step.subject.value]
+        name, item = VOTERS[step.name], ITEMS[step.subject.value]
         if before.decided:
-            return f"The polls have closed here: it has paid {OWNERS[before.decided]}, and gives no refunds."
+            return f"Too late: {name} has bought the {ITEMS[before.decided]}, and the shop gives no refunds."
         if step.is_ignored:
-            return "Nice try, but it counts each vote once, however often you stuff the ballot box."
+            return f"Nice try, but {name} has already counted that vote."
         if not after.decided:
-            return "The bike and the pizza now have one vote each here, so the next vote takes the coin."
+            return f"{name} now counts one vote each way, so the next vote decides."
         if self.harm(step.after):
-            return f"It also has a majority, so it pays {owner} a coin that has already been spent."
-        if len(payees(step.after)) > 1:
-            return f"It pays {owner} too. A fair election! Mal will never live it down."
+            return f"{name} has a majority too, and buys the {item} with a coin that has already been spent."
+        if len(purchases(step.after)) > 1:
+            return f"{name} agrees on the {item}, so they share one order. A fair vote! Mal will never live it down."
         if _counts_mal_twice(step):
-            return f"Mal has now voted both ways, and the server doesn’t blink. It pays {owner}."
+            return f"Mal has now voted both ways, but {name} doesn’t notice, and buys the {item}."
         if after.decided == after.value:
-            return f"Just what {owner} wanted to hear! With two votes out of three, it pays without a second thought."
-        return f"Outvoted on its own turf, it dutifully pays {owner}."
+            return f"Just what {name} wanted to hear! That’s two votes out of three, so {name} buys the {item}."
+        return f"{name} is outvoted, and dutifully buys the {item}."
 
     def stake(self, world: World) -> Stake:
-        paid = payees(world)
-        figures = [("Real coins", "1"), ("Debts paid", str(len({*paid})))]
-        coins = [Token("$", group, is_missing=group >= len({*paid})) for group in range(len(OWNERS))]
+        bought = purchases(world)
+        items = {*bought.values()}
+        figures = [("Coins", "1"), ("Things bought", str(len(items)))]
+        tokens = [Token(item, is_missing=item not in items) for item in ITEMS.values()]
         if self.harm(world):
-            coins[1] = coins[1]._replace(is_extra=True)
-            return Stake("Two majorities, and Mal is in both.", "bad", figures, coins)
-        if not paid:
-            return Stake("One coin, two debts, and no scruples.", "good", figures, coins)
-        if len(paid) > 1:
-            return Stake(f"Both servers paid {paid[0]}. The heist is off.", "good", figures, coins)
-        return Stake(f"{paid[0]} has the coin, and the other server has no idea…", "wait", figures, coins)
+            return Stake("Two majorities, and Mal is in both.", "bad", figures, tokens)
+        if not bought:
+            return Stake("The coin will pay for only one of them.", "good", figures, tokens)
+        (buyer, item), *others = bought.items()
+        if others:
+            return Stake(f"Both chose the {item}, so that’s all Mal gets.", "good", figures, tokens)
+        return Stake(f"{buyer} has spent the coin, and told nobody…", "wait", figures, tokens)
 
     def harm(self, world: World) -> str:
         return "" if same_decision(world) else "One coin, spent twice"
