@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from importlib import import_module
-from typing import Any
+from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Happening, Label
@@ -12,16 +12,33 @@ from distlib.browser._board.displays.branches import (
     OPENING,
     TOTAL,
     Branches,
-    adds_up,
     delivers_counted_payment,
-    has_counted_payment,
+    is_finished,
+    is_open,
+    reported,
     snapshot,
     uncounted,
 )
-from distlib.node import World
+from distlib.node import CancelTimer, SetTimer, Step, World
 
 checkpointing: Any = import_module("distlib.fault_tolerance.checkpointing")
-mistakes: Any = import_module("distlib.fault_tolerance.checkpointing.mistakes")
+
+
+@dataclass(frozen=True)
+class _ImpatientBranch(snapshot.Branch):  # type: ignore[misc]
+    """A branch that stops recording the channel from York when a timeout expires."""
+
+    awaiting_marker: frozenset[str] = frozenset()
+
+    def on_marker(self, sender: str) -> Step[Self]:
+        node, markers = super().on_marker(sender)
+        return node, (
+            *markers,
+            SetTimer("patience", (1, 1)) if "b" in node.awaiting_marker else CancelTimer("patience"),
+        )
+
+    def on_timer(self, what: str) -> Step[Self]:
+        return replace(self, awaiting_marker=frozenset()), ()
 
 
 def _is_within_total(world: World) -> bool:
@@ -29,100 +46,84 @@ def _is_within_total(world: World) -> bool:
     return bool(snapshot.adds_up(world) <= TOTAL)
 
 
+def _adds_up(world: World) -> bool:
+    """Return whether the audit finds $300 or is still unfinished."""
+    return not is_finished(world) or snapshot.adds_up(world) == TOTAL
+
+
+def _surplus(world: World) -> int:
+    """Return how much more than their $200 Leeds and York have reported."""
+    leeds, york, _ = world.of(snapshot.Branch)
+    return reported(leeds) + reported(york) - 2 * OPENING
+
+
 class _Reordered(Branches):
-    """Shows branches whose links may reorder messages. The only payment is in flight before the audit starts."""
+    """Shows branches whose links may reorder messages. Only Leeds makes a payment."""
 
-    goal = "Fool the audit: make it finish with less than $300."
-
-    def mistake(self, world: World) -> str:
-        leeds, york, _ = world.of(snapshot.Branch)
-        if york.recorded is None or self.is_open("b", world):
-            return ""
-        if leeds.recorded + york.recorded + york.in_flight == 2 * OPENING:
-            return ""
-        if self.is_fooled(world):
-            return "Neither Leeds nor York reported the $10."
-        return "York has missed the $10! Now get Hull to count."
-
-    def figures(self, world: World) -> list[tuple[str, str]]:
-        reported, missed = super().figures(world)
-        return [reported, ("Missed", "$10") if self.mistake(world) else missed]
-
-    def explain_count(self, step: Happening) -> str:
-        node: Any = step.after.nodes[step.name]
-        counts = f"{self.name(step.name)} counts ${node.recorded} and sends its markers."
-        return (
-            f"{counts} Its report stays open until Leeds’s marker arrives."
-            if self.is_open(step.name, step.after)
-            else counts
-        )
-
-    def explain(self, step: Happening) -> str:
-        is_mistaken = bool(self.mistake(step.after))
-        match step.subject:
-            case snapshot.Money() if is_mistaken:
-                return "Too late! York’s report is final, so neither branch has reported the $10."
-            case snapshot.Marker() if is_mistaken and not self.mistake(step.before):
-                return "The marker overtook the $10! York’s report is final, and the money isn’t in it."
-        return super().explain(step)
-
-
-class _Greedy(Branches):
-    """Shows branches that never stop recording incoming payments."""
-
-    goal = "Fool the audit: push the report above $300."
-
-    def is_open(self, name: str, world: World) -> bool:
-        return name != "a" and name not in uncounted(world)  # no branch pays Leeds
+    goal = "Get the same $10 counted twice."
 
     def status(self, name: str, world: World) -> Label:
-        return Label("still adding", "wait") if self.is_open(name, world) else super().status(name, world)
+        return Label("reports the $10", "bad") if name != "c" and _surplus(world) > 0 else super().status(name, world)
 
-    def figures(self, world: World) -> list[tuple[str, str]]:
-        return [("Real total", f"${TOTAL}"), ("Reported", f"${snapshot.adds_up(world)}")]
-
-    def is_fooled(self, world: World) -> bool:
-        return not _is_within_total(world)
+    def harm(self, world: World) -> str:
+        return "" if _is_within_total(world) else "One banknote, two towns"
 
     def mistake(self, world: World) -> str:
-        leeds, york, hull = world.of(snapshot.Branch)
-        has_doubled_ten = york.in_flight and has_counted_payment(leeds)
-        if hull.in_flight and has_counted_payment(york):
-            return "York and Hull both reported the same $20."
-        if has_doubled_ten and self.is_fooled(world):
+        if self.harm(world):
             return "Leeds and York both reported the same $10."
-        if has_doubled_ten and hull.recorded is None:
-            return "The total can’t pass $300 until Hull has counted."
+        if _surplus(world) > 0:
+            return "The $10 is in two reports! Now get Hull to count."
+        is_missed = _surplus(world) < 0 and "b" not in uncounted(world) and not is_open("b", world)
+        return "That hid the $10. Can you get it counted twice instead?" if is_missed else ""
+
+    def suspense(self, world: World) -> str:
         return ""
 
-    def tempting_theft(self, world: World) -> str:
-        return "Money that the tills miss will be added once, as it should be." if super().tempting_theft(world) else ""
-
-    def last_wait(self, world: World) -> str:
-        return "The total is right so far, but York and Hull are still adding."
-
-    def explain_count(self, step: Happening) -> str:
-        if not self.is_open(step.name, step.after):
-            return super().explain_count(step)
-        node: Any = step.after.nodes[step.name]
-        return f"{self.name(step.name)} counts ${node.recorded} and sends its markers. It will add any later money."
-
-    def explain_second_marker(self, step: Happening) -> str:
-        return f"{self.name(step.name)} has already counted, and no marker can stop it from adding money."
-
     def explain(self, step: Happening) -> str:
-        if delivers_counted_payment(step):
-            sender = self.name(str(step.source))
-            return f"It adds the ${step.subject.amount} to its report, although {sender} has already counted it!"
+        if delivers_counted_payment(step) and ("b" in uncounted(step.before) or is_open("b", step.before)):
+            return "The $10 overtook the marker! York can’t tell that Leeds has already counted it."
+        if step.subject == "look":
+            return f"Leeds counts ${reported(step.after.nodes['a'])} and hands its markers to two couriers."
         return super().explain(step)
 
 
-def _after_payment() -> dict[str, Any]:
-    """Return a game in which Leeds has paid York, so the $10 can be missed but can't be reported twice."""
-    nodes = {name: replace(node, pays=()) if name == "b" else node for name, node in checkpointing.bank().items()}
-    _, (_, audit) = nodes["a"].on_start(None)
-    leeds, effects = nodes["a"].on_timer(("b", 10))
-    return {"nodes": nodes, "start": {"a": (leeds, (*effects, audit))}}
+class _Impatient(Branches):
+    """Shows a branch that may close its report before its payer's marker arrives. Only York makes a payment."""
+
+    goal = "Make $20 vanish from the audit."
+    timers: ClassVar = {**Branches.timers, "patience": "Time out"}
+
+    def status(self, name: str, world: World) -> Label:
+        return Label("missed the $20", "bad") if name != "a" and self.harm(world) else super().status(name, world)
+
+    def harm(self, world: World) -> str:
+        return "" if _adds_up(world) else "$20 fell off the van"
+
+    def mistake(self, world: World) -> str:
+        return "The audit is over, and the $20 is in no report." if self.harm(world) else ""
+
+    def suspense(self, world: World) -> str:
+        return "The $20 is in the mail, and York didn’t count it." if super().suspense(world) else ""
+
+    def explain(self, step: Happening) -> str:
+        if step.subject == "patience":
+            return "Hull assumes that no more money is coming from York, and closes its report."
+        if self.harm(step.before):
+            return "Too late! The $20 goes into Hull’s till, but its report is closed."
+        return super().explain(step)
+
+    def brings_bad_news(self, target: str, message: Any) -> bool:
+        return isinstance(message, snapshot.Money)
+
+
+def _bank_with_one_payer(payer: str) -> dict[str, Any]:
+    return {name: node if name == payer else replace(node, pays=()) for name, node in checkpointing.bank().items()}
+
+
+def _impatient_audit() -> dict[str, Any]:
+    """Return a game in which Leeds has counted, and Hull may time out."""
+    nodes = {**_bank_with_one_payer("b"), "c": checkpointing.bank(_ImpatientBranch)["c"]}
+    return {"nodes": nodes, "start": {"a": nodes["a"].record_state()}}
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
@@ -130,31 +131,35 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Hire couriers",
             star=1,
-            rule="Envelopes no longer queue for the mail van. Each gets its own courier, who delivers it when ready.",
+            rule="Every envelope gets its own courier, so the mail can arrive in any order.",
             why=(
-                "Leeds’s marker overtook the $10, so York closed its report while the money was still in the mail. "
-                "A marker divides earlier payments from later ones only if the mail stays in order (FIFO)."
+                "Leeds counted the $10 and then mailed it. It overtook the marker, so York reported it too. A marker "
+                "separates counted money from uncounted money only if the route is FIFO."
             ),
-            hint="York’s report is final once Leeds’s marker arrives. Where could the $10 be at that moment?",
+            hint="Leeds has to count the $10 before mailing it. What must reach York first?",
             boast="No more queueing! The audit will be over by lunchtime.",
-            last_word="It was over by lunchtime. I never said that it would be right.",
+            last_word="It was over by lunchtime, and we made a profit. What more do you want?",
             display=_Reordered(),
-            so_far="Leeds has just sent York $10.",
-            arguments={**_after_payment(), "messages": "multiset", "always": {"adds up": adds_up}},
+            arguments={
+                "nodes": _bank_with_one_payer("a"),
+                "messages": "multiset",
+                "always": {"adds up": _is_within_total},
+            },
         ),
         Change(
-            title="Never stop adding",
+            title="Don’t wait all day",
             star=2,
-            rule="The van is back. Once a branch has counted, it simply adds every payment that arrives.",
+            rule="The mail is FIFO again, but Hull may time out and close its report without York’s marker.",
             why=(
-                "One branch counted its till and then sent money, which the next branch reported too. Money sent after "
-                "the marker is already in the sender’s report, so the recipient must stop adding."
+                "York mailed the $20 before counting, and Hull closed its report before the money arrived. A timeout "
+                "can’t tell an empty route from a slow one. Only the marker proves that nothing is missing."
             ),
-            hint="Can the same $10 be in Leeds’s report and in York’s?",
-            boast="Why track whose marker has arrived? This way, we can’t miss a cent.",
-            last_word="The sender had already counted that. I believe the technical term is “fraud”.",
-            display=_Greedy(),
-            arguments={"nodes": checkpointing.bank(mistakes.GreedyBranch), "always": {"adds up": _is_within_total}},
+            hint="The $20 must leave York before York counts. When must it reach Hull?",
+            boast="If it isn’t here by five o’clock, it isn’t coming.",
+            last_word="It came at one minute past five, didn’t it?",
+            display=_Impatient(),
+            so_far="Leeds has counted its $100 and mailed its markers.",
+            arguments={**_impatient_audit(), "always": {"adds up": _adds_up}},
         ),
     )
 }

@@ -8,8 +8,8 @@ from typing import Any, Self
 from distlib.browser._board.changes.branches import checkpointing
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.branches import PAYERS, TOTAL, Branches, snapshot, uncounted
+from distlib.browser._board.display import Happening, Label
+from distlib.browser._board.displays.branches import PAYERS, TOTAL, Branches, is_finished, snapshot
 from distlib.node import Send, Step, World
 
 
@@ -43,13 +43,9 @@ class _TillBranch(snapshot.Branch):  # type: ignore[misc]
         return tuple(Send(other, snapshot.Marker()) for other in self.others)
 
 
-def _is_done(world: World) -> bool:
-    return not uncounted(world)
-
-
 def _tills_add_up(world: World) -> bool:
     """Once every branch has counted, the tills alone account for every dollar."""
-    return not _is_done(world) or snapshot.adds_up(world) == TOTAL
+    return not is_finished(world) or snapshot.adds_up(world) == TOTAL
 
 
 def _is_deadlocked(world: World) -> bool:
@@ -63,9 +59,6 @@ class _Tills(Branches):
 
     triumph = "$300, all in the tills"
 
-    def is_open(self, name: str, world: World) -> bool:
-        return False
-
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if node.recorded is not None or name == "a" or node.count == "first":
@@ -78,37 +71,30 @@ class _Tills(Branches):
     def explain(self, step: Happening) -> str:
         return ""  # every step that is shown has a scripted note
 
-    def is_fooled(self, world: World) -> bool:
-        return not _tills_add_up(world)
-
-    def figures(self, world: World) -> list[tuple[str, str]]:
-        return [("Reported", f"${snapshot.adds_up(world)} of ${TOTAL}")]
+    def harm(self, world: World) -> str:
+        return "" if _tills_add_up(world) else f"${TOTAL - snapshot.adds_up(world)} vanished"
 
     def mistake(self, world: World) -> str:
-        if self.is_fooled(world):
-            return f"The audit is over, and ${TOTAL - snapshot.adds_up(world)} is in no branch’s report."
+        if self.harm(world):
+            return f"The audit is over, and ${TOTAL - snapshot.adds_up(world)} is in no report."
         return "York is waiting for Hull, and Hull is waiting for York." if _is_deadlocked(world) else ""
 
-    def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        if _is_done(world) or _is_deadlocked(world):
-            return stake
-        waiting = [self.name(name) for name in uncounted(world)]
-        return stake._replace(note=f"Still to count: {', '.join(waiting)}.")
+    def suspense(self, world: World) -> str:
+        return ""
 
 
 _PAY_AND_START = (Move("timer a b"), Move("timer a look"))
 _PAID = "Leeds has paid York $10 and counted the $90 that is left. Its markers are in the mail."
 _STARTED = "Leeds has counted its $100, and its markers are in the mail."
-_HULL_PASSES_IT_ON = Move("deliver a>c Marker", "Hull doesn’t count yet, but it sends its markers immediately.")
-_YORK_PASSES_IT_ON = Move("deliver c>b Marker", "York still needs Leeds’s marker, but it sends its own markers too.")
+_HULL_PASSES_IT_ON = Move("deliver a>c Marker", "Hull doesn’t count yet, but it passes the marker on immediately.")
+_YORK_PASSES_IT_ON = Move("deliver c>b Marker", "York still needs Leeds’s marker, but it passes Hull’s on.")
 
 _ENDINGS: dict[str, dict[str, Any]] = {
     "hasty": {
         "so_far": _PAID,
         "script": (
             *_PAY_AND_START,
-            Move("deliver a>c Marker", "The engineer delays the $10. Hull counts $100 and sends its markers."),
+            Move("deliver a>c Marker", "The engineer delays the $10. Hull counts $100 and passes the marker on."),
             Move("deliver c>b Marker", "Your old trick! York counts $100 while the $10 is still in the mail."),
         ),
         "why": (
@@ -123,15 +109,15 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("timer a look"),
             _HULL_PASSES_IT_ON,
             _YORK_PASSES_IT_ON,
-            Move("deliver b>c Marker", "Hull takes York’s marker to mean “I’ve counted”, and counts $100."),
-            Move("timer b c", "But York hasn’t counted, and now $20 leaves its till."),
+            Move("deliver b>c Marker", "Hull has York’s marker, so it expects no more money and counts $100."),
+            Move("timer b c", "York still hasn’t counted, and now $20 leaves its till."),
             Move("deliver a>b Marker", "York counts $80. Neither York nor Hull has counted the $20."),
         ),
         "why": (
             "A marker promises that its sender has counted any money behind it. York’s marker left before York "
             "had counted, so the $20 slipped out between the marker and the count."
         ),
-        "last_word": "“I’ve counted”, said York. York had not counted.",
+        "last_word": "“Count now!” said York, and went to lunch.",
     },
     "deadlock": {
         "so_far": _STARTED,
@@ -188,8 +174,8 @@ BLUEPRINTS = {
     "money in flight": Blueprint(
         goal="Finish the audit with all $300 counted in tills.",
         premise=(
-            "A branch now counts its till once and adds nothing later. Leeds still counts first, and mail stays in "
-            "order. Only Leeds pays York, and only York pays Hull."
+            "A branch now reports only its till, and never adds late money. "
+            "As before, Leeds pays York and York pays Hull."
         ),
         decisions=(
             Decision(
@@ -205,17 +191,17 @@ BLUEPRINTS = {
             ),
             Decision(
                 "send",
-                "When do they send their own markers?",
+                "When do they pass the marker on?",
                 (
                     Option(
                         "heard",
-                        "Pass markers on immediately",
-                        "A branch sends its markers as soon as it receives one.",
+                        "Pass the marker on immediately",
+                        "The news spreads even while a branch waits to count.",
                         "send",
                     ),
                     Option(
                         "counted",
-                        "Send markers after counting",
+                        "Count, then pass the marker on",
                         "A branch keeps the others waiting until it has counted.",
                         "check",
                     ),
@@ -223,7 +209,7 @@ BLUEPRINTS = {
             ),
         ),
         draft=_draft,
-        is_done=_is_done,
+        is_done=is_finished,
         standstill="The audit never ends",
     )
 }
