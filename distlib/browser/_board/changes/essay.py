@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from importlib import import_module
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.essay import Essay, TrustedSave, disks_with_essay, sharding, was_sent
-from distlib.node import CancelTimer, Save, Send, SetTimer, Step, World
+from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.displays.essay import CarefulMove, Essay, TrustedSave, disks_with_essay, sharding
+from distlib.node import CancelTimer, Message, Save, Send, SetTimer, Step, World
+from distlib.runtimes.trace import Kind
 
 runs: Any = import_module("distlib.file_systems.sharding.runs")
 mistakes: Any = import_module("distlib.file_systems.sharding.mistakes")
 
 _PATIENCE = (10.0, 10.0)  # seconds
 _NO_CLIENT_RETRIES = {"client": 0}
+_HOPS_IN_A_LOOP = 3  # there, back and there again
 
 
 # The changed protocols ------------------------------------------------------------------------------------------------
@@ -75,14 +78,67 @@ def _saving_to_both_servers() -> dict[str, Any]:
     }
 
 
-def _blank_file_in_flight(server: Any) -> dict[str, Any]:
-    """Return a game in which the old server has sent the blank file, and the client's first save has timed out."""
-    nodes = runs.chunk(server=server)
-    start = {
-        "s1": nodes["s1"].on_give("directory", 1, "s2"),
-        "client": nodes["client"].on_timer("again"),
-    }
-    return {"nodes": nodes, "start": start, "timers": {"directory": 0}}
+@dataclass(frozen=True)
+class Forward(Message):
+    """A write that one server passes to the other. It has been forwarded `hops` times."""
+
+    word: str
+    hops: int = 1
+
+
+class ForwardingServer(sharding.Server):  # type: ignore[misc]
+    """A server that forwards a write to the other server whenever it isn't serving the chunk itself."""
+
+    def on_write(self, client: str, word: str) -> Any:
+        return self.on_forward(client, word, hops=0)
+
+    def on_forward(self, source: str, word: str, hops: int) -> Any:
+        if self.copy.state == sharding.SERVES:
+            return super().on_write("client", word)
+        return self, (Send("s2" if source == "client" else source, Forward(word, hops + 1)),)
+
+
+@dataclass(frozen=True)
+class OpenServer(ForwardingServer):
+    """An old server that keeps accepting writes after it has sent the chunk, and forwards each of them as well."""
+
+    has_sent_chunk: bool = False
+
+    def on_give(self, directory: str, move: int, target: str) -> Any:
+        _, effects = super().on_give(directory, move, target)
+        return OpenServer(self.copy, has_sent_chunk=True), effects[1:]  # without the Save that freezes it
+
+    def on_write(self, client: str, word: str) -> Any:
+        node, effects = super().on_write(client, word)
+        return node, (*effects, Send("s2", Forward(word))) if self.has_sent_chunk and node != self else effects
+
+
+class _WaitingServer(sharding.Server):  # type: ignore[misc]
+    """A new server that treats a forwarded write like any other, so it ignores one that overtakes the chunk."""
+
+    def on_forward(self, server: str, word: str, hops: int) -> Any:
+        return self.on_write("client", word)
+
+
+def no_forwarding_loop(world: World) -> bool:
+    """No save goes back and forth between the servers."""
+    return _hops(world) < _HOPS_IN_A_LOOP
+
+
+def _hops(world: World) -> int:
+    return max((message.hops for *_, message in world.in_flight if isinstance(message, Forward)), default=0)
+
+
+def _not_left_behind(world: World) -> bool:
+    """An essay that Ann believes is saved is on a disk, or is still on its way to one."""
+    return sharding.nothing_lost(world) or _hops(world) > 0
+
+
+def _move_is_ordered(old: Any, new: Any) -> dict[str, Any]:
+    """Return a game in which the directory's order and the client's write are both on their way to the old server."""
+    nodes = runs.chunk(server=old) | {"s2": new()}
+    start = {"directory": nodes["directory"].on_timer("move")}
+    return {"nodes": nodes, "start": start, "messages": "multiset", "timers": 0}
 
 
 # Their displays -------------------------------------------------------------------------------------------------------
@@ -158,48 +214,87 @@ class _SavingTwice(TrustedSave):
         return super().explain(step)
 
 
-class _Unfrozen(Essay):
-    cause = "The new server got the blank file, and the essay was wiped with the old copy."
+class Forwarded(CarefulMove):
+    """Shows servers that forward Ann's saves."""
+
     can_ann_retry = False
 
-    def outlook(self, world: World) -> tuple[str, str]:
-        files = [message for *_, message in world.in_flight if isinstance(message, sharding.Take)]
-        if disks_with_essay(world) == ("s1",) and not all(file.text for file in files):
-            return "The file was sent blank, without the essay.", "wait"
-        return super().outlook(world)
+    def message(self, message: Any) -> Label:
+        if not isinstance(message, Forward):
+            return super().message(message)
+        return Label("Save essay", "wait", "forwarded again" if message.hops > 1 else "forwarded", "page")
 
-    def explain(self, step: Happening) -> str:
-        match step.subject:
-            case sharding.Give() if not step.is_ignored:
-                return "It sends the file as it is now, and carries on accepting saves."
-            case sharding.Write() | sharding.Read() if step.is_ignored:
-                return "It no longer has the file."
-            case sharding.Write() if was_sent(step.before, sharding.Take) and not disks_with_essay(step.before):
-                return "The file has already left without the essay, but it accepts the save anyway."
-            case sharding.Take() if not step.before.saved["s2"]:
-                return "It takes charge of the file, although the old server is still in charge too."
-            case sharding.Drop() if disks_with_essay(step.before) == ("s1",):
-                return "It wipes its disk, including the essay that the new server never got."
-        return super().explain(step)
-
-    def is_last_copy(self, message: Any) -> bool:
-        return False  # the new server would ignore a second file anyway
-
-
-class _Overwriting(Essay):
-    cause = "A duplicate of the blank file has overwritten the essay."
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        return stake if no_forwarding_loop(world) else stake._replace(note="Each server leaves the essay to the other.")
 
     def outlook(self, world: World) -> tuple[str, str]:
         if disks_with_essay(world):
-            return "The essay is on the new disk, for now.", "wait"
-        return super().outlook(world)
+            return super().outlook(world)
+        return "Ann’s essay is looking for a home." if _hops(world) else "Ann’s essay is due at nine.", "wait"
+
+    def harm(self, world: World) -> str:
+        return super().harm(world) if no_forwarding_loop(world) else "Round and round it goes"
+
+
+class _Looping(Forwarded):
+    goal = "Send Ann’s essay round in circles."
 
     def explain(self, step: Happening) -> str:
-        if not isinstance(step.subject, sharding.Take) or not step.before.saved["s2"]:
-            return super().explain(step)
-        if disks_with_essay(step.before):
-            return "It installs the same blank file again, right over Ann’s essay."
-        return "It installs the file again, replacing one blank file with another."
+        is_refused = not disks_with_essay(step.after)
+        match step.subject:
+            case sharding.Write() if is_refused:
+                return "It is no longer in charge, so it forwards the save to the new server."
+            case Forward() if is_refused and step.name == "s2":
+                return "The essay has overtaken the file! With no file to write to, it forwards the save back."
+            case Forward() if is_refused:
+                return "This essay looks familiar. The server still isn’t in charge, so off it goes again."
+            case sharding.Write() | Forward():
+                return "It is in charge of the file, so it saves the essay. There is nothing to forward."
+        return super().explain(step)
+
+
+class _LeftBehind(Forwarded):
+    goal = "Let Ann see “Saved”, then wipe out her essay."
+    cause = "The only copy of the essay was on the old disk."
+
+    def outlook(self, world: World) -> tuple[str, str]:
+        holders = disks_with_essay(world)
+        if "s2" in holders:
+            return "The essay is safe on the new disk.", "good"
+        if _hops(world):
+            return "A forwarded copy could still rescue the essay.", "wait"
+        if holders:
+            return "The old disk has the essay, until it is wiped.", "wait"
+        return "Ann hasn’t seen “Saved” yet.", "wait"
+
+    def explain(self, step: Happening) -> str:
+        match step.subject:
+            case Forward() if step.kind is Kind.LOSE:
+                return "The old server will never find out that this copy didn’t arrive."
+            case _ if step.kind is Kind.LOSE:
+                return ""
+            case sharding.Give():
+                return "It sends the file as it is now, and stays open for saves."
+            case sharding.Write() if not disks_with_essay(step.after):
+                return "It has deleted the file, so it only forwards the save, and promises Ann nothing."
+            case sharding.Write() if _hops(step.after):
+                return "The file has left, but it saves the essay, tells Ann that it’s safe, and forwards a copy."
+            case Forward() if step.is_ignored:
+                return "It has no file to write to yet, so it ignores the forwarded save."
+            case Forward():
+                return "It saves the essay into the file. This time, forwarding worked."
+            case sharding.Take():
+                return "It takes charge of the file, although the old server is still in charge too."
+            case sharding.Drop() if disks_with_essay(step.before) == ("s1",):
+                return "It wipes its disk, including the essay that the new server doesn’t have."
+        return super().explain(step)
+
+    def harm(self, world: World) -> str:
+        return "" if _not_left_behind(world) else "Left behind in the move"
+
+    def is_last_copy(self, message: Any) -> bool:
+        return False  # the old server keeps its copy while the file is in flight
 
 
 # The changes ----------------------------------------------------------------------------------------------------------
@@ -247,33 +342,41 @@ _HOTFIXES = (
 
 _SHORTCUTS = (
     Change(
-        title="Stay open during the move",
-        boast="You wanted zero downtime? I took out the freeze. Marketing is thrilled.",
-        last_word="The service was up the whole time it was losing her essay.",
-        star=0,
-        rule="The old server never freezes. It accepts saves right up until it is told to delete its copy.",
+        title="Forward the save",
+        boast="No more ignored saves, no more wrong doors. We have mail forwarding!",
+        last_word="Zero downtime! Both servers have never been busier.",
+        star=2,
+        rule="A server that isn’t in charge forwards Ann’s save to the other server.",
+        so_far="The directory has ordered the move, and Ann has just pressed Save.",
         why=(
-            "Ann saved after the file had left, so her essay stayed behind and was wiped with the old copy. "
-            "Freezing the file ensures that the version that moves is the final one."
+            "The essay overtook the file, so neither server was in charge, and each passed the save to the other. "
+            "That’s a forwarding loop, and it lasts for as long as you delay the file."
         ),
-        hint="What happens to a save that reaches the old server just after the file has left?",
-        display=_Unfrozen(),
-        arguments={"nodes": runs.chunk(server=mistakes.PlainServer), "timers": _NO_CLIENT_RETRIES},
+        hint="Is there a moment when neither server is in charge?",
+        display=_Looping(),
+        arguments={
+            **_move_is_ordered(ForwardingServer, ForwardingServer),
+            "always": {"no loop": no_forwarding_loop},
+        },
     ),
     Change(
-        title="Install without checking",
-        boast="The freeze is back. But I found a check that never fires, and deleted it.",
-        last_word="So that’s what the check was for. I wish I’d left myself a comment.",
-        star=2,
-        rule="The new server installs the file as soon as it arrives, without stopping to look at its own disk.",
-        so_far="The blank file is in flight. Ann’s save timed out, so she is asking which server to use.",
+        title="Never freeze",
+        boast="The freeze was the problem, so I took it out. Marketing is thrilled.",
+        last_word="The service was up the whole time it was losing her essay.",
+        star=0,
+        rule="The old server never freezes. If the file has left, it still accepts Ann’s save, and forwards a copy.",
+        so_far="The directory has ordered the move, and Ann has just pressed Save.",
         why=(
-            "The new server installed a duplicate of the blank file, right over Ann’s essay. A duplicate must have no "
-            "effect, however late it arrives."
+            "The file left without the essay, and the forwarded copy never got into it. The old server had said "
+            "“Saved” on the strength of a disk that was about to be wiped."
         ),
-        hint="You can deliver an envelope twice. When would the blank file do the most damage?",
-        display=_Overwriting(),
-        arguments=_blank_file_in_flight(mistakes.GullibleServer),
+        hint="The essay has two ways to reach the new server: in the file, or forwarded. Can you block both?",
+        display=_LeftBehind(),
+        arguments={
+            **_move_is_ordered(OpenServer, _WaitingServer),
+            "losses": 1,
+            "always": {"nothing lost": _not_left_behind},
+        },
     ),
 )
 

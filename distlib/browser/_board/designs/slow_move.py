@@ -1,243 +1,159 @@
-"""The blueprint for keeping Ann away from stale addresses: how the directory numbers them, and which she follows."""
+"""The blueprint for a move that turns no save away: what each server does with a save while the file is in flight."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
-from distlib.browser._board.changes.essay import runs
+from distlib.browser._board.changes.essay import (
+    Forwarded,
+    ForwardingServer,
+    OpenServer,
+    no_forwarding_loop,
+    runs,
+)
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Label, Stake
-from distlib.browser._board.displays.essay import Essay, disks_with_essay, sharding
-from distlib.node import Message, Send, World
+from distlib.browser._board.display import Label
+from distlib.browser._board.displays.essay import disks_with_essay, sharding
+from distlib.node import Send, World
+
+
+class _PromisingServer(ForwardingServer):
+    """An old server that acknowledges a write as it forwards it."""
+
+    def on_write(self, client: str, word: str) -> Any:
+        node, effects = super().on_write(client, word)
+        promise = Send(client, sharding.Answer(((client, word),)))
+        return node, effects if self.copy.state == sharding.SERVES else (*effects, promise)
+
+
+class _HastyServer(ForwardingServer):
+    """A new server that saves a write even if the chunk hasn't arrived."""
+
+    def on_forward(self, source: str, word: str, hops: int) -> Any:
+        node = replace(self, copy=self.copy._replace(state=sharding.SERVES))
+        return ForwardingServer.on_forward(node, source, word, hops)
 
 
 @dataclass(frozen=True)
-class Question(Message):
-    """A request for the file's location. Its `number` is 0 unless the design numbers the questions."""
+class _QueueingServer(ForwardingServer):
+    """A new server that queues a write until the chunk has arrived."""
 
-    number: int
+    queued: str | None = None
 
+    def on_forward(self, source: str, word: str, hops: int) -> Any:
+        if self.copy.state == sharding.SERVES:
+            return super().on_forward(source, word, hops)
+        return replace(self, queued=word), ()
 
-@dataclass(frozen=True)
-class Address(Message):
-    """The file's location, with a number by which the client judges how recent it is."""
-
-    server: str
-    number: int
-
-
-@dataclass(frozen=True)
-class _Directory(sharding.Directory):  # type: ignore[misc]
-    """A directory that numbers its answers. `stamp` is the key of the chosen option."""
-
-    stamp: str = "finished"
-    started: int = 0
-
-    def on_timer(self, move: str) -> Any:
-        node, effects = super().on_timer(move)
-        return replace(node, started=1), effects
-
-    def number_for(self, question: int) -> int:
-        """Return the number that the answer to a question would carry now."""
-        return int({"question": question, "started": self.started, "finished": self.moved}[self.stamp])
-
-    def on_question(self, client: str, number: int) -> Any:
-        return self, (Send(client, Address(self.places[self.moved], self.number_for(number))),)
+    def on_take(self, server: str, move: int, text: Any) -> Any:
+        node, installing = super().on_take(server, move, text)
+        if not self.queued:
+            return node, installing
+        node, writing = replace(node, queued=None).on_write("client", self.queued)
+        return node, (*installing, *writing)
 
 
-@dataclass(frozen=True)
-class _Client(sharding.Client):  # type: ignore[misc]
-    """A client that compares the number on each address with the highest that it has seen."""
+class _Handover(Forwarded):
+    """Shows what the new server does with a save that arrives before the file."""
 
-    counts_questions: bool = False
-    follows_ties: bool = True
-    asked: int = 0
-    highest: int = -1
-    has_gone_back: bool = False  # this field and the next are only for the claims
-    has_ignored_new_address: bool = False
+    triumph = "Saved in mid-move"
+    cause = "Ann has seen “Saved”, but no disk has her essay."
 
-    def on_timer(self, again: str) -> Any:
-        node = replace(self, asked=self.asked + 1) if self.counts_questions else self
-        _, (_, timer) = super().on_timer(again)
-        return node, (Send("directory", Question(node.asked)), timer)
-
-    def follows(self, number: int) -> bool:
-        """Return whether the client would use an address with this number."""
-        return number > self.highest or (self.follows_ties and number == self.highest)
-
-    def on_address(self, directory: str, server: str, number: int) -> Any:
-        if not self.follows(number):
-            return replace(self, has_ignored_new_address=True) if server == "s2" else self, ()
-        has_gone_back = self.has_gone_back or (self.place, server) == ("s2", "s1")
-        return replace(self, highest=number, has_gone_back=has_gone_back).on_at(directory, server)
-
-
-def _never_goes_back(world: World) -> bool:
-    """Ann never switches from the new server to the old one."""
-    client: Any = world.nodes["client"]
-    return not client.has_gone_back
-
-
-def _can_retry(world: World) -> bool:
-    """Until her essay is saved, the directory can always give an answer that Ann will follow."""
-    client: Any = world.nodes["client"]
-    directory: Any = world.nodes["directory"]
-    if disks_with_essay(world) or not client.has_ignored_new_address:
-        return True
-    return bool(client.follows(directory.number_for(client.asked + 1)))
-
-
-class _NumberedAddresses(Essay):
-    """Shows the number on each address, and the highest that Ann has seen."""
-
-    triumph = "Saved at the right door"
-    can_ann_retry = False
-
-    def message(self, message: Any) -> Label:
-        if isinstance(message, Address):
-            return Label(f"#{message.number}: {super().message(sharding.At(message.server)).text}")
-        if isinstance(message, Question):
-            label = super().message(sharding.Where())
-            return label._replace(text=f"#{message.number}: {label.text}") if message.number else label
-        return super().message(message)
-
-    def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the order to delete the old copy, which no attack needs."""
-        return isinstance(message, sharding.Drop) or super().is_redundant(target, message)
-
-    def stake(self, world: World) -> Stake:
-        client: Any = world.nodes["client"]
-        stake = super().stake(world)
-        highest = "none" if client.highest < 0 else f"#{client.highest}"
-        stake = stake._replace(figures=[stake.figures[0], ("Highest seen", highest)])
-        if not _never_goes_back(world):
-            return stake._replace(note="Ann is sending her essay to a frozen server.")
-        return stake if _can_retry(world) else stake._replace(note="Ann will ignore every answer from now on.")
+    def status(self, name: str, world: World) -> Label:
+        is_queued = getattr(world.nodes[name], "queued", None)
+        return Label("holding the save", "wait") if is_queued else super().status(name, world)
 
     def outlook(self, world: World) -> tuple[str, str]:
-        if disks_with_essay(world):
-            return "The essay is saved on the new disk.", "good"
-        return "Ann’s essay isn’t saved yet.", "wait"
-
-    def harm(self, world: World) -> str:
-        if not _never_goes_back(world):
-            return "Sent to the wrong door"
-        return super().harm(world) if _can_retry(world) else "“Saving…” forever"
+        new_server: Any = world.nodes["s2"]
+        if "s2" not in disks_with_essay(world):
+            return super().outlook(world)
+        if new_server.copy.move:
+            return "The essay is safe on the new disk.", "good"
+        return "The blank file is still on its way.", "wait"
 
 
 class _Attack(NamedTuple):
-    """The engineer's moves after the file has reached the new server, and what the board says about their result."""
+    """The engineer's moves once the blank file has left, and what the board says about their result."""
 
-    moves: tuple[Move, ...]
+    moves: Sequence[Move]
     why: str
     last_word: str
 
 
-_ASK, _QUESTION = "timer client", "deliver client>directory Question"
-_OLD, _NEW = "deliver directory>client Address(server s1", "deliver directory>client Address(server s2"
-_OPENING = tuple(map(Move, ("timer directory", "deliver directory>s1", "deliver client>s1", "deliver s1>s2", _ASK)))
-_MOVE_ENDS = Move("deliver s2>directory", "The move is finished, so the directory now points to the new server.")
-_SWITCHES = Move(_NEW, "Ann switches to the new server, and sends her essay there.")
-_TIED_ANSWERS = (
-    Move(_QUESTION, "One move has started, but it isn’t finished. The answer is “#1: Use old server”."),
-    _MOVE_ENDS,
-    Move(_ASK, "Ann is still waiting, so she asks again."),
-    Move(_QUESTION, "The address has changed, but the number hasn’t: “#1: Use new server”."),
-)
+_FILE_LEAVES = (Move("timer directory"), Move("deliver directory>s1"))
+_SAVE, _FORWARDED, _FILE = "deliver client>s1 Write", "deliver s1>s2 Forward", "deliver s1>s2 Take"
+_IS_FORWARDED = Move(_SAVE, "It is frozen, so it forwards the save, and promises Ann nothing.")
+_IS_LOST = Move("lose s1>s2 Forward", "The engineer loses the forwarded save.")
 
-_OVERTAKEN = _Attack(
+_LEFT_BEHIND = _Attack(
     (
-        Move(_ASK, "The engineer delays question #1, so Ann asks again."),
-        Move(f"{_QUESTION}(number 2", "Question #2 arrives first, and gets the old address."),
-        _MOVE_ENDS,
-        Move(f"{_QUESTION}(number 1", "Question #1 arrives at last, and gets the new address."),
-        _SWITCHES,
-        Move(_OLD, "#2 beats #1, so Ann goes back to the old server."),
+        Move(_SAVE, "It saves the essay, tells Ann that it’s safe, and forwards a copy."),
+        _IS_LOST,
+        Move("deliver s1>client"),
+        Move(_FILE, "The file arrives, still blank."),
+        Move("deliver s2>directory"),
+        Move("deliver directory>s1 Drop", "It wipes its disk, and the only copy of the essay with it."),
     ),
-    why=(
-        "Ann’s second question overtook her first, so the stale address got the higher number. Her numbers show the "
-        "order in which she asked, not the order in which the directory answered."
-    ),
-    last_word="You were watching the answers, so I shuffled the questions.",
+    why="That’s your own trick from round 3. “Saved” came from a server whose disk was about to be wiped.",
+    last_word="I learned that one from you.",
 )
-_TIE_FOLLOWED = _Attack(
-    (*_TIED_ANSWERS, _SWITCHES, Move(_OLD, "The stale address is #1 too, so Ann goes back to the old server.")),
-    why=(
-        "The number went up when the move started, but the address changed only when it finished. Two different "
-        "addresses shared #1, so Ann couldn’t tell which was stale."
-    ),
-    last_word="Two addresses, both number one. I do like a contest where everybody wins.",
+_EMPTY_PROMISE = _Attack(
+    (Move(_SAVE, "It forwards the save, and tells Ann that her essay is safe."), _IS_LOST, Move("deliver s1>client")),
+    why="The old server said “Saved” when the essay was only in an envelope, and the network may lose any envelope.",
+    last_word="“Saved”, “posted”… they’re very similar words.",
 )
-_TIE_IGNORED = _Attack(
+_LOOP = _Attack(
     (
-        *_TIED_ANSWERS,
-        Move(_OLD, "Ann follows #1 to the frozen server, which will never reply."),
-        Move(_NEW, "Here is the right address! But Ann has already seen #1, so she ignores it."),
+        _IS_FORWARDED,
+        Move(_FORWARDED, "The engineer delays the file, so the new server sends the save back."),
+        Move("deliver s2>s1", "It is still frozen, so it forwards the save again."),
     ),
-    why=(
-        "The old address and the new one shared #1, because the number went up before the address changed. Ann "
-        "followed the old address first, and now dismisses the right one as a duplicate."
-    ),
-    last_word="She never went back to the old server. She never left it.",
+    why="That’s the forwarding loop from round 2. Until the file arrives, neither server will keep the save.",
+    last_word="I could watch this all day. In fact, I intend to.",
 )
-_NO_RETRY = _Attack(
+_OVERWRITTEN = _Attack(
     (
-        _MOVE_ENDS,
-        Move(_QUESTION, "One move has finished, so the answer is “#1: Use new server”."),
-        _SWITCHES,
-        Move("lose client>s2", "The engineer loses her save."),
-        Move(_ASK, "Ann gets no reply, so she asks the directory again."),
-        Move(_QUESTION, "The file hasn’t moved again, so the answer is still #1."),
-        Move(_NEW, "Ann has already seen #1, so she ignores it and never resends her essay."),
+        _IS_FORWARDED,
+        Move(_FORWARDED, "It doesn’t wait for the file. It saves the essay, and tells Ann that it’s safe."),
+        Move("deliver s2>client"),
+        Move(_FILE, "Here is the file at last! It installs the blank page, right over Ann’s essay."),
     ),
-    why=(
-        "No stale address can fool Ann now. But she resends her essay only when she follows an answer, and the "
-        "number won’t go up again, so one lost save leaves her waiting forever."
-    ),
-    last_word="She’ll try again the next time we move the file. Spring, probably.",
+    why="The essay overtook the file, so the server wrote them in the wrong order, and the blank page came last.",
+    last_word="I didn’t lose a single envelope. I just took my time with one.",
 )
 _FOILED = _Attack(
     (
-        Move(_QUESTION, "No move has finished, so the answer is “#0: Use old server”. The engineer delays it."),
-        _MOVE_ENDS,
-        Move(_ASK, "Ann is still waiting, so she asks again."),
-        Move(_QUESTION, "The address and its number have changed together: “#1: Use new server”."),
-        _SWITCHES,
-        Move(_OLD, "Your old trick: the stale address arrives last. But #0 is lower than #1, so Ann ignores it."),
-        Move("deliver client>s2 Write"),
+        _IS_FORWARDED,
+        Move(_FORWARDED, "Your old trick: the essay overtakes the file. But the new server holds on to the save."),
+        Move(_FILE, "It installs the file, saves the essay into it, and only then replies to Ann."),
         Move("deliver s2>client"),
     ),
     why=(
-        "Your counter is a version number, or epoch. It changes exactly when the address does, so a lower number "
-        "marks a stale address, and a tie is safe to follow. All it costs is one number in each answer."
+        "The old server forwards, the new one queues, and “Saved” waits until the essay is on the disk that will keep "
+        "it. Ann still waits while the file moves, but no server turns her away. If a save is lost, she retries."
     ),
-    last_word="Beaten by a counter that only goes up to one.",
+    last_word="She thinks the Wi-Fi was slow for a moment. All that work, and no credit.",
 )
-_ATTACKS = {
-    ("question", "higher"): _OVERTAKEN,
-    ("question", "ties"): _OVERTAKEN,
-    ("finished", "higher"): _NO_RETRY,
-    ("finished", "ties"): _FOILED,
-    ("started", "higher"): _TIE_IGNORED,
-    ("started", "ties"): _TIE_FOLLOWED,
-}
+
+_OLD_SERVERS = {"accept": OpenServer, "promise": _PromisingServer, "forward": ForwardingServer}
+_NEW_SERVERS = {"return": ForwardingServer, "queue": _QueueingServer, "save": _HastyServer}
+_ATTACKS_ON_OLD = {"accept": _LEFT_BEHIND, "promise": _EMPTY_PROMISE}
+_ATTACKS_ON_NEW = {"return": _LOOP, "queue": _FOILED, "save": _OVERWRITTEN}
 
 
-def _draft(stamp: str, follow: str) -> Draft:
-    attack = _ATTACKS[stamp, follow]
-    nodes = runs.chunk() | {
-        "client": _Client(counts_questions=stamp == "question", follows_ties=follow == "ties"),
-        "directory": _Directory(stamp=stamp),
-    }
-    claims = {"nothing lost": sharding.nothing_lost, "never goes back": _never_goes_back, "can retry": _can_retry}
-    bounds = {"timers": {"client": 2}} if stamp == "question" else {}  # numbered questions never run out
+def _draft(late: str, early: str) -> Draft:
+    attack = _ATTACKS_ON_OLD.get(late, _ATTACKS_ON_NEW[early])
     return Draft(
-        display=_NumberedAddresses(),
-        arguments={"nodes": nodes, "always": claims, **bounds},
-        so_far="The file has just arrived, but the directory hasn’t heard. Ann is asking which server to use.",
-        script=(*_OPENING, *attack.moves),
+        display=_Handover(),
+        arguments={
+            "nodes": runs.chunk(server=_OLD_SERVERS[late]) | {"s2": _NEW_SERVERS[early]()},
+            "always": {"nothing lost": sharding.nothing_lost, "no loop": no_forwarding_loop},
+        },
+        so_far="The blank file has just left, and Ann’s save is about to reach the old server.",
+        script=(*_FILE_LEAVES, *attack.moves),
         why=attack.why,
         last_word=attack.last_word,
     )
@@ -245,52 +161,31 @@ def _draft(stamp: str, follow: str) -> Draft:
 
 BLUEPRINTS = {
     "a file moves slowly": Blueprint(
-        goal="Get Ann’s essay saved, and never send her back to the old server.",
-        premise=(
-            "In round 1, a stale “Use old server” could arrive after the move and send Ann back. Now the directory "
-            "numbers its answers, and Ann ignores an answer if the number has gone down. She resends her essay only "
-            "when she follows an answer."
-        ),
+        goal="Save Ann’s essay mid-move, with no loss and no loop.",
+        premise="The blank file has just left the old server when Ann’s save arrives.",
         decisions=(
             Decision(
-                "stamp",
-                "The address changes when a move finishes. How are answers numbered?",
+                "late",
+                "What does the old server do with the save?",
                 (
                     Option(
-                        "question",
-                        "Number Ann’s questions",
-                        "Each answer carries the number of Ann’s question.",
-                        "question",
+                        "accept", "Save it, and forward a copy", "Ann sees “Saved” once the old disk has it.", "disk"
                     ),
-                    Option(
-                        "finished",
-                        "Count finished moves",
-                        "The number goes up when the directory hears “Got the file”.",
-                        "check",
-                    ),
-                    Option(
-                        "started",
-                        "Count started moves",
-                        "The number goes up as soon as the directory orders a move.",
-                        "parcel",
-                    ),
+                    Option("promise", "Forward it, and say “Saved”", "Ann doesn’t have to wait for a disk.", "bolt"),
+                    Option("forward", "Forward it, and say nothing", "Ann waits to hear from the new server.", "send"),
                 ),
             ),
             Decision(
-                "follow",
-                "What if Ann gets the same number twice?",
+                "early",
+                "What if the save reaches the new server before the file?",
                 (
+                    Option("return", "Send an early save back", "The old server still has a copy of the file.", "undo"),
+                    Option("queue", "Hold an early save", "It installs the file first, and then the essay.", "pause"),
                     Option(
-                        "higher",
-                        "Ignore a repeated number",
-                        "She has seen that number, so she treats the answer as a duplicate.",
-                        "ban",
-                    ),
-                    Option(
-                        "ties",
-                        "Follow a repeated number",
-                        "She follows any answer that matches her highest number.",
-                        "send",
+                        "save",
+                        "Write an early save to disk",
+                        "It saves the essay now, and installs the file later.",
+                        "page",
                     ),
                 ),
             ),

@@ -12,10 +12,6 @@ from distlib.node import World
 
 sharding: Any = import_module("distlib.file_systems.sharding.protocol")
 
-_SETTING = (
-    "Ann is saving her essay into a blank file. Meanwhile a directory, which tracks where files live, is moving that "
-    "file to a new server. "
-)
 _SERVERS = ("s1", "s2")
 _PLACES = {(): "neither disk", ("s1",): "old disk", ("s2",): "new disk", ("s1", "s2"): "both disks"}
 
@@ -60,6 +56,11 @@ def _is_misdirected(step: Happening) -> bool:
     before: Any = step.before.nodes["client"]
     after: Any = step.after.nodes["client"]
     return (before.place, after.place) == ("s2", "s1") and after.found is None
+
+
+def _brings_stale_address(step: Happening) -> bool:
+    """Return whether Ann, who is still waiting, is sent to the old server although the new one is in charge."""
+    return step.subject == sharding.At("s1") and bool(step.before.saved["s2"]) and not _has_heard(step.before)
 
 
 def _is_second_promise(step: Happening) -> bool:
@@ -257,7 +258,9 @@ class TrustedSave(Essay):
 class _EagerMove(TrustedSave):
     title = "A file moves"
     plays_on = True
-    story = _SETTING + (
+    story = (
+        "Ann is saving her essay into a blank file. Meanwhile a directory, which tracks where files live, is moving "
+        "that file to a new server. "
         "Ann sees “Saved” only after a server has written her essay to its disk. "
         "The old server takes the file off its disk, then sends it to the new server."
     )
@@ -314,10 +317,22 @@ class _EagerMove(TrustedSave):
         return super().outlook(world)
 
 
-class _SlowMove(Essay):
+class CarefulMove(Essay):
+    """A game in which the old server keeps its copy until it is told to delete it."""
+
+    def stake(self, world: World) -> Stake:
+        """Show the essay on Ann's laptop until a server has it, or until she believes that one does."""
+        stake = super().stake(world)
+        if disks_with_essay(world) or _has_heard(world):
+            return stake
+        return stake._replace(figures=[stake.figures[0], ("Essay on", "her laptop")], tokens=[Token("page")])
+
+
+class _SlowMove(CarefulMove):
     title = "A file moves slowly"
-    story = _SETTING + (
-        "The old server freezes its copy when it sends the file, and deletes it only once the new server has it."
+    story = (
+        "Ann is saving her essay into a blank file, just as the file moves to a new server. A directory tells her "
+        "which server to use. The old server freezes its copy while the file moves."
     )
     experiments = (
         Experiment(
@@ -340,30 +355,29 @@ class _SlowMove(Essay):
         ),
     )
     guarantees = (
-        Guarantee("Once Ann sees “Saved”, her essay is safe."),
         Guarantee(
-            "Zero downtime: Ann can save at any moment.",
+            "Ann can save at any moment.",
             lambda step: isinstance(step.subject, sharding.Write) and step.is_ignored,
             hint="Delay “Save essay” for a while. What happens to the old server once it has sent the file?",
             headline="Nobody will take it",
             why=(
-                "The frozen server ignores saves, because the move would leave them behind. Ann stares at “Saving…” "
-                "until she finds the new server. Freezing is deliberate, but it is still downtime: the price of a "
-                "safe move."
+                "A frozen server ignores saves, because the move would leave them behind. Until the file arrives, no "
+                "server can take Ann’s essay. That’s downtime, and it’s the price of this safe move."
             ),
             last_word="It isn’t an outage. It’s a brief, unscheduled period of reflection.",
         ),
         Guarantee(
-            "Ann never switches back to the old server.",
-            lambda step: _is_misdirected(step) and not _has_heard(step.before),
-            hint="Ask the directory once before the move and once after it. Must the answers arrive in that order?",
+            "Ann is never directed to the wrong server.",
+            _brings_stale_address,
+            hint="Have Ann ask the directory, but hold on to its answer. What could change before you deliver it?",
             headline="Sent to the wrong door",
             why=(
-                "“Use old server” was true when the directory sent it, but stale by the time it arrived. Ann can’t "
-                "tell which answer is newer, so she sends her essay to a server that will ignore it."
+                "“Use old server” reached Ann after the new server had taken charge. An answer that has gone out of "
+                "date is called stale, and it looks exactly like a fresh one."
             ),
-            last_word="The address was perfectly correct when I posted it.",
+            last_word="It’s a perfectly good address. The file lived there for years.",
         ),
+        Guarantee("Once Ann sees “Saved”, her essay is safe."),
     )
     hint = "The essay could be left behind, overwritten or deleted too early. Can you make any of those happen?"
     why = (
@@ -380,6 +394,10 @@ class _SlowMove(Essay):
         match step.subject:
             case sharding.Write() if _is_save_at_old_server(step, sharding.STOPPED):
                 return "Its copy is frozen, so it ignores the save. It doesn’t even send Ann an error."
+            case sharding.At() if _brings_stale_address(step):
+                return "The new server is in charge now, but Ann can’t tell. She sends her essay to the old one."
+            case sharding.At(server="s1") if not step.before.saved["s2"]:
+                return "The new server doesn’t have the file yet, so this address is still correct."
             case sharding.Take() if _brings_blank_file(step) and disks_with_essay(step.before):
                 return "It is about to overwrite the essay, but notices that this file is a duplicate. So close!"
             case sharding.Drop() if disks_with_essay(step.before)[1:] and not step.is_ignored:
@@ -400,7 +418,9 @@ class _SlowMove(Essay):
         if was_blank and not holders and world.saved["s2"]:
             return "The file has arrived, but the essay hasn’t.", "wait"
         if was_blank and not holders:
-            return "The file has left without Ann’s essay.", "wait"
+            return "Neither server is in charge of the file.", "wait"
+        if not holders:
+            return "Ann’s essay is due at nine.", "wait"
         if was_blank and client.found is None:
             return "The essay is saved on the new disk.", "good"
         return super().outlook(world)
