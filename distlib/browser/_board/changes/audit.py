@@ -2,109 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, Self
+from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.audit import Audit, given_answers
-from distlib.node import Map, Message, Send, Step, World
+from distlib.node import Message, Send, SetTimer, Step, World
 from distlib.transactions.isolation import runs
 from distlib.transactions.isolation.mistakes import ForgetfulShard
 from distlib.transactions.isolation.protocol import OPENING, Ok
 from distlib.transactions.isolation.sharded import (
-    ReadAt,
+    CommitAt,
+    Prepare,
+    PreparedAt,
     Reader,
     Shard,
+    Writer,
     consistent_snapshot,
     read_finished,
 )
 
-_NODES: dict[str, Any] = runs.shards(ForgetfulShard)
-_AUDIT_TIMESTAMP = _NODES["reader"].timestamp
+_NODES: dict[str, Any] = runs.shards()
+_NOON = _NODES["reader"].timestamp
+_UNTIL_NOON = (60.0, 60.0)  # seconds
 
 
-def _bobs_bank_is_ready(nodes: dict[str, Any]) -> dict[str, Any]:
-    """Return the nodes once Bob's bank is ready and the app has its vote."""
-    bank, (vote,) = nodes["y"].on_prepare("writer", nodes["writer"].writes["y"])
-    writer, _ = nodes["writer"].on_message("y", vote.message)
-    return {**nodes, "y": bank, "writer": writer}
-
-
-# Double-check ---------------------------------------------------------------------------------------------------------
-
-
-@dataclass(frozen=True)
-class _RecheckingReader(Reader):
-    """A reader that waits for both answers, and then rereads the shard whose answer arrived first."""
-
-    doubted: Map = Map()  # the first answer, by shard, once the shard has been asked again
-
-    def on_ok(self, shard: str, value: int) -> Step[Self]:
-        if self.doubted or not self.values:
-            return super().on_ok(shard, value)
-        (first,) = self.values
-        return replace(self, values=Map({shard: value}), doubted=self.values), (Send(first, ReadAt(self.timestamp)),)
-
-
-def _with_an_answer_in_flight() -> dict[str, Any]:
-    """Return a game that starts with Alice's answer and both commits in flight, while Bob's bank delays its read."""
-    nodes = {**_NODES, "reader": _RecheckingReader(("x", "y"), _AUDIT_TIMESTAMP)}
-    later = _bobs_bank_is_ready(nodes)
-    bank, answer = later["x"].on_read_at("reader", _AUDIT_TIMESTAMP)
-    bank, (vote,) = bank.on_prepare("writer", later["writer"].writes["x"])
-    start = {
-        "x": (bank, answer),
-        "y": later["y"].on_read_at("reader", _AUDIT_TIMESTAMP),
-        "writer": later["writer"].on_message("x", vote.message),
-        "reader": (later["reader"], ()),
-    }
-    return {"nodes": nodes, "start": start}
-
-
-class _Rechecked(Audit):
-    """Shows an auditor that asks one bank twice."""
-
-    def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
-        if name == "reader" and node.doubted and not read_finished(world):
-            return Label("double-checking", "wait")
-        return super().status(name, world)
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        entries = super().entries(name, world)
-        (auditor,) = world.of(_RecheckingReader)
-        node: Any = world.nodes[name]
-        if entries and name in auditor.doubted and not entries[0].is_firm and not node.delayed:
-            return [entries[0]._replace(text=f"Reported ${auditor.doubted[name]}")]
-        return entries
-
-    def explain(self, step: Happening) -> str:
-        (auditor,) = step.before.of(_RecheckingReader)
-        if isinstance(step.subject, Ok) and not auditor.values:
-            return "This answer arrived first, so it is the one that will be double-checked."
-        if isinstance(step.subject, Ok) and not auditor.doubted:
-            return "The auditor trusts this answer because it arrived last, and asks the other bank again."
-        return super().explain(step)
-
-    def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        (auditor,) = world.of(_RecheckingReader)
-        if not auditor.values:
-            answers = given_answers(world)
-            is_mixed = OPENING in answers.values() and len({*answers.values()}) > 1
-            return (
-                stake._replace(note="The answers don’t total $200. Which should arrive first?") if is_mixed else stake
-            )
-        if not auditor.doubted:
-            return stake._replace(note="The double-check starts once both answers are in.", tone="wait")
-        if read_finished(world):
-            return stake
-        return stake._replace(note="The audit ends when the double-check comes back.", tone="wait")
-
-
-# Freeze after answering -----------------------------------------------------------------------------------------------
+# Locks ----------------------------------------------------------------------------------------------------------------
 
 
 @dataclass(frozen=True)
@@ -113,21 +38,21 @@ class _Release(Message):
 
 
 @dataclass(frozen=True)
-class _FreezingShard(ForgetfulShard):
+class _LockingShard(ForgetfulShard):
     """A shard that takes a read lock when it answers, and blocks the writer until the reader has finished."""
 
-    is_frozen: bool = False
+    is_read_locked: bool = False
     held: tuple[str, Message] | None = None  # the writer's message that waits for the lock, with its sender
 
     def on_message(self, source: str, message: Message) -> Step[Self]:
         if isinstance(message, _Release):
-            node = replace(self, is_frozen=False, held=None)
+            node = replace(self, is_read_locked=False, held=None)
             return node.on_message(*self.held) if self.held else (node, ())
-        if self.is_frozen:
+        if self.is_read_locked:
             return replace(self, held=(source, message)), ()
         node, effects = super().on_message(source, message)
         has_answered = any(isinstance(effect, Send) and isinstance(effect.message, Ok) for effect in effects)
-        return replace(node, is_frozen=has_answered), effects
+        return replace(node, is_read_locked=has_answered), effects
 
 
 class _ReleasingReader(Reader):
@@ -141,49 +66,61 @@ class _ReleasingReader(Reader):
 
 def _no_deadlock(world: World) -> bool:
     """The payment and the audit never wait for each other."""
-    banks = world.of(_FreezingShard)
+    banks = world.of(_LockingShard)
     return not (any(bank.held for bank in banks) and any(bank.delayed for bank in banks))
 
 
-class _Frozen(Audit):
-    """Shows banks that freeze after answering the auditor, and who is waiting for whom."""
+class _Locked(Audit):
+    """Shows which side holds each bank's lock, and which is waiting for it."""
 
     goal = "Get both the audit and the payment stuck forever."
 
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
-        banks = world.of(_FreezingShard)
+        banks = world.of(_LockingShard)
         tone = "bad" if self.harm(world) else "wait"
         if name == "writer" and any(bank.held for bank in banks):
             return Label("waiting for audit", tone)
         if name == "reader" and any(bank.delayed for bank in banks):
             return Label("waiting for payment", tone)
-        if isinstance(node, _FreezingShard) and node.is_frozen:
-            return Label("frozen for audit", "wait")
-        if isinstance(node, Shard) and node.prepared:
-            return Label("needs “Commit”", "wait")
+        if isinstance(node, _LockingShard) and (node.held or node.delayed):
+            return Label("payment must wait" if node.held else "audit must wait", tone)
         return super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        node = world.nodes[name]
+        if not isinstance(node, _LockingShard):
+            return None
+        if node.is_read_locked:
+            return [Entry("Locked by audit", shade=[*world.nodes].index("reader"), symbol="lock")]
+        if node.prepared:
+            return [Entry("Locked by payment", shade=[*world.nodes].index("writer"), symbol="lock")]
+        return [Entry("Unlocked", is_firm=False, symbol="lock")]
 
     def message(self, message: Any) -> Label:
         return Label("Audit over", "good") if isinstance(message, _Release) else super().message(message)
 
     def explain(self, step: Happening) -> str:
         old, node = step.before.nodes[step.name], step.after.nodes[step.name]
-        if not isinstance(old, _FreezingShard) or not isinstance(node, _FreezingShard):
+        if not isinstance(old, _LockingShard) or not isinstance(node, _LockingShard):
             return super().explain(step)
         if isinstance(step.subject, _Release):
-            return "It thaws, and gets on with the payment." if old.held else "It thaws."
+            return "It unlocks, and gets on with the payment." if old.held else "It unlocks the account."
         if node.held:
-            return "It is frozen, so it can’t get ready until the audit is over."
-        if node.is_frozen:
-            return f"It answers ${given_answers(step.after)[step.name]}, and freezes until the audit is over."
+            return "The audit holds the lock, so the payment must wait until the audit is over."
+        if node.is_read_locked:
+            return f"It answers ${given_answers(step.after)[step.name]}, and locks the account until the audit is over."
         if read_finished(step.before):
             return "The audit is over, so the payment goes ahead."
+        if node.delayed:
+            return "The payment holds the lock, so the audit must wait until “Commit” arrives."
+        if node.prepared:
+            return "It locks the account for the payment, until “Commit” arrives."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        banks = world.of(_FreezingShard)
+        banks = world.of(_LockingShard)
         if self.harm(world):
             return stake._replace(note="The audit and the payment are waiting for each other.", tone="bad")
         if len(given_answers(world)) == len(banks):
@@ -200,38 +137,160 @@ class _Frozen(Audit):
         return super().harm(world) if _no_deadlock(world) else "Deadlock at the bank"
 
 
+# Timestamps -----------------------------------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class NoonShard(Shard):
+    """A shard that reports its balance as of noon, unasked, when its own clock strikes noon."""
+
+    is_afternoon: bool = False
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, (SetTimer("noon", _UNTIL_NOON),)
+
+    def on_timer(self, noon: Hashable) -> Step[Self]:
+        return replace(self, is_afternoon=True).on_read_at("reader", _NOON)
+
+
+class _WaitingReader(Reader):
+    """A reader that waits for the shards to report."""
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, ()
+
+
+class SplittingWriter(Writer):
+    """A coordinator that lets each shard commit at the timestamp that the shard proposed."""
+
+    def on_prepared_at(self, shard: str, timestamp: int) -> Step[Self]:
+        node, commits = super().on_prepared_at(shard, timestamp)
+        return node, tuple(Send(voter, CommitAt(own)) for voter, own in node.votes.items() if commits)
+
+
+def noon_audit(writer: type[Writer], bank: type[NoonShard] = NoonShard) -> dict[str, Any]:
+    """Return the nodes of an audit in which each bank reports at noon."""
+    return {
+        "writer": writer(_NODES["writer"].writes),
+        "x": bank(),
+        "y": bank(),
+        "reader": _WaitingReader(("x", "y"), _NOON),
+    }
+
+
+def _clock_time(timestamp: int) -> str:
+    return "12:01" if timestamp > _NOON else "11:59"
+
+
+def _payment_time(bank: Any) -> str:
+    """Return the time that a bank has given the payment, or an empty string if it hasn't heard of the payment."""
+    timestamp = max([*bank.prepared, *bank.versions])
+    return _clock_time(timestamp) if timestamp else ""
+
+
+def _has_one_timestamp(world: World) -> bool:
+    """The banks never commit the payment on different sides of noon."""
+    return len({_payment_time(bank) for bank in world.of(Shard) if len(bank.versions) > 1}) < 2
+
+
+class Timestamped(Audit):
+    """Shows each bank's clock, and the timestamp that the bank gives the payment."""
+
+    goal = "Make the payment happen both before and after noon."
+    timers: ClassVar = {"noon": "Strike noon"}
+
+    def status(self, name: str, world: World) -> Label:
+        node = world.nodes[name]
+        if not isinstance(node, NoonShard) or not (time := _payment_time(node)):
+            return super().status(name, world)
+        if node.prepared:
+            return Label(f"ready at {time}", "wait")
+        return Label(f"{'paid' if name == 'x' else 'got'} $10 at {time}", "bad" if self.harm(world) else "good")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        node = world.nodes[name]
+        if not isinstance(node, NoonShard):
+            return None
+        text = "Clock: 12:01" if node.is_afternoon else "Clock: 11:59"
+        return [Entry(text, shade=[*world.nodes].index(name), is_firm=node.is_afternoon, symbol="timer")]
+
+    def message(self, message: Any) -> Label:
+        label = super().message(message)
+        if isinstance(message, PreparedAt | CommitAt):
+            return label._replace(detail=f"at {_clock_time(message.timestamp)}")
+        return label._replace(detail="at noon") if isinstance(message, Ok) else label
+
+    def explain(self, step: Happening) -> str:
+        old, node = step.before.nodes[step.name], step.after.nodes[step.name]
+        if not isinstance(old, NoonShard) or not isinstance(node, NoonShard):
+            return super().explain(step)
+        time, answer = _payment_time(node), given_answers(step.after).get(step.name)
+        match step.subject:
+            case Prepare():
+                return f"It looks at its clock, and gives the payment a timestamp: {time}."
+            case CommitAt() if old.delayed:
+                return f"It records the payment at {time}, and can now report its noon balance: ${answer}."
+            case CommitAt():
+                return f"It moves the money, and records the payment at its timestamp: {time}."
+        if node.delayed:
+            return "It is mid-payment, so its noon report must wait for “Commit”."
+        return f"It reports its noon balance, ${answer}. The other bank goes by its own clock."
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        left, arrived = (_payment_time(world.nodes[bank]) for bank in "xy")
+        if self.harm(world):
+            return stake._replace(note=f"Alice paid at {left}, and Bob was paid at {arrived}.")
+        if left and left == arrived:
+            return stake._replace(note=f"Both banks say {left}, so the audit will add up.", tone="good")
+        if left and arrived:
+            return stake._replace(note=f"Alice’s bank says {left}, but Bob’s says {arrived}.", tone="wait")
+        if left or arrived:
+            return stake._replace(note=f"One bank has timestamped the payment {left or arrived}.", tone="wait")
+        return stake._replace(note="The payment has no timestamp yet.", tone="good")
+
+    def harm(self, world: World) -> str:
+        if consistent_snapshot(world):
+            return ""
+        (auditor,) = world.of(Reader)
+        return "It arrived before it left" if auditor.values["x"] == OPENING else "The $10 is out to lunch"
+
+
 CHANGES: dict[str, tuple[Change, ...]] = {
     "an audit without locks": (
         Change(
-            title="Double-check an answer",
-            boast="So the first answer went stale. Now we ask that bank again. Solved!",
-            last_word="I double-checked the one answer that was up to date.",
-            star=2,
-            rule="Once both answers are in, the auditor double-checks with the bank whose answer arrived first.",
-            so_far="Alice’s bank sent $100 before it got ready. Bob’s bank will answer as soon as it commits.",
-            why=(
-                "You delayed Alice’s stale $100, so the auditor trusted it, double-checked Bob’s $110 instead, and "
-                "counted the $10 twice. The last answer to arrive can still be a stale read."
-            ),
-            hint="The auditor trusts the answer that arrives last. Who decides which one that is?",
-            display=_Rechecked(),
-            arguments=_with_an_answer_in_flight(),
-        ),
-        Change(
-            title="Freeze after answering",
+            title="Lock the accounts",
             boast="Fine, I’ll use locks. You will never see a wrong total again.",
             last_word="I promised you no wrong totals. Do you see a total?",
             star=0,
-            rule="A bank that has answered freezes until the audit ends. Mid-payment, it still makes the auditor wait.",
+            rule="The audit or the payment, whichever reaches a bank first, locks that bank until it has finished.",
             why=(
                 "The audit locked one bank and the payment locked the other, so each is waiting for the other to "
                 "finish: a deadlock. Databases that use locks escape by aborting one of the transactions."
             ),
             hint="At each bank, the first request to arrive makes the other wait. Must the same one be first at both?",
-            display=_Frozen(),
+            display=_Locked(),
             arguments={
-                "nodes": {**runs.shards(_FreezingShard), "reader": _ReleasingReader(("x", "y"), _AUDIT_TIMESTAMP)},
+                "nodes": {**runs.shards(_LockingShard), "reader": _ReleasingReader(("x", "y"), _NOON)},
                 "always": {"whole transfer": consistent_snapshot, "no deadlock": _no_deadlock},
+            },
+        ),
+        Change(
+            title="Count the money at noon",
+            boast="No more locks. Both banks report their noon balance. Noon is noon!",
+            last_word="One payment, two timestamps. Let me be the one to tell Legal.",
+            star=2,
+            rule="On “Get ready”, each bank notes the time on its own clock. That’s its timestamp for the payment.",
+            so_far="Each bank will report its balance when its clock strikes noon. You control the clocks.",
+            why=(
+                "One payment got two timestamps, so at noon one bank counted it and the other didn’t. No two clocks "
+                "agree exactly (that’s clock skew), and no two messages take exactly the same time."
+            ),
+            hint="A bank reads its clock when “Get ready” arrives. Must both clocks show the same time?",
+            display=Timestamped(),
+            arguments={
+                "nodes": noon_audit(SplittingWriter),
+                "always": {"whole transfer": consistent_snapshot, "one timestamp": _has_one_timestamp},
             },
         ),
     )

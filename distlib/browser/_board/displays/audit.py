@@ -36,17 +36,17 @@ def _is_right_but_stale(world: World) -> bool:
 
 
 class Audit(Story):
-    """The timestamps aren't shown, because every run dates the payment before the audit."""
+    """The timestamps aren't shown, because every run of the first round dates the payment before the audit."""
 
     title = "An audit without locks"
     story = (
-        "Alice is paying Bob $10. Her app tells both banks to get ready, and then to commit. Meanwhile, an auditor "
-        "adds up their balances. Between “Get ready” and “Commit”, a bank makes the auditor wait for its balance."
+        "Alice and Bob have $100 each, and she is paying him $10. Her app tells both banks to get ready, and then to "
+        "commit. Meanwhile, an auditor adds up their balances. A bank that is mid-payment makes the auditor wait."
     )
     goal = "Make the auditor count a total that isn’t $200."
     normal = "When the payment reaches both banks first, the auditor waits for it, and counts $90 + $110."
     prelude = ("deliver writer>y Prepare", "deliver y>writer", "deliver reader>y")
-    opening = "Bob’s bank got “Get ready”, then “Balance?”, so the auditor is waiting. Alice’s bank has heard nothing."
+    opening = "Bob’s bank is mid-payment, so the auditor is waiting for it. Which envelope reaches Alice’s bank first?"
     experiments = (
         Experiment(
             "Please hold",
@@ -73,7 +73,7 @@ class Audit(Story):
         "payment: an error called read skew. The banks end up with $200 between them, but the audit stays wrong."
     )
     top = ("writer", "reader")
-    boast = "Who needs locks? If a bank is mid-payment, the auditor just waits."
+    boast = "No bank answers mid-payment, so the auditor can’t see half of one."
     last_word = "Each answer was true. I never said they were true at the same time."
     scenery = "office"
     names: ClassVar = {"writer": "Alice’s app", "reader": "Auditor", "x": "Alice’s bank", "y": "Bob’s bank"}
@@ -84,16 +84,15 @@ class Audit(Story):
         node: Any = world.nodes[name]
         if name in self.top:
             heard = node.votes if name == "writer" else node.values
-            missing = [owner for bank, owner in _OWNERS.items() if bank not in heard]
             if name == "reader" and not snapshots.consistent_snapshot(world):
                 return Label("baffled", "bad")
-            if not missing:
+            if len(heard) == len(_OWNERS):
                 return Label("sent “Commit”" if name == "writer" else "finished counting", "good")
-            return Label("needs 2 replies" if len(missing) > 1 else "needs 1 more reply", "wait")
+            return Label("paying" if name == "writer" else "counting", "wait")
         if node.prepared and self.harm(world):  # the balances on the cards don't add up until it commits
             return Label("has yet to pay $10" if name == "x" else "has yet to get $10", "wait")
         if node.prepared:
-            return Label("ready to pay $10" if name == "x" else "ready to get $10", "wait")
+            return Label("mid-payment", "wait")
         return Label("committed", "good") if len(node.versions) > 1 else Label("no payment yet")
 
     def figure(self, name: str, world: World) -> str:
@@ -180,6 +179,8 @@ class Audit(Story):
             return Stake("The answers clash. Let the auditor add them up.", "wait", figures, coins)
         if len(answers) == len(_OWNERS):
             return Stake("These answers add up to $200. Try another order.", "good", figures, coins)
+        if not answers and all(bank.prepared for bank in world.of(snapshots.Shard)):
+            return Stake("Both answers will include the payment.", "good", figures, coins)
         if early:
             return Stake(f"{early[0]}’s bank answered before the payment.", "wait", figures, coins)
         if late:
