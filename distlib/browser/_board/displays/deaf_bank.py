@@ -67,7 +67,7 @@ def ignores_decision(step: Happening) -> bool:
 
 
 class BikeMoney(Payment):
-    """Shows how much Alice can spend, and whether that is enough for her bike."""
+    """Shows how much Alice can spend, whether that is enough for her bike, and whether Bob has been paid."""
 
     bank_timer = "Time out: ask"
 
@@ -84,11 +84,14 @@ class BikeMoney(Payment):
         return super().memory(name, node, changing) if name in OWNERS else None
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name == "p2":
+            is_paid = self.balance(name, world) > OPENING
+            return [Entry("Bob is paid" if is_paid else "Bob isn’t paid", is_firm=is_paid, symbol="person")]
         if name != "p1":
             return None
-        shortfall = BIKE - self.spendable(world)
-        outlook = f"${shortfall} short" if shortfall > 0 else "can buy"
-        return [Entry(f"${BIKE} bike: {outlook}", is_firm=shortfall <= 0, symbol="bike")]
+        is_affordable = self.spendable(world) >= BIKE
+        outlook = "can buy" if is_affordable else "can’t buy"
+        return [Entry(f"${BIKE} bike: {outlook}", is_firm=is_affordable, symbol="bike")]
 
     def disk(self, name: str, saved: Any) -> str:
         has_promised = name == "p1" and saved and TRANSFER in saved and saved[TRANSFER].state == tpc.IN_DOUBT
@@ -150,7 +153,7 @@ class _DeafPayment(BikeMoney):
             last_word="So it missed one “Abort”. It can ask the coordinator, or Bob’s bank.",
         ),
         Guarantee(
-            "Someone can always repeat an ignored “Abort”.",
+            "An ignored “Abort” can always be repeated.",
             _blocks_after_abort,
             hint="Alice’s bank can ask two machines, and you can crash only one. How can you keep the other in doubt?",
             headline="Alice is on hold",
@@ -200,6 +203,8 @@ class _DeafPayment(BikeMoney):
         match step.kind, step.subject:
             case Kind.TIMER, _:
                 return "It gives up and sends “Abort”. You choose what arrives first."
+            case Kind.CRASH, _:
+                return "Now a bank that is in doubt can only ask the other bank."
             case Kind.START, _ if not after:
                 return "It has forgotten the whole payment. What will it tell a bank that asks?"
             case Kind.DELIVER, tpc.Vote() if _is_aborted(step.before):
