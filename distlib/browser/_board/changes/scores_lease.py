@@ -1,35 +1,62 @@
-"""Two shortcuts for the cache whose lock is a lease."""
+"""Two shortcuts for the cache whose lock is a lease, and the nodes that they share with its blueprint."""
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.scores import (
-    BOTH_HAVE_ASKED,
-    CasualReader,
-    ChangedScores,
-    Lease,
-    both_asking,
-    runs,
-    with_fans,
-)
-from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.scores import FANS, Leased, site
-from distlib.node import CancelTimer, Message, Send, World
+from distlib.browser._board.changes.scores import PAGE, game, runs
+from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.displays.scores import FANS, Leased, Scores, site
+from distlib.node import CancelTimer, Message, Node, Send, World
+
+OLD, NEW = "1–1", "2–1"
+_LAST_LEASE = 3
+"""Bounds the search. From this number on, a lease never expires, so it goes only to Bob, who can ask for it again."""
 
 
 @dataclass(frozen=True)
-class _TrustingLease(Lease):
-    """A cache that takes a second request from the holder as a heartbeat, and makes the lease permanent."""
+class _Grant(site.Miss):  # type: ignore[misc]
+    """The cache's grant of a numbered lease."""
 
-    is_permanent: bool = False
+    lease: int
 
-    def on_get(self, reader: str, page: str) -> Any:
-        if reader == self.holder:
-            return replace(self, is_permanent=True), (CancelTimer(page), Send(reader, site.Miss()))
-        return super().on_get(reader, page)
+
+@dataclass(frozen=True)
+class _Fetch(site.Fetch):  # type: ignore[misc]
+    """A query, with the number of its lease."""
+
+    lease: int
+
+
+@dataclass(frozen=True)
+class _Row(site.Row):  # type: ignore[misc]
+    """A query's result, with the number of its lease."""
+
+    lease: int
+    score: str
+
+
+@dataclass(frozen=True)
+class _Fill(site.Fill):  # type: ignore[misc]
+    """A score for the cache to store, with the number of the lease under which it was fetched."""
+
+    lease: int
+    score: str
+
+
+@dataclass(frozen=True)
+class _Hit(site.Hit):  # type: ignore[misc]
+    """The cached score."""
+
+    score: str
+
+
+@dataclass(frozen=True)
+class _Goal(Message):
+    """The database's invalidation of the cached score."""
 
 
 @dataclass(frozen=True)
@@ -40,210 +67,287 @@ class _Ban(Message):
 
 
 @dataclass(frozen=True)
-class _Refusal(Message):
+class _Refusal(site.Wait):  # type: ignore[misc]
     """The reply to a reader that has been banned."""
 
 
 @dataclass(frozen=True)
-class _StrictLease(Lease):
-    """A cache that bans a reader from fetching the page once its lease has expired."""
+class Reader(runs.PatientReader):  # type: ignore[misc]
+    """A reader that quotes its lease's number, and asks again as soon as it is turned away."""
 
-    banned: frozenset[str] = frozenset()
+    state: str = "away"
+    score: str = ""
 
-    def on_get(self, reader: str, page: str) -> Any:
-        if reader in self.banned:
-            return self, (Send(reader, _Refusal()),)
-        node, effects = super().on_get(reader, page)
-        return replace(node, refused=frozenset()), effects  # unused here, and it would multiply the states
-
-    def on_timer(self, page: str) -> Any:
-        node, _ = super().on_timer(page)
-        return replace(node, banned=self.banned | {self.holder}), (Send("database", _Ban(self.holder)),)
+    def on_message(self, source: str, message: Any) -> Any:
+        if self.state != "waiting":
+            return self, ()
+        if isinstance(message, _Grant):
+            return self, (Send("database", _Fetch(PAGE, message.lease)),)
+        if isinstance(message, site.Wait):
+            return self.on_timer("again")
+        fill = (Send("cache", _Fill(PAGE, message.lease, message.score)),) if isinstance(message, _Row) else ()
+        return replace(self, state="served", score=message.score), fill
 
 
 @dataclass(frozen=True)
-class _StrictDatabase(site.Database):  # type: ignore[misc]
-    """A database that answers immediately, unless the reader is banned."""
+class Cache(Node[Any, Any]):
+    """A cache that numbers its leases. An invalidation erases its score and cancels the current lease."""
+
+    if_slow: str  # what happens to a slow holder: "wait", "ban" or "expire"
+    checks: str  # what a score needs in order to be stored: "nothing", the holder's "name" or the lease's "number"
+    pages: str = ""  # the cached score
+    lease: int = 0
+    holder: str = ""
+    banned: frozenset[str] = frozenset()
+    knows_of_goal: bool = False
+
+    def on_start(self, saved: Any) -> Any:
+        return self, ()
+
+    def on_get(self, reader: str, page: str) -> Any:
+        lease = self.lease + 1
+        if self.pages:
+            return self, (Send(reader, _Hit(self.pages)),)
+        if reader in self.banned:
+            return self, (Send(reader, _Refusal()),)
+        if self.lease >= _LAST_LEASE and reader == self.holder:
+            return self, (Send(reader, _Grant(self.lease)),)
+        if self.holder or (lease >= _LAST_LEASE and reader != "r2"):
+            return self, (Send(reader, site.Wait()),)
+        clock = (site.timer(page, 1.0),) if lease < _LAST_LEASE and self.if_slow != "wait" else ()
+        return replace(self, lease=lease, holder=reader), (Send(reader, _Grant(lease)), *clock)
+
+    def on_timer(self, name: Hashable) -> Any:
+        if self.if_slow == "ban":
+            return replace(self, holder="", banned=self.banned | {self.holder}), (Send("database", _Ban(self.holder)),)
+        return replace(self, holder=""), ()
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if isinstance(message, site.Get):
+            return self.on_get(source, message.page)
+        if isinstance(message, _Goal) and not self.knows_of_goal:
+            return replace(self, pages="", holder="", knows_of_goal=True), (CancelTimer(PAGE),)
+        if isinstance(message, _Fill) and self.accepts(source, message.lease):
+            return replace(self, pages=message.score, holder=""), (CancelTimer(PAGE),)
+        return self, ()
+
+    def accepts(self, reader: str, lease: int) -> bool:
+        """Return whether to store a score that a reader has fetched under this lease."""
+        is_holder = reader == self.holder
+        return {"nothing": True, "name": is_holder, "number": is_holder and lease == self.lease}[self.checks]
+
+
+@dataclass(frozen=True)
+class Database(Node[Any, Any]):
+    """A database that answers immediately unless the reader is banned."""
 
     banned: frozenset[str] = frozenset()
+    running: ClassVar = ()
+
+    def on_start(self, saved: Any) -> Any:
+        return self, ()
 
     def on_message(self, source: str, message: Any) -> Any:
         if isinstance(message, _Ban):
             return replace(self, banned=self.banned | {message.reader}), ()
-        if source in self.banned:
-            return self, (Send(source, _Refusal()),)
-        return self, (Send(source, site.Row(message.page)),)
+        return self, (Send(source, _Refusal() if source in self.banned else _Row(PAGE, message.lease, NEW)),)
 
 
-class _HopefulReader(runs.PatientReader):  # type: ignore[misc]
-    """A reader that never gives up, and asks the cache again as soon as it is refused or told to wait."""
-
-    def on_wait(self, cache: str) -> Any:
-        return self.on_timer("again")
-
-    def on_message(self, source: str, message: Any) -> Any:
-        return super().on_message(source, site.Wait() if isinstance(message, _Refusal) else message)
+def _is_fresh(world: World) -> bool:
+    """Once the cache has heard of the goal, it never holds the old score."""
+    cache: Any = world.nodes["cache"]
+    return not (cache.knows_of_goal and cache.pages == OLD)
 
 
-class _TidyReader(runs.StubbornReader):  # type: ignore[misc]
-    """A reader that keeps retrying, and cancels its timer once it is served."""
+class Banning(Scores):
+    """Shows these nodes, and who has been banned."""
 
-    def on_hit(self, cache: str) -> Any:
-        return replace(self, state="served"), (CancelTimer("again"),)
-
-
-class _InstantDatabase(site.Database):  # type: ignore[misc]
-    """A database that answers immediately."""
-
-    def on_fetch(self, reader: str, page: str) -> Any:
-        return self, (Send(reader, site.Row(page)),)
-
-
-def _with_duplicates(cache: Any) -> dict[str, Any]:
-    """Return a game that allows duplicates, with simpler fans and a simpler database to keep it small."""
-    nodes = {**with_fans(cache, CasualReader, _TidyReader)["nodes"], "database": _InstantDatabase()}
-    return {"nodes": nodes, "start": {fan: nodes[fan].on_timer("come") for fan in FANS}}
-
-
-def _with_bans() -> dict[str, Any]:
-    """Return a game in which the cache and the database ban a fan whose lease has expired."""
-    game = both_asking(_StrictLease(), _HopefulReader, _HopefulReader)
-    return {**game, "nodes": {**game["nodes"], "database": _StrictDatabase()}}
-
-
-class _Instant(ChangedScores):
-    """Shows a game whose leases expire, and whose database answers immediately."""
-
-    goal = Leased.goal
-    lock_button = Leased.lock_button
-    when_time_passes = Leased.when_time_passes
-
-    def explain(self, step: Happening) -> str:
-        if isinstance(step.subject, site.Fetch):
-            return f"It sends the score to {FANS[step.source or '']}, not to the cache."
-        return super().explain(step)
-
-
-class _Trusting(_Instant):
-    when_stuck = "Ann has left and her lease will never expire, so Bob will wait forever."
-
-    def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
-        if name == "cache" and node.is_permanent:
-            return Label("no time limit", "wait")
-        return super().status(name, world)
-
-    def outlook(self, world: World) -> str:
-        nodes: Any = world.nodes
-        if self.is_blocking(nodes["cache"]) and ("r1", "database", site.Fetch("page 1")) in world.in_flight:
-            return "Ann has sent a query, so “Resend” can always rescue Bob."
-        if self.is_blocking(nodes["cache"]):
-            return "Ann’s lease will never expire, so Bob depends on her."
-        if self.holder(world) == "Ann" and nodes["r1"].state == "gone":
-            return "Ann has left, but her lease can still expire."
-        return super().outlook(world)
-
-    def explain(self, step: Happening) -> str:
-        node: Any = step.before.nodes[step.name]
-        if step.subject == "patience":
-            return self.when_ann_gives_up
-        if isinstance(step.subject, site.Get) and step.source == node.holder:
-            return (
-                f"Another request from {FANS[node.holder]}! The cache takes it as a sign of life and stops the clock."
-            )
-        return super().explain(step)
-
-    def is_blocking(self, cache: Any) -> bool:
-        return super().is_blocking(cache) and cache.is_permanent
-
-    def harm(self, world: World) -> str:
-        return "An endless tea break" if super().harm(world) else ""
-
-
-class _Banning(_Instant):
-    when_stuck = "The cache is unlocked, but no fan is allowed to fetch the score."
+    goal = "Get both fans banned before either has the score."
+    permit = Leased.permit
+    timers: ClassVar = Leased.timers
+    when_stuck = "The lease is free, but no fan is allowed to have it."
 
     def status(self, name: str, world: World) -> Label:
         nodes: Any = world.nodes
         if name in nodes["cache"].banned and nodes[name].state == "waiting":
             return Label("banned", "bad")
         if name == "database" and (banned := [FANS[fan] for fan in nodes[name].banned]):
-            return Label("has banned both" if banned[1:] else f"has banned {banned[0]}")
+            return Label("refuses both" if banned[1:] else f"refuses {banned[0]}")
         return super().status(name, world)
 
+    def figure(self, name: str, world: World) -> str:
+        nodes: Any = world.nodes
+        if name == "cache":
+            return str(nodes[name].pages or "Empty")
+        if name in FANS and nodes[name].state == "served":
+            return str(nodes[name].score)
+        return "Red card" if name in nodes["cache"].banned else super().figure(name, world)
+
     def message(self, message: Any) -> Label:
-        if isinstance(message, _Ban):
-            return Label(f"Ban {FANS[message.reader]}", "bad")
-        return Label("You’re banned", "bad") if isinstance(message, _Refusal) else super().message(message)
+        match message:
+            case _Ban():
+                return Label(f"Ban {FANS[message.reader]}", "bad", symbol="ban")
+            case _Refusal():
+                return Label("You’re banned", "bad")
+        return super().message(message)
 
     def outlook(self, world: World) -> str:
         nodes: Any = world.nodes
         if nodes["cache"].pages:
-            return super().outlook(world)
-        if ("database", "r2", site.Row("page 1")) in world.in_flight:
-            return "The database has sent Bob the score."
-        if "r2" in nodes["cache"].banned and "r2" not in nodes["database"].banned:
-            return "Bob is banned, but the database hasn’t heard yet."
-        if nodes["database"].banned == FANS.keys():
-            return "Both fans are banned. Did a query get through in time?"
-        if "r2" in nodes["cache"].banned:
-            return "Bob can’t fetch the score. Can Ann fill the cache?"
-        if "r1" in nodes["cache"].banned and not nodes["cache"].leases:
-            return "Ann is banned, which leaves the job to Bob."
+            return "The cache has the score. Undo, or start over."
+        if any(isinstance(message, _Row | _Fill) for *_, message in world.in_flight):
+            return "A query got through in time. Undo, or start over."
+        if unheard := sorted(nodes["cache"].banned - nodes["database"].banned):
+            return f"The database hasn’t heard about {FANS[unheard[0]]}’s ban yet."
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
+        fan = FANS.get(step.name) or FANS.get(step.source or "")
         match step.subject:
             case "page 1":
-                return f"Time’s up. The cache blames {FANS[node.holder]} for the slow network, and issues a ban."
+                return f"Red card! The cache blames {FANS[node.holder]} for your delay, and tells the database."
+            case _Refusal():
+                return f"{fan} only wanted the football score, and is now a known troublemaker."
             case site.Wait():
-                return f"{FANS[step.name]} stares at the spinner, and asks again."
+                return f"{fan} stares at the spinner, and asks again."
             case _Ban():
                 return f"From now on, it will refuse {FANS[step.subject.reader]}’s queries."
+            case site.Get() if node.pages:
+                return f"It answers with the score that it has stored: {node.pages}."
             case site.Get() | site.Fetch() if step.source in node.banned:
-                return f"{FANS[step.source or '']} is on the list of banned fans, and there is no appeal."
-            case _Refusal():
-                return f"{FANS[step.name]} only wanted the football score, and is now a known troublemaker."
+                return f"{fan} is banned, and there is no appeal."
+            case site.Fetch():
+                return f"It sends {fan} the score."
         return super().explain(step)
 
     def harm(self, world: World) -> str:
         nodes: Any = world.nodes
-        is_sent = any(isinstance(message, site.Row | site.Fill) for *_, message in world.in_flight)
+        is_sent = any(isinstance(message, _Row | _Fill) for *_, message in world.in_flight)
         is_stuck = nodes["database"].banned == FANS.keys() and not is_sent and not nodes["cache"].pages
-        return "Everybody is banned" if is_stuck else ""
+        return "Everybody is sent off" if is_stuck else ""
+
+
+class Live(Banning):
+    """Shows a score that changes, and the leases' numbers."""
+
+    goal = "Get the old score stuck in the cache."
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        node: Any = world.nodes[name]
+        return "Reload page" if timer == "come" and node.score else self.timer(name, timer)
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "cache" and node.holder:
+            return Label(f"lease {node.lease}: {FANS[node.holder]}", "wait")
+        if name == "cache" and not _is_fresh(world):
+            return Label("stale", "bad")
+        if name in FANS and node.state == "served" and node.score == OLD:
+            return Label("missed the goal", "calm" if _is_fresh(world) else "bad")
+        return super().status(name, world)
+
+    def message(self, message: Any) -> Label:
+        match message:
+            case _Goal():
+                return Label("Goal!", "good", f"forget {OLD}")
+            case _Grant():
+                return Label(f"Lease {message.lease}", detail="fetch the score", symbol="lock")
+            case _Fill():
+                return Label(f"Store {message.score}", detail=f"lease {message.lease}")
+            case _Hit():
+                return Label(f"It’s {message.score}")
+        return super().message(message)
+
+    def stake(self, world: World) -> Stake:
+        if not _is_fresh(world):
+            return Stake(f"It’s {NEW}, but the cache will tell everyone {OLD}.", "bad")
+        return super().stake(world)
+
+    def outlook(self, world: World) -> str:
+        cache: Any = world.nodes["cache"]
+        if cache.pages == OLD:
+            return f"The cache says {OLD}, but “Goal!” will erase that."
+        if not any(isinstance(message, _Fill) and message.score == OLD for *_, message in world.in_flight):
+            return "The old score is gone. Undo, or start over."
+        return f"It’s {NEW}, but Ann’s {OLD} is still in flight."
+
+    def explain(self, step: Happening) -> str:
+        old: Any = step.before.nodes[step.name]
+        new: Any = step.after.nodes[step.name]
+        fan = FANS.get(step.name) or FANS.get(step.source or "")
+        match step.subject:
+            case _Goal() if old.pages:
+                return "It erases the old score, so that didn’t stick."
+            case _Goal():
+                return f"Ann may have fetched the old score, so the cache cancels lease {old.lease}."
+            case _Fill() if step.is_ignored:
+                return f"{fan} doesn’t hold the lease, so the cache refuses the score."
+            case _Fill(lease=lease) if lease != old.lease:
+                return f"This score is from lease {lease}, not lease {old.lease}. But the name is right, so in it goes!"
+            case _Fill():
+                return f"{fan} holds the lease, so the cache stores {new.pages}."
+            case site.Get() if new.lease > old.lease:
+                return f"It has no score, so it gives {fan} a new lease: number {new.lease}."
+            case _Hit(score=score) if score == OLD:
+                return f"{OLD}? {fan} wonders why the neighbours are cheering."
+        return super().explain(step)
+
+    def harm(self, world: World) -> str:
+        bob: Any = world.nodes["r2"]
+        return "The goal that never was" if bob.score == OLD and not _is_fresh(world) else super().harm(world)
+
+
+def _with_bans() -> dict[str, Any]:
+    """Return a game in which both fans have just asked, and every message arrives exactly once."""
+    nodes: Any = {"r1": Reader(), "r2": Reader(), "cache": Cache("ban", "nothing"), "database": Database()}
+    return game(nodes, *FANS, messages="multiset")
+
+
+def after_a_goal(ann: Any, bob: Any, cache: Cache) -> dict[str, Any]:
+    """Return a game in which Ann has lease 1, and her old score is racing its invalidation to the cache."""
+    leased, (_, *clock) = cache.on_get("r1", PAGE)
+    fill = Send("cache", _Fill(PAGE, 1, OLD))
+    start = {
+        "r1": (replace(ann, state="served", score=OLD), (fill, site.timer("come", 1.0))),
+        "cache": (leased, tuple(clock)),
+        "database": (Database(), (Send("cache", _Goal()),)),
+    }
+    nodes = {"r1": ann, "r2": bob, "cache": cache, "database": Database()}
+    return {"nodes": nodes, "start": start, "always": {"the cache is fresh": _is_fresh}}
 
 
 _SHORTCUTS = (
     Change(
-        title="Trust a sign of life",
-        boast="Why keep timing a fan who is obviously still there? I’ve saved a timer.",
-        last_word="It seems I gave a job for life to an echo.",
-        rule="A second request from the lease holder is a sign of life, so the cache stops the clock.",
-        so_far=BOTH_HAVE_ASKED,
-        hint="Ann asks only once. Could “Resend” make the cache hear her twice?",
-        why=(
-            "The cache mistook a duplicate of Ann’s request for a heartbeat, a sign that she was still there. "
-            "A heartbeat may extend a lease, but must never make it permanent."
-        ),
-        star=1,
-        display=_Trusting(),
-        arguments=_with_duplicates(_TrustingLease()),
-    ),
-    Change(
-        title="Allow one lease each",
-        boast="No more leases wasted on slowcoaches. I’ve even bought a perfect network.",
+        title="Ban slow fans",
+        boast="No more leases wasted on slowcoaches. Quick fans have nothing to fear.",
         last_word="They weren’t slow, were they? You were.",
-        rule="Only quick fans deserve a lease, so the cache and the database ban slow ones.",
-        so_far="Both fans have asked for the score. Neither will give up, and you can’t lose or resend messages.",
-        hint="Any fan who isn’t banned can fill the cache for both. What if every query is just a little too slow?",
+        rule="A fan whose lease expires is banned for life.",
+        so_far="Both fans have asked for the score. You can only delay messages.",
+        hint="A ban works only once the database has heard of it. Can you get each ban there before the query?",
         why=(
             "Neither fan did anything wrong: you merely delayed their messages. A timeout can’t tell a slow "
-            "client from a dead one, so a client that misses a deadline must be allowed to retry."
+            "client from a slow network, so a client that misses a deadline must be allowed to retry."
         ),
         star=2,
-        display=_Banning(),
+        display=Banning(),
         arguments=_with_bans(),
+    ),
+    Change(
+        title="Just check the name",
+        boast="A goal cancels the lease, so an old score can’t sneak in. I know my regulars.",
+        last_word="Right fan, wrong lease. I never forget a face, only a number.",
+        rule="The cache stores a score only if it comes from the fan who holds the lease.",
+        so_far=f"Ann fetched {OLD} under lease 1. Then somebody scored!",
+        hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
+        why=(
+            "Ann’s old score was from lease 1, but she held lease 2 by the time it arrived, and the cache checked "
+            "only her name. A cached value that is out of date is called stale."
+        ),
+        star=1,
+        display=Live(),
+        # No lease expires, which spares the player a button.
+        arguments={**after_a_goal(Reader(), Reader(), Cache("wait", "name")), "messages": "multiset"},
     ),
 )
 

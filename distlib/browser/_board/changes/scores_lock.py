@@ -1,77 +1,90 @@
-"""Two hotfixes for the cache whose lock never expires."""
+"""Two hotfixes for the cache whose lock never expires, and the nodes that they share with its blueprint."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.scores import BOTH_HAVE_ASKED, ChangedScores, Lease, both_asking
+from distlib.browser._board.changes.scores import PAGE, game, runs
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.scores import Fan, site
-from distlib.node import Message, Send, World
+from distlib.browser._board.displays.scores import Scores, site
+from distlib.node import CancelTimer, Message, Send, World
+from distlib.runtimes.trace import Kind
 
-
-@dataclass(frozen=True)
-class _Unlock(Message):
-    """A departing reader's request to release the lock."""
-
-    page: str
-
-
-class Lock(Lease):
-    """A cache whose lock never expires."""
-
-    def on_timer(self, page: str) -> Any:
-        return self, ()
-
-
-class _ReturnableLock(Lock):
-    """A cache that unlocks if the reader in charge asks it to."""
-
-    def on_message(self, source: str, message: Any) -> Any:
-        if not isinstance(message, _Unlock):
-            return super().on_message(source, message)
-        node = replace(self, leases=frozenset(), holder="") if source == self.holder else self
-        return node, ()
-
-
-class _PoliteReader(Fan):
-    """A reader that tells the cache to unlock when it leaves."""
-
-    def leave(self) -> Any:
-        node, effects = super().leave()
-        return node, (*effects, Send("cache", _Unlock(self.page)))
-
-    def on_message(self, source: str, message: Any) -> Any:
-        return (self, ()) if isinstance(message, _WakeUp) else super().on_message(source, message)
+_QUERY = Send("database", site.Fetch(PAGE))
 
 
 @dataclass(frozen=True)
 class _WakeUp(Message):
-    """The cache's notice to a reader that it has refused, saying that it is no longer locked."""
+    """The cache's notice to a reader that it has the score at last."""
 
 
 @dataclass(frozen=True)
-class _WakingLock(_ReturnableLock):
-    """A cache that ignores readers that have left, and wakes the readers that it has refused when it unlocks."""
+class _Receipt(Message):
+    """The database's acknowledgement of a query."""
 
-    departed: frozenset[str] = frozenset()
+
+class AcknowledgingDatabase(site.Database):  # type: ignore[misc]
+    """A database that acknowledges every query."""
+
+    def on_fetch(self, reader: str, page: str) -> Any:
+        node, effects = super().on_fetch(reader, page)
+        return node, (Send(reader, _Receipt()), *effects)
+
+
+@dataclass(frozen=True)
+class Resending:
+    """A mixin that resends a node's query until it is acknowledged or answered, or the node has left."""
+
+    resends: bool = True
+    is_acknowledged: bool = False
+
+    def on_timer(self, name: str) -> Any:
+        return self._timed(*((self, (_QUERY,)) if name == "resend" else super().on_timer(name)))  # type: ignore[misc]
 
     def on_message(self, source: str, message: Any) -> Any:
-        if isinstance(message, site.Get) and source in self.departed:
-            return self, ()
-        node, effects = super().on_message(source, message)
-        if isinstance(message, _Unlock):
-            node = replace(node, departed=self.departed | {source})
-        if node.leases:
+        if isinstance(message, _Receipt):
+            return replace(self, is_acknowledged=True), (CancelTimer("resend"),)
+        return self._timed(*super().on_message(source, message))  # type: ignore[misc]
+
+    def _timed(self, node: Any, effects: Any) -> Any:
+        """Return a handler's result, with the timer set after a query and cancelled once the node stops waiting."""
+        if not self.resends:
             return node, effects
-        calls = [Send(reader, _WakeUp()) for reader in sorted(self.refused)]
-        return replace(node, refused=frozenset()), (*effects, *calls)
+        if not (node.holder if isinstance(node, Cache) else node.state == "waiting"):
+            return node, (CancelTimer("resend"), *effects)
+        return node, (*effects, site.timer("resend", 1.0)) if _QUERY in effects else effects
 
 
 @dataclass(frozen=True)
-class _NappingReader(site.Reader):  # type: ignore[misc]
+class Cache(Resending, site.Cache):  # type: ignore[misc]
+    """A cache that either fetches the score itself or gives its lock to a reader, and may wake those that wait."""
+
+    pages: frozenset[str] = frozenset()
+    fetches: bool = True
+    wakes: bool = False
+    holder: str = ""
+    owes_bob_a_call: bool = False
+
+    def on_get(self, reader: str, page: str) -> Any:
+        if self.pages:
+            return self, (Send(reader, site.Hit()),)
+        if not (self.holder or self.fetches):
+            return replace(self, holder=reader), (Send(reader, site.Miss()),)
+        owes = self.owes_bob_a_call or (self.wakes and reader == "r2")
+        query = () if self.holder else (_QUERY,)
+        return replace(self, holder=self.holder or "cache", owes_bob_a_call=owes), (Send(reader, site.Wait()), *query)
+
+    def on_fill(self, source: str, page: str) -> Any:
+        call = (Send("r2", _WakeUp()),) if self.owes_bob_a_call else ()
+        return replace(self, pages=frozenset({page}), holder="", owes_bob_a_call=False), call
+
+    on_row = on_fill
+
+
+@dataclass(frozen=True)
+class NappingReader(runs.PatientReader):  # type: ignore[misc]
     """A reader that sleeps when it is told to wait, and asks again when it is woken."""
 
     is_asleep: bool = False
@@ -85,30 +98,71 @@ class _NappingReader(site.Reader):  # type: ignore[misc]
         return replace(self, is_asleep=False).on_timer("again") if self.is_asleep else (self, ())
 
 
-class _Unlocking(ChangedScores):
-    when_stuck = "Ann’s “Unlock” arrived before her request, so Bob will wait forever."
-    hopes = (*ChangedScores.hopes, _Unlock)
+def _can_be_filled(world: World) -> bool:
+    """An empty cache is still resending its query, or that query is in flight, running or answered."""
+    nodes: Any = world.nodes
+    has_stopped = nodes["cache"].holder and nodes["cache"].is_acknowledged
+    is_in_flight = any(isinstance(message, site.Fetch | site.Row) for *_, message in world.in_flight)
+    return not has_stopped or is_in_flight or bool(nodes["database"].running)
 
-    def outlook(self, world: World) -> str:
-        if self.holder(world) == "Ann" and any(isinstance(message, _Unlock) for *_, message in world.in_flight):
-            return "The cache is locked, but Ann’s “Unlock” is in flight."
-        return super().outlook(world)
+
+ONE_LOSS: dict[str, Any] = {
+    "messages": "multiset",
+    "losses": 1,
+    "timers": {"cache": 2, "r2": 2},
+    "eventually_possible": {},
+    "always": {"the cache can be filled": _can_be_filled},
+}
+"""Rules that let one message be lost for good. Retries are limited, so the dead end is stated as an invariant."""
+
+
+class Fetching(Scores):
+    """Shows a cache that can fetch the score itself."""
+
+    timers: ClassVar = {**Scores.timers, "resend": "Retry query"}
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "cache" and node.fetches and not node.pages:
+            return Label("fetching" if node.holder else "idle")
+        return super().status(name, world)
 
     def message(self, message: Any) -> Label:
-        return Label("Unlock", "good", "I’m leaving") if isinstance(message, _Unlock) else super().message(message)
+        if isinstance(message, _WakeUp):
+            return Label("Wake up!", "good", "the score is in")
+        return (
+            Label("Got it", "calm", "your query", "check")
+            if isinstance(message, _Receipt)
+            else super().message(message)
+        )
+
+    def outlook(self, world: World) -> str:
+        cache: Any = world.nodes["cache"]
+        return "Bob is waiting for the score." if cache.fetches and not cache.pages else super().outlook(world)
 
     def explain(self, step: Happening) -> str:
-        if step.subject == "patience":
-            return "Ann gives up. This time she sends “Unlock” before leaving for tea."
-        if not isinstance(step.subject, _Unlock):
-            return super().explain(step)
-        if self.holder(step.before) == "Ann":
-            return "The cache stops waiting for Ann, and unlocks."
-        return "Ann isn’t in charge, so the cache ignores her “Unlock”."
+        node: Any = step.before.nodes[step.name]
+        match step.subject:
+            case site.Get() if node.fetches and not node.pages:
+                return (
+                    "It has no score yet, so it says “Wait”." if node.holder else "It says “Wait”, and sends a query."
+                )
+            case site.Fetch() if node.running:
+                return "It is already working on that query."
+            case site.Fetch():
+                return "It starts on the query, which keeps running until you finish it."
+            case "slice":
+                return "It sends the result, and considers the job done."
+            case site.Row():
+                return "It stores the score, and sends Bob his wake-up call." if node.wakes else "It stores the score."
+        return super().explain(step)
 
 
-class _Napping(_Unlocking):
-    when_stuck = "The cache is unlocked, but nothing will ever wake Bob."
+class Napping(Fetching):
+    """Shows Bob asleep."""
+
+    goal = "Make Bob sleep through the match."
+    when_stuck = "The score is in, but nothing will ever wake Bob."
 
     def status(self, name: str, world: World) -> Label:
         bob: Any = world.nodes["r2"]
@@ -120,77 +174,122 @@ class _Napping(_Unlocking):
         bob: Any = world.nodes["r2"]
         return "Zzz" if name == "r2" and bob.is_asleep else super().figure(name, world)
 
-    def message(self, message: Any) -> Label:
-        return Label("Wake up", "good", "it’s unlocked") if isinstance(message, _WakeUp) else super().message(message)
-
-    def is_redundant(self, target: str, message: Any) -> bool:
-        return (target, message) == ("r1", _WakeUp()) or super().is_redundant(target, message)
-
     def outlook(self, world: World) -> str:
         nodes: Any = world.nodes
         if ("cache", "r2", _WakeUp()) in world.in_flight:
             return "Bob’s wake-up call is in flight."
-        if "r2" in nodes["cache"].refused:
+        if nodes["cache"].owes_bob_a_call:
             return "The cache owes Bob a wake-up call."
         if ("cache", "r2", site.Wait()) in world.in_flight:
             return "Bob has had his only wake-up call."
-        return super().outlook(world)
+        return "Bob is awake again. Undo, or start over." if nodes["cache"].pages else super().outlook(world)
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         match step.subject:
-            case site.Get() if step.source in old.departed and not old.pages:
-                return "It remembers that Ann has left, so it ignores her request. That trick won’t work twice."
-            case site.Get() if step.source in old.departed:
-                return "It remembers that Ann has left, so it ignores her request."
-            case site.Get() if step.source == "r2" and old.leases:
-                return "It tells Bob to wait, and promises to wake him when it unlocks."
-            case _Unlock() if self.holder(step.before) != "Ann":
-                return "Ann isn’t in charge, but the cache notes that she has left."
-            case site.Wait() if step.name == "r2":
+            case site.Wait():
                 return "Bob settles down for a nap. The cache will wake him, won’t it?"
-            case _WakeUp() if step.name == "r2" and old.is_asleep:
+            case _WakeUp() if old.is_asleep:
                 return "Bob wakes up, and asks for the score again."
             case _WakeUp():
-                return "Wake up? Nobody here is asleep, so the call is ignored."
+                return "Wake up? Bob isn’t asleep, so he ignores the call."
         return super().explain(step)
 
     def harm(self, world: World) -> str:
         nodes: Any = world.nodes
-        is_called = "r2" in nodes["cache"].refused or ("cache", "r2", _WakeUp()) in world.in_flight
-        return "Bob waits forever" if nodes["r2"].is_asleep and not is_called else ""
+        is_called = nodes["cache"].owes_bob_a_call or ("cache", "r2", _WakeUp()) in world.in_flight
+        return "Bob sleeps through the match" if nodes["r2"].is_asleep and not is_called else ""
+
+
+class Retrying(Fetching):
+    """Shows a cache that retries its query until the database acknowledges it."""
+
+    goal = "Keep the cache empty forever, by losing one message."
+    when_stuck = "The cache is waiting for a result that will never come."
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "cache" and node.holder:
+            return Label(
+                "stopped retrying" if node.is_acknowledged else "will retry", "bad" if self.harm(world) else "calm"
+            )
+        return Label("job done", "good") if name == "database" and self.harm(world) else super().status(name, world)
+
+    def outlook(self, world: World) -> str:
+        cache: Any = world.nodes["cache"]
+        if cache.pages:
+            return "The cache has the score. Undo, or start over."
+        return "The cache trusts that the result is coming." if cache.is_acknowledged else super().outlook(world)
+
+    def explain(self, step: Happening) -> str:
+        node: Any = step.before.nodes[step.name]
+        match step.subject:
+            case site.Row() if step.kind is Kind.LOSE:
+                return "The database has no idea that its result is gone."
+            case site.Fetch() | _Receipt() if step.kind is Kind.LOSE:
+                return (
+                    "" if self.harm(step.after) else "The cache retries until it hears “Got it”, so that did no harm."
+                )
+            case _ if step.kind is Kind.LOSE:
+                return "Bob can simply ask again."
+            case site.Fetch() if not node.running:
+                return "It says “Got it” immediately, and starts on the query."
+            case _Receipt():
+                return "The query has arrived, so the cache stops retrying."
+            case "resend":
+                return "The cache hasn’t heard “Got it”, so it sends its query again."
+        return super().explain(step)
+
+    def harm(self, world: World) -> str:
+        return "" if _can_be_filled(world) else "Got it. Lost it."
+
+
+def _with_naps() -> dict[str, Any]:
+    """Return a game in which Bob has just asked, and every message arrives exactly once."""
+    nodes = {"r2": NappingReader(), "cache": Cache(resends=False, wakes=True), "database": site.Database(slices=1)}
+    return game(nodes, "r2", messages="multiset")
+
+
+def _with_retries() -> dict[str, Any]:
+    """Return a game in which Bob has been told to wait, and the cache has just sent its query."""
+    nodes = {"r2": runs.StubbornReader(), "cache": Cache(), "database": AcknowledgingDatabase(slices=1)}
+    start = {
+        "r2": runs.StubbornReader(state="waiting").on_wait("cache"),
+        "cache": Cache(holder="cache").on_timer("resend"),
+    }
+    return {"nodes": nodes, "start": start, **ONE_LOSS}
 
 
 _PATCHES = (
     Change(
-        title="Unlock on the way out",
-        boast="Fixed. Ann now unlocks the cache when she gives up. Delivery guaranteed.",
-        last_word="I paid for guaranteed delivery. Apparently the right order costs extra.",
-        star=0,
-        rule="A fan who gives up sends an “Unlock” that always arrives, and the cache obeys if that fan is in charge.",
-        so_far=BOTH_HAVE_ASKED,
-        hint="Suppose Ann gives up. Her “Unlock” will arrive, but must it arrive after her request?",
-        why=(
-            "Ann’s “Unlock” overtook her request, so the cache ignored it. Then the cache locked itself for a fan "
-            "who had already left. Guaranteed delivery doesn’t guarantee order."
-        ),
-        display=_Unlocking(),
-        arguments=both_asking(_ReturnableLock(), _PoliteReader),
-    ),
-    Change(
         title="Give Bob a wake-up call",
-        boast="I’ve kept “Unlock” and fixed it. And Bob now gets five-star service.",
+        boast="No more tea breaks: the cache now fetches the score itself. Bob can relax.",
         last_word="I did wake him. It’s hardly my fault that he wasn’t asleep yet.",
         star=1,
-        rule="Bob naps when he hears “Wait”, and the cache sends him one wake-up call when it unlocks.",
-        so_far="Both fans have asked for the score. If Ann gives up, her “Unlock” counts even if it comes early.",
+        rule="Bob naps when he hears “Wait”, and the cache wakes him once it has the score.",
+        so_far="Bob has asked for the score. Every message will arrive, but you choose when.",
         hint="Bob gets exactly one wake-up call. When would it be of no use to him?",
         why=(
-            "“Wake up” overtook “Wait”, so Bob got his call first and fell asleep afterwards. This is called a lost "
+            "“Wake up!” overtook “Wait”, so Bob got his call first and fell asleep afterwards. This is called a lost "
             "wake-up, although no message was lost."
         ),
-        display=_Napping(),
-        arguments=both_asking(_WakingLock(), _PoliteReader, _NappingReader),
+        display=Napping(),
+        arguments=_with_naps(),
+    ),
+    Change(
+        title="Retry until “Got it”",
+        boast="No more naps. And go on, lose my query. I’ll just send another.",
+        last_word="I insured the outward journey. Nobody mentioned a return.",
+        star=0,
+        rule="The cache retries its query until the database says “Got it”.",
+        so_far="Bob is waiting, and the cache has sent its query.",
+        hint="A lost query is sent again. Which message is never sent again, once the cache has heard “Got it”?",
+        why=(
+            "“Got it” is an acknowledgement: it proves that the query arrived, but not that the result will. You lost "
+            "the result, and the cache stopped asking."
+        ),
+        display=Retrying(),
+        arguments=_with_retries(),
     ),
 )
 

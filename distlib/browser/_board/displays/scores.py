@@ -14,12 +14,12 @@ from distlib.node import Send, World
 site: Any = import_module("distlib.caching.fault_tolerance.protocol")
 _chapter: Any = import_module("distlib.caching.fault_tolerance")
 
-_SETTING = "Ann and Bob want the football score, but the cache is empty. Ann may give up and leave. "
+_SETTING = "Ann and Bob want the football score, but the cache is empty, and the database hates being asked twice. "
 _STATES = {
     "away": Label("not here yet"),
     "waiting": Label("loading", "wait"),
     "served": Label("has the score", "good"),
-    "gone": Label("gave up"),
+    "gone": Label("has left"),
 }
 FANS = {"r1": "Ann", "r2": "Bob"}
 
@@ -43,7 +43,7 @@ def _has_expired(fan: str, world: World) -> bool:
 
 
 def _has_ann_walked_off(world: World) -> bool:
-    """Return whether Ann is in charge, although she has left."""
+    """Return whether Ann holds the lock or the lease, although she has left."""
     return _holder(world) == "Ann" and _node("r1", world).state == "gone"
 
 
@@ -52,7 +52,7 @@ def _has_sent(world: World, kind: type) -> bool:
 
 
 def _has_queried(name: str, world: World) -> bool:
-    """Return whether a fan has read “You’re in charge”, and so has sent a query."""
+    """Return whether a fan has sent a query."""
     return any(source == name and isinstance(message, site.Fetch) for source, _, message in world.in_flight)
 
 
@@ -86,7 +86,7 @@ def _is_haunting(step: Happening) -> bool:
 
 
 def _is_refusal(step: Happening) -> bool:
-    """Return whether the cache has said “Wait” to a fan who has never been in charge."""
+    """Return whether the cache has said “Wait” to a fan who has never held the lock."""
     is_refused = isinstance(step.subject, site.Get) and bool(_holder(step.before))
     return is_refused and FANS[step.source or ""] not in _told(step.before, site.Miss)
 
@@ -146,9 +146,9 @@ class _TrackedReader(Fan):
 
 
 class Scores(Story):
-    """Two fans, the database, and a cache that puts one fan in charge and locks itself."""
+    """Two fans, the database, and a cache that lets one fan at a time fetch the score."""
 
-    goal = "Lock Bob out for good. A delay doesn’t count."
+    goal = "Lock Bob out forever."
     scenery = "stadium"
     normal = "When nothing fails, Ann fetches the score and fills the cache, where Bob finds it."
     top = ("r1", "r2")
@@ -156,15 +156,17 @@ class Scores(Story):
     symbols: ClassVar = dict.fromkeys(FANS, "person")
     timers: ClassVar = {
         "come": "Open the page",
-        "patience": "Give up and leave",
+        "patience": "Leave for tea",
         "again": "Ask again",
         "slice": "Finish query",
+        "page 1": "",
     }
     normal_timers = (("r1", "come"), ("database", "slice"), ("r2", "come"))
-    lock_button = ""
-    when_time_passes = ""
-    when_ann_gives_up = "Ann gives up and leaves for tea, without telling anyone."
-    when_stuck = "The cache will wait for Ann forever, and so will Bob."
+    prelude = ("timer r1 come",)
+    opening = "Ann has asked the empty cache for the score."
+    permit = "lock"
+    """What the cache gives to the fan who may fetch the score."""
+    when_stuck = "Ann has walked off with the lock."
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
         """Replace the chapter's cache and its impatient reader with ones that record more for the board."""
@@ -176,19 +178,15 @@ class Scores(Story):
         return {name: kinds[type(node)](**vars(node)) if type(node) in kinds else node for name, node in nodes.items()}
 
     def holder(self, world: World) -> str:
-        """Return the fan who is in charge, or an empty string if the cache is unlocked."""
+        """Return the fan who holds the lock or the lease, or an empty string."""
         return _holder(world)
 
-    def timer(self, name: str, timer: Hashable) -> str:
-        """Return the label of a timer's button."""
-        return self.lock_button if name == "cache" else super().timer(name, timer)
-
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Return that label only while the button can do something."""
+        """Return the label of a timer's button, but only while the button can do something."""
         node = _node(name, world)
         if name == "r1" and timer == ("patience" if self.is_ann_retrying(world) else "again"):
             return ""  # a second button would make her card taller than Bob's for the whole game
-        is_useful = node.leases if name == "cache" else node.running if name == "database" else node.state != "served"
+        is_useful = node.holder if name == "cache" else node.running if name == "database" else node.state != "served"
         return self.timer(name, timer) if is_useful else ""
 
     def is_ann_retrying(self, world: World) -> bool:
@@ -199,16 +197,15 @@ class Scores(Story):
     def status(self, name: str, world: World) -> Label:
         """Return what a fan, the cache or the database is doing."""
         node: Any = world.nodes[name]
-        if name == "cache" and node.leases:
-            return Label("locked", "wait")  # if this named a fan, the board would move the padlock to that fan
+        if name == "cache" and (holder := self.holder(world)):
+            # The board hangs a padlock on the card of the fan that this names.
+            return Label(f"locked by {holder}" if self.permit == "lock" else f"leased to {holder}", "wait")
         if name == "cache":
-            return Label("filled" if node.pages else "empty, unlocked")
+            return Label("filled" if node.pages else f"{self.permit} is free")
         if name == "database" and _is_stampede(world):
-            return Label("stampede!", "bad")
-        if name == "database" and node.running:
-            return Label(f"serving {FANS.get(node.running[0].reader, 'the cache')}", "wait")
+            return Label("overloaded", "bad")
         if name == "database":
-            return Label("knows the score")
+            return Label("working", "wait") if node.running else Label("knows the score")
         if name == "r2" and self.harm(world):
             return Label("still loading", "bad")
         return _STATES[node.state]
@@ -219,20 +216,20 @@ class Scores(Story):
         if name in FANS:
             return {"served": "2–1", "gone": "Tea break"}.get(node.state, "?–?")
         if name == "database":
-            return ("2–1", "Busy", "Help!")[len(node.running)]
-        return "2–1" if node.pages else "?–?"
+            return ("2–1", "1 query", "2 queries!")[len(node.running)]
+        return "2–1" if node.pages else "Empty"
 
     def message(self, message: Any) -> Label:
         """Return the label of a message's envelope."""
         labels = {
             site.Get: Label("Score request", symbol="question"),
-            site.Hit: Label("The score", "good", "2–1"),
-            site.Miss: Label("You’re in charge", detail="of fetching"),
-            site.Wait: Label("Wait", "bad", "it’s locked", "lock"),
+            site.Hit: Label("It’s 2–1", "good"),
+            site.Miss: Label(f"Your {self.permit}", detail="fetch the score", symbol="lock"),
+            site.Wait: Label("Wait", "bad"),
             site.Fetch: Label("Query", symbol="lens"),
             site.Cancel: Label("Cancel query", symbol="ban"),
             site.Row: Label("Query result", "good", "2–1"),
-            site.Fill: Label("Fresh score", "good", "store it"),
+            site.Fill: Label("Store 2–1", "good"),
         }
         return next(label for kind, label in labels.items() if isinstance(message, kind))
 
@@ -248,15 +245,15 @@ class Scores(Story):
             case site.Get() if node.pages:
                 return f"It has the score, so {fan} needn’t bother the database."
             case site.Get() if step.source == node.holder:
-                return f"While it is locked, it says “Wait” to everyone, even to {fan}, who is in charge."
+                return f"It says “Wait” to everyone, even to {fan}, who has the {self.permit}."
             case site.Get() if _has_ann_walked_off(step.before):
                 return "It tells Bob to wait for Ann, who is busy choosing a biscuit."
-            case site.Get() if node.leases:
-                return f"It is sure that the score will be along any minute, so it tells {fan} to wait."
+            case site.Get() if node.holder:
+                return f"{self.holder(step.before)} has the {self.permit}, so {fan} must wait."
             case site.Get() if _has_ann_walked_off(step.after):
-                return "It can’t tell that Ann has left, so it puts her in charge and locks itself."
+                return f"It can’t tell that Ann has left, so it gives her the {self.permit}."
             case site.Get():
-                return f"It has no score, so it puts {fan} in charge of fetching it, and locks itself."
+                return f"It has no score, so it gives {fan} the {self.permit}. Anyone else who asks must wait."
             case site.Miss() if node.state == "gone":
                 return "Ann has left, and her browser won’t start a query without her."
             case site.Miss() | site.Wait() | site.Hit() if node.state != "waiting":
@@ -274,9 +271,9 @@ class Scores(Story):
             case site.Fetch() if step.is_ignored:
                 return f"It is already working on {fan}’s query."
             case site.Fetch() if _is_stampede(step.after):
-                return "Two queries for one score! The database never checks who is in charge."
+                return f"Two queries for one score! The database never checks who has the {self.permit}."
             case site.Fetch():
-                return f"It starts on {fan}’s query, and will answer when the query finishes."
+                return f"It starts on {fan}’s query, which keeps running until you finish it."
             case site.Cancel() if any(query.reader == step.source for query in node.running):
                 return "It drops Ann’s query. The cache isn’t told."
             case site.Cancel() if "Ann" in _told(step.before, site.Row):
@@ -284,15 +281,15 @@ class Scores(Story):
             case site.Cancel():
                 return "Ann has no query running, so there is nothing to cancel."
             case site.Row() if node.state == "gone":
-                return "Ann’s browser won’t start a query without her, but it does pass on a finished result."
+                return "Ann has left, but her browser still passes the score on to the cache."
             case site.Row():
-                return f"{fan}’s browser passes the score on to the cache."
+                return f"{fan} sees the score, and passes it on to the cache."
             case site.Fill() if node.pages:
                 return "It already has the score."
             case site.Fill() if step.source != node.holder:
-                return f"It takes the score from {fan}, in charge or not. Any fan who asks will now get an answer."
+                return f"It takes the score from {fan}, {self.permit} or no {self.permit}."
             case site.Fill():
-                return "It stores the score and unlocks, so any fan who asks will get an answer."
+                return f"It stores the score and takes back the {self.permit}. Any fan who asks will get an answer."
             case "come" | "again":
                 return f"{fan} asks the cache for the score."
             case "slice" if node.running:
@@ -300,44 +297,26 @@ class Scores(Story):
             case "slice":
                 return "The query was dropped, so there is no answer to send."
             case "patience" if node.has_queried:
-                return "Ann gives up, tries to cancel her query and leaves for tea."
+                return "Ann tries to cancel her query, and leaves for tea. She won’t be back."
             case "patience":
-                return self.when_ann_gives_up
-            case "page 1" if node.leases:
-                return self.when_time_passes
-            case "page 1":
-                return "The cache is already unlocked."
+                return "Ann leaves for tea without telling anyone. She won’t be back."
         return ""
 
     def stake(self, world: World) -> Stake:
-        """Return who is in charge and what Bob sees."""
-        bob: Any = world.nodes["r2"]
-        figures = [
-            ("Cache waits for", self.holder(world) or "nobody"),
-            ("Bob sees", "2–1" if bob.state == "served" else "no score"),
-        ]
+        """Return how things stand for Bob."""
         if self.harm(world):
-            return Stake(self.when_stuck, "bad", figures)
-        if bob.state == "served":
-            return Stake("Bob has seen the score.", "good", figures)
-        return Stake(self.outlook(world), "wait", figures)
+            return Stake(self.when_stuck, "bad")
+        if _node("r2", world).state == "served":
+            return Stake("Bob has seen the score.")
+        return Stake(self.outlook(world), "wait")
 
     def outlook(self, world: World) -> str:
         """Return the stake's note while Bob still has hope."""
-        ann: Any = world.nodes["r1"]
         if _node("cache", world).pages:
             return "The cache has the score, so Bob only has to ask."
-        if self.holder(world) == "Bob":
-            return "Bob is in charge, so he doesn’t need Ann."
-        if _has_ann_walked_off(world):
-            return "Ann won’t be back. What happens when Bob asks?"
-        if self.holder(world) == "Ann" and ann.state == "served":
-            return "Ann has sent the score to the cache."
-        if self.holder(world) == "Ann":
-            return "Bob is safe as long as Ann does her job."
-        if ann.state == "gone":
-            return "Ann has left, but the cache doesn’t know that."
-        return "The next fan who asks will fetch the score."
+        if holder := self.holder(world):
+            return f"The cache is waiting for {holder} to fetch the score."
+        return f"The next fan to ask gets the {self.permit}."
 
 
 class Locked(Scores):
@@ -345,14 +324,11 @@ class Locked(Scores):
 
     title = "A page for two"
     plays_on = True
-    story = _SETTING + (
-        "The cache puts one fan in charge of fetching the score from the database, and locks itself until the score "
-        "arrives."
-    )
+    story = _SETTING + "One fan gets the lock, and the other must wait until that fan has fetched the score."
     experiments = (
         Experiment(
             "Join the queue",
-            "Get one fan turned away because the other is in charge.",
+            "Get one fan turned away because the other has the lock.",
             "The cache says “Wait”, which spares the database a second query.",
             _is_refusal,
         ),
@@ -365,17 +341,17 @@ class Locked(Scores):
         Experiment(
             "Absent hero",
             "Have Ann fill the cache while she is away making tea.",
-            "Ann gave up too late to do any harm: her query finished the job for her.",
+            "Ann left too late to do any harm: her query finished the job for her.",
             lambda step: isinstance(step.subject, site.Fill) and _is_saved_by_absent_ann(step.after),
         ),
     )
     hint = "Ann’s query can fill the cache even after she has left. What if she never sends one?"
     why = (
-        "The cache put Ann in charge, but she gave up and left. Only the score unlocks the cache, so Bob "
-        "will hear “Wait” forever. A lock with no timeout can outlive its owner."
+        "Ann got the lock and left. Only the score unlocks the cache, so Bob will hear “Wait” forever. A lock with "
+        "no timeout can outlive its owner."
     )
     boast = "One fan fetches the score while the rest wait. Why ask the database twice?"
-    last_word = "So fans lose patience. Fine, that was the warm-up. Now I’ll concentrate."
+    last_word = "So fans drink tea. Fine, that was the warm-up. Now I’ll concentrate."
 
     def outlook(self, world: World) -> str:
         is_filled = bool(_node("cache", world).pages)
@@ -386,11 +362,11 @@ class Locked(Scores):
         if _has_ann_walked_off(world) and _has_sent(world, site.Row):
             return "Bob’s only hope is the result of Ann’s query."
         if _has_ann_walked_off(world) and _has_queried("r1", world):
-            return "Ann has left, so Bob’s only hope is her query."
+            return "Ann has left, but her query could still save Bob."
+        if _has_ann_walked_off(world):
+            return "Ann has left with the lock. Bob hasn’t found out yet."
         if self.holder(world) == "Bob":
-            return "Bob is in charge, and a resend can rescue him."
-        if self.holder(world) == "Ann" and _node("r1", world).state == "waiting" and not _has_queried("r1", world):
-            return "Ann is in charge, but she hasn’t heard yet."
+            return "Bob has the lock, so you can only delay him."
         return super().outlook(world)
 
     def is_conceded(self, world: World) -> bool:
@@ -413,12 +389,9 @@ class Leased(Scores):
     """The story of a lock that does expire."""
 
     title = "A page for two, for a while"
-    story = (
-        "Ann and Bob open the same web page to see the football score. To spare the database, the cache lets only one "
-        "fan fetch it. Fans may leave, so the right to fetch the score expires after a while: that’s a lease."
-    )
-    prelude = ("timer r1 come", "timer r2 come")
-    opening = "Both fans have asked the empty cache for the score. The first request to arrive wins the lease."
+    story = _SETTING + "To fetch the score, a fan needs the lease: a lock that expires."
+    permit = "lease"
+    timers: ClassVar = {**Scores.timers, "page 1": "Expire lease"}
     experiments = (
         Experiment(
             "Pickpocket",
@@ -434,66 +407,61 @@ class Leased(Scores):
         ),
         Experiment(
             "Stampede!",
-            "Only one fan is in charge. Make the database work for both anyway.",
-            "Both fans thought they were in charge. A lease expired, but the query kept running.",
+            "There is only one lease. Make the database work for both fans anyway.",
+            "Both fans thought they had the lease. One had expired, but its query kept running.",
             lambda step: _starts_query(step) and _is_stampede(step.after),
         ),
     )
     guarantees = (
         Guarantee(
-            "The database never runs two queries at once.",
+            "Two queries never run at the same time.",
             lambda step: _starts_query(step) and _is_stampede(step.after),
             hint="Get one fan’s query running. If that fan’s lease then expires, does the query stop?",
             headline="Stampede!",
             why=(
-                "A lease expired and the cache granted another, but the first fan wasn’t told and the database never "
-                "checks. An expired lease doesn’t stop its old holder, so both fans acted as if they were in charge."
+                "The first lease expired, but its holder wasn’t told and carried on. With a thousand slow fans, the "
+                "database would run a thousand queries: a cache stampede."
             ),
-            last_word="Only one of them was in charge. The other merely believed it.",
+            last_word="Only one of them had the lease. The other merely believed it.",
         ),
-        Guarantee("Bob is never locked out for good."),
         Guarantee(
-            "Ann can’t get a second lease after leaving.",
+            "Ann can’t leave and get a second lease.",
             _is_haunting,
-            hint="Ann won’t ask again once she has left. Could her old request turn up a second time?",
+            hint="Ann won’t ask again once she has left. Could “Resend” make her old request turn up again?",
             headline="The cache is haunted",
             why=(
-                "Ann had left and her lease had expired, but a duplicate of her request looked just like a new one. "
-                "The cache is now waiting for a ghost, and tells anyone who asks to wait as well."
+                "Ann had left, but a duplicate of her request looked just like a new one. Bob must now wait until "
+                "a ghost’s lease expires."
             ),
             last_word="She isn’t even here, and she’s my best customer.",
         ),
+        Guarantee("Bob is never locked out for good."),
     )
     hint = "Stalling Bob isn’t a win. If you walked away now, and every timer ran out, would he still be stuck?"
     why = (
-        "If the fan in charge leaves, the lease expires and Bob gets another chance. You can keep delaying him "
+        "If the holder leaves, the lease expires and Bob gets another chance. You can keep delaying him "
         "(starvation), but as soon as you stop, he gets the score."
     )
     boast = "One fan fetches while the rest wait, and I’ve put that fan on the clock."
-    last_word = "You can stall Bob all day, but you’ll need lunch. My clock won’t."
-    triumph = "Saved by the lease"
-    lock_button = "Expire lease"
-    when_time_passes = "Time’s up. The cache unlocks, and the next fan who asks will be put in charge."
+    last_word = "One out of three! You can stall Bob, but you’ll need lunch. My clock won’t."
+    triumph = "Bob can’t be locked out"
 
     def status(self, name: str, world: World) -> Label:
-        # Only the cache knows who holds the lease, so a fan's card says what the fan is doing.
-        if name in FANS and _is_fetching(name, world):
-            return Label("fetching the score", "wait")
+        if name in FANS and _node(name, world).state == "waiting":
+            if _has_expired(FANS[name], world):
+                return Label("lease expired", "wait")
+            if FANS[name] == self.holder(world):
+                return Label("has the lease", "wait")
         return super().status(name, world)
-
-    def _is_up_for_grabs(self, world: World) -> bool:
-        return not self.holder(world) and not _node("cache", world).pages and _has_sent(world, site.Miss)
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
         fan = FANS.get(step.name) or FANS.get(step.source or "", "")
         match step.subject:
             case site.Get() if _is_haunting(step):
-                return "Ann is long gone, but her old request wins a new lease. The cache locks itself for nothing!"
-            case site.Get() if not (node.leases or node.pages or _has_ann_walked_off(step.after)):
-                return f"It puts {fan} in charge, and locks itself until the score arrives or the lease expires."
-            case site.Get() if step.source == node.holder:
-                return f"It says “Wait”, although {fan} is in charge. Asking twice doesn’t make a lease last longer."
+                return "Ann is long gone, but her old request wins a new lease!"
+            case site.Get() if node.holder and step.source != node.holder and not _has_ann_walked_off(step.before):
+                return f"{fan} must wait for as long as {self.holder(step.before)}’s lease lasts."
             case site.Miss() if node.state == "waiting" and _has_expired(fan, step.before):
                 return f"That lease has expired, but {fan} can’t tell, and asks the database anyway."
             case site.Fetch() if _starts_query(step) and not node.running and _has_expired(fan, step.before):
@@ -501,32 +469,23 @@ class Leased(Scores):
             case site.Row() if node.state == "waiting" and step.name == "r2" and _has_expired(fan, step.before):
                 return "2–1! You took Bob’s lease, but you couldn’t take back his query."
             case "page 1" if _has_ann_walked_off(step.before):
-                return "Time’s up. The cache can’t wait all day for Ann’s tea, so it unlocks and the race starts again."
-            case "page 1" if _robs_a_fan(step):
-                return f"Time’s up. The cache unlocks, and doesn’t tell {self.holder(step.before)}."
+                return "Time’s up. The cache can’t wait all day for Ann’s tea, so it takes the lease back."
+            case "page 1" if node.holder:
+                return f"Time’s up. The cache takes the lease back, but doesn’t tell {self.holder(step.before)}."
         return super().explain(step)
 
     def outlook(self, world: World) -> str:
         if _node("cache", world).pages:
             return super().outlook(world)
         if _is_stampede(world):
-            return "Stampede! Bob’s query is fighting with Ann’s."
+            return "Two queries are running for one score."
         if all(_is_fetching(name, world) for name in FANS):
-            return "Both fans think they are in charge!"
-        if _is_fetching("r2", world) and self.holder(world) != "Bob":
-            return "Bob has lost his lease, and still has no score."
+            return "Both fans think they have the lease!"
         if _has_ann_walked_off(world):
             return "Ann has left, but her lease will expire."
-        if self._is_up_for_grabs(world):
-            has_left = _node("r1", world).state == "gone"
-            return "Ann has left, but Bob can take over." if has_left else "The next fan who asks gets a new lease."
-        holder = _node("cache", world).holder
-        if holder and _node(holder, world).state == "waiting" and not _has_queried(holder, world):
-            return f"{FANS[holder]} has the lease, but hasn’t heard yet."
-        if self.holder(world) == "Bob":
-            return "Bob is in charge until his lease expires."
-        if self.holder(world) == "Ann" and _node("r1", world).state == "waiting":
-            return "Ann is in charge until her lease expires."
+        for name, fan in FANS.items():
+            if _is_fetching(name, world) and _has_expired(fan, world):
+                return f"{fan} doesn’t know that the lease has expired."
         return super().outlook(world)
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
