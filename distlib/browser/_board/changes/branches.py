@@ -152,7 +152,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="The mail is FIFO again, but Hull may time out and close its report without York’s marker.",
             why=(
                 "York mailed the $20 before counting, and Hull closed its report before the money arrived. A timeout "
-                "can’t tell an empty route from a slow one. Only the marker proves that nothing is missing."
+                "can’t tell an empty route from a slow one. Only the marker can."
             ),
             hint="The $20 must leave York before York counts. When must it reach Hull?",
             boast="If it isn’t here by five o’clock, it isn’t coming.",
