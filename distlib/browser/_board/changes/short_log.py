@@ -2,236 +2,284 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.payments import AMOUNTS
-from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
-from distlib.browser._board.displays.trip import AGENT, COMPANIES, Trip
-from distlib.node import Map, Message, Save, Send, SetTimer, Step, World
-from distlib.puzzles import banks as mistakes
+from distlib.browser._board.display import Entry, Happening, Label
+from distlib.browser._board.displays.banks import state_of, tpc
+from distlib.browser._board.displays.trip import (
+    AGENT,
+    AIRLINE,
+    APP,
+    HOTEL,
+    Trip,
+    bookings,
+    has_announced_an_abort,
+    paid_for,
+)
+from distlib.node import CancelTimer, Map, Message, Save, Send, SetTimer, Step, World
 from distlib.puzzles import tpc as chapter
 
-
-@dataclass(frozen=True)
-class _NumberedPrepare(tpc.Prepare):  # type: ignore[misc]
-    """A request to prepare that says which attempt it belongs to."""
-
-    attempt: int
+FIRST, SECOND = "t1", "t2"
+_AMOUNTS = {AIRLINE: -1, HOTEL: 1}
+_USED = "used"
+_SHORT_STATES = {tpc.IN_DOUBT: "on hold", tpc.COMMITTED: "paid", tpc.ABORTED: "gone"}
 
 
 @dataclass(frozen=True)
-class _NumberedVote(tpc.Vote):  # type: ignore[misc]
-    """A vote that echoes the request's attempt number."""
-
-    attempt: int
-
-
-@dataclass(frozen=True)
-class _OldAbort(tpc.Decision):  # type: ignore[misc]
-    """An abort that was sent before the game began. Only the display can tell it from a new one."""
-
-
-@dataclass(frozen=True)
-class _NumberingCoordinator(mistakes.ThriftyCoordinator):  # type: ignore[misc]
-    """A coordinator that starts a new attempt at every restart, and ignores votes from earlier attempts."""
-
-    log: Map = Map()  # on disk: the commits
-    attempt: int = 0  # on disk, beside the log
-
-    def on_start(self, saved: Map | None) -> Step[Self]:
-        saved = saved or Map(attempt=0)
-        node = replace(self, log=saved - {"attempt"}, attempt=saved["attempt"] + 1)
-        return node, (node.save(), *(Send(bank, tpc.Recover()) for bank in self.banks))
-
-    def save(self) -> Save:
-        return Save(self.log | {"attempt": self.attempt})
-
-    def on_begin(self, customer: str, transfer: str, amounts: Map) -> Step[Self]:
-        node, effects = super().on_begin(customer, transfer, amounts)
-        requests = [Send(bank, _NumberedPrepare(transfer, amounts[bank], self.attempt)) for bank in self.banks]
-        return node, (*requests, SetTimer(transfer, self.timeout)) if effects else ()
-
-    def on_message(self, source: str, message: Any) -> Any:
-        if not isinstance(message, _NumberedVote):
-            return super().on_message(source, message)
-        return self.on_vote(source, message.transfer, message.answer) if message.attempt == self.attempt else (self, ())
-
-    def decide(self, transfer: str, state: str) -> Step[Self]:
-        node, effects = super().decide(transfer, state)
-        return node, tuple(node.save() if isinstance(effect, Save) else effect for effect in effects)
-
-
-class _NumberingBank(tpc.Bank):  # type: ignore[misc]
-    """A bank that copies the request's attempt number into its vote."""
-
-    def on_message(self, source: str, message: Any) -> Any:
-        if isinstance(message, _OldAbort):
-            return self.on_decision(source, message.transfer, message.state)
-        if not isinstance(message, _NumberedPrepare):
-            return super().on_message(source, message)
-        node, effects = self.on_prepare(source, message.transfer, message.amount)
-        return node, tuple(
-            Send(source, _NumberedVote(message.transfer, each.message.answer, message.attempt))
-            if isinstance(each, Send)
-            else each
-            for each in effects
-        )
-
-
-def _after_abort(coordinator: Any, bank: Any, saved: Map, *, replies: Sequence[Any] = ()) -> dict[str, Any]:
-    """Return a game that starts after both banks have voted yes and the coordinator has aborted.
-
-    `coordinator` is the class of a coordinator that starts from `saved`, and `bank` is the class of the banks. By
-    default, the aborts are in flight. With `replies`, each bank has cancelled, and has those messages in flight.
-    """
-    nodes = chapter.banks(2, coordinator=coordinator, bank=bank)
-    restarted, effects = nodes[AGENT].on_start(saved)
-    saves = [effect for effect in effects if isinstance(effect, Save)] or [Save(saved)]
-    aborts = [] if replies else [Send(name, _OldAbort(TRANSFER, tpc.ABORTED)) for name in COMPANIES]
-    start = {AGENT: (restarted, (*saves, *aborts))}
-    for name in COMPANIES:
-        log = Map({TRANSFER: tpc.Entry(tpc.ABORTED if replies else tpc.IN_DOUBT, AMOUNTS[name])})
-        start[name] = replace(nodes[name], log=log), (Save(log), *(Send(AGENT, each) for each in replies))
-    return {"nodes": nodes, "start": start, "timers": 0}
-
-
-def _is_fresh_yes(message: Any) -> bool:
-    return isinstance(message, _NumberedVote) and message.answer == "yes"
-
-
-class _Numbered(Trip):
-    verdict = "The {cancelled} obeyed the old “Abort”, and the {booked} obeyed the new “Commit”."
-
-    def message(self, message: Any) -> Label:
-        if isinstance(message, _OldAbort):
-            return Label("Old abort", "bad", symbol="ban")
-        return Label("Fresh yes", symbol="thumb") if _is_fresh_yes(message) else super().message(message)
-
-    def twist(self, step: Happening, before: str, after: str) -> str:
-        match step.subject:
-            case _NumberedVote() if (before, after) == ("", tpc.COMMITTED):
-                return "That makes two fresh yes votes, so it commits a trip that it has already aborted!"
-            case _NumberedPrepare() if after == tpc.IN_DOUBT:
-                return "It hasn’t heard “Abort”, so it sends a fresh yes."
-        return ""
-
-    def warning(self, world: World) -> str:
-        return super().warning(world) if state_of(AGENT, world) else "The agent has forgotten its abort."
-
-
-@dataclass(frozen=True)
-class _Acknowledgement(Message):
-    """A bank's report that it has logged an abort."""
+class NoRecord(Message):
+    """The agent's reply to a question about a booking that it doesn't know."""
 
     transfer: str
 
 
-class _AcknowledgingBank(tpc.Bank):  # type: ignore[misc]
-    """A bank that acknowledges every abort."""
+@dataclass(frozen=True)
+class _Agent(tpc.Coordinator):  # type: ignore[misc]
+    """A coordinator that saves no aborts, and uses at most two booking numbers for Alice's trip.
 
-    def on_decision(self, source: str, transfer: str, state: str) -> Step[Self]:
-        node, effects = super().on_decision(source, transfer, state)
-        is_due = source == AGENT and state == tpc.ABORTED
-        return node, (*effects, Send(source, _Acknowledgement(transfer))) if is_due else effects
+    After a timeout it retries under the "same" number, under a "new" one, or under a new one while the old booking
+    stays "open". It answers a question with an abort if its "disk" has no commit, if the vote is also "closed", or
+    only if the abort is in its "memory".
+    """
+
+    retry: str = "new"
+    answer: str = "closed"
+    log: Map = Map()  # only the commits are on disk
+    missing: Map = Map()  # in memory: the votes that each open booking lacks
+    used: int = 0  # on disk, as a stand-in for a source of unique IDs
+
+    def on_start(self, saved: Map | None) -> Step[Self]:
+        saved = saved or Map()
+        return replace(self, log=saved - {_USED}, used=saved.get(_USED, 0)), ()
+
+    def on_begin(self, customer: str, transfer: str, amounts: Map) -> Step[Self]:
+        return (self, ()) if self.log or self.missing else self._call_a_vote()
+
+    def on_timer(self, booking: str) -> Step[Self]:
+        node, aborts = (self, ()) if self.retry == "open" else self.decide(booking, tpc.ABORTED)
+        node, requests = node._call_a_vote()
+        return node, (*aborts, *requests)
+
+    def on_ask(self, company: str, booking: str) -> Step[Self]:
+        if self.answer == "disk" and self.log.get(booking) != tpc.COMMITTED:
+            return self, self._announcements(booking, tpc.ABORTED)
+        if booking in self.missing:
+            return self, ()
+        if self.answer == "memory" and booking not in self.log:
+            return self, (Send(company, NoRecord(booking)),)
+        return self, (Send(company, tpc.Decision(booking, self.log.get(booking, tpc.ABORTED))),)
+
+    def decide(self, booking: str, state: str) -> Step[Self]:
+        node = replace(self, log=self.log | {booking: state}, missing=self.missing - {booking})
+        saves = [node._save()] if state == tpc.COMMITTED else []
+        return node, (CancelTimer(booking), *saves, *self._announcements(booking, state))
+
+    def _call_a_vote(self) -> Step[Self]:
+        number = 1 if self.retry == "same" else self.used + 1
+        if (booking := f"t{number}") not in (FIRST, SECOND):
+            return self, ()
+        missing = self.missing | {booking: frozenset(self.banks)}
+        node = replace(self, used=number, log=self.log - {booking}, missing=missing)
+        requests = [Send(name, tpc.Prepare(booking, _AMOUNTS[name])) for name in self.banks]
+        timers = [] if (self.retry, booking) == ("open", SECOND) else [SetTimer(booking, self.timeout)]
+        return node, (node._save(), *requests, *timers)
+
+    def _save(self) -> Save:
+        commits = Map({booking: state for booking, state in self.log.items() if state == tpc.COMMITTED})
+        return Save(commits | {_USED: self.used})
+
+    def _announcements(self, booking: str, state: str) -> tuple[Send, ...]:
+        return tuple(Send(name, tpc.Decision(booking, state)) for name in self.banks)
 
 
 @dataclass(frozen=True)
-class _TidyCoordinator(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator that logs an abort, and erases it once every bank has acknowledged it."""
+class _Company(tpc.Bank):  # type: ignore[misc]
+    """A participant that can hold several bookings at the same time."""
 
-    log: Map = Map()  # on disk: the commits, and the aborts that a bank has yet to acknowledge
-    acknowledged: frozenset[str] = frozenset()  # in memory; supports only one transfer
+    asks: bool = True
+    log: Map = Map()  # on disk
 
-    def on_message(self, source: str, message: Any) -> Any:
-        if not isinstance(message, _Acknowledgement):
-            return super().on_message(source, message)
-        if self.log.get(message.transfer) != tpc.ABORTED:
-            return self, ()
-        acknowledged = self.acknowledged | {source}
-        if acknowledged != {*self.banks}:
-            return replace(self, acknowledged=acknowledged), ()
-        log = self.log - {message.transfer}
-        return replace(self, log=log, acknowledged=frozenset()), (Save(log),)
+    def ask(self, booking: str) -> Any:
+        return super().ask(booking) if self.asks else ()
 
+    def on_prepare(self, agent: str, booking: str, amount: int) -> Any:
+        if booking in self.log:
+            return super().on_prepare(agent, booking, amount)
+        log = self.log | {booking: tpc.Entry(tpc.IN_DOUBT, 0)}
+        timers = [SetTimer(booking, self.timeout)] if self.asks else []
+        return replace(self, log=log), (Save(log), Send(agent, tpc.Vote(booking, "yes")), *timers)
 
-def _awaiting_one_acknowledgement() -> dict[str, Any]:
-    """Return a game in which both companies have cancelled. Their votes and the hotel's ack are in flight."""
-    acknowledgement = _Acknowledgement(TRANSFER)
-    replies = tpc.Vote(TRANSFER, "yes"), acknowledgement
-    game = _after_abort(_TidyCoordinator, _AcknowledgingBank, Map({TRANSFER: tpc.ABORTED}), replies=replies)
-    coordinator, saves = game["start"][AGENT]
-    bank, (*effects, _) = game["start"]["p1"]
-    coordinator, _ = coordinator.on_message("p1", acknowledgement)
-    game["start"] |= {AGENT: (coordinator, saves), "p1": (bank, tuple(effects))}
-    return game
+    def on_no_record(self, agent: str, booking: str) -> Step[Self]:
+        return self, ()
 
 
-class _Tidy(Trip):
-    goal = "Get the agent to commit the cancelled trip."
+def agency(**rules: Any) -> dict[str, Any]:
+    """Return the nodes, with these rules for the agent. To keep the search small, only the hotel asks for news."""
+    nodes = chapter.banks(2, coordinator=partial(_Agent, **rules))
+    return {**nodes, AIRLINE: _Company(asks=False), HOTEL: _Company()}
+
+
+def _one_vote_short(timers: dict[str, int], **rules: str) -> dict[str, Any]:
+    """Return a game in which the agent has the airline's yes, and the hotel's is in flight."""
+    nodes = agency(**rules)
+    agent, (save, *_, timer) = nodes[AGENT]._call_a_vote()
+    agent, _ = agent.on_vote(AIRLINE, FIRST, "yes")
+    company, effects = nodes[HOTEL].on_prepare(AGENT, FIRST, 0)
+    start = {
+        APP: (nodes[APP], ()),
+        AGENT: (agent, (save, timer)),
+        AIRLINE: (replace(company, asks=False), (Save(company.log),)),
+        HOTEL: (company, effects),
+    }
+    return {"nodes": nodes, "start": start, "crashes": 0, "timers": timers}
+
+
+def _paid_at_most_once(world: World) -> bool:
+    """Check that the agent commits at most one booking for Alice's trip."""
+    return len(paid_for(world)) <= 1
+
+
+CLAIMS = {"all or nothing": tpc.all_or_nothing, "one holiday": _paid_at_most_once}
+
+
+def _number(booking: str) -> str:
+    return booking.replace("t", "#")
+
+
+class Numbered(Trip):
+    """Shows each booking with its number."""
+
+    goal = "Make Alice pay for her holiday twice."
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Return a picture for each of a company's bookings."""
+        pictures, own = super().entries(name, world), bookings(name, world)
+        if not (pictures and own):
+            return pictures
+        return [
+            picture._replace(text=f"{_number(booking)} {_SHORT_STATES[own[booking]]}")
+            for booking, picture in zip(own, pictures, strict=True)
+        ]
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        """Return the agent's count of the votes for each booking, or its decision."""
+        if name != AGENT:
+            return None
+        votes = {booking: f"has {2 - len(missing)} of 2 votes" for booking, missing in node.missing.items()}
+        return [("", f"{_number(booking)} {state}") for booking, state in sorted({**node.log, **votes}.items())]
+
+    def disk(self, name: str, saved: Any) -> str:
+        """Return the bookings that the agent has committed."""
+        numbers = [_number(booking) for booking in (FIRST, SECOND) if name == AGENT and booking in (saved or {})]
+        return f"{', '.join(numbers)} committed" if numbers else ""
 
     def message(self, message: Any) -> Label:
-        if isinstance(message, _Acknowledgement):
-            return Label("I’ve cancelled", symbol="check")
-        return Label("Old yes", symbol="thumb") if message == tpc.Vote(TRANSFER, "yes") else super().message(message)
+        """Return a message's name with its booking number."""
+        label = Label("No record", symbol="question") if isinstance(message, NoRecord) else super().message(message)
+        if isinstance(message, tpc.Begin):
+            return label
+        return label._replace(text=f"{label.text} {_number(message.transfer)}", detail="")
 
-    def status(self, name: str, world: World) -> Label:
-        acknowledged = getattr(world.nodes[name], "acknowledged", ())
-        awaited = [company for each, company in COMPANIES.items() if each not in acknowledged]
-        return Label(f"awaiting {awaited[0]}", "wait") if acknowledged else super().status(name, world)
+    def timer(self, name: str, timer: Hashable) -> str:
+        """Return the label of a timeout."""
+        return "Time out: try again" if name == AGENT else "Ask for news"
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Show every message."""
+        return False
+
+    def explain(self, step: Happening) -> str:
+        """Explain a step in terms of the booking that it concerns."""
+        booking = getattr(step.subject, "transfer", step.subject)
+        if booking not in (FIRST, SECOND):
+            return super().explain(step)
+        number, thing = _number(booking), "seat" if step.name == AIRLINE else "room"
+        match step.subject:
+            case _ if step.is_ignored:
+                return f"It has already dealt with this message about booking {number}."
+            case tpc.Prepare() if booking not in bookings(step.name, step.before):
+                return f"It takes {number} for a separate booking, so it holds another {thing} and votes yes."
+            case tpc.Vote() if booking not in paid_for(step.after):
+                return f"It counts this yes for booking {number}, and needs one more."
+            case tpc.Vote() if paid_for(step.before):
+                return f"Booking {number} was still open, so it commits that one too, and charges Alice again!"
+            case tpc.Vote():
+                return f"Booking {number} has both yes votes, so it commits and charges Alice."
+            case tpc.Decision(state=tpc.COMMITTED) if tpc.COMMITTED in bookings(step.name, step.before).values():
+                return f"Alice now has a second {thing}, for her suitcase perhaps."
+            case tpc.Decision(state=tpc.COMMITTED):
+                return f"The {thing} is Alice’s, with no refunds."
+            case str() if step.name == AGENT:
+                return "It tires of waiting, and calls a new vote as booking #2."
+        return super().explain(step)
+
+    def warning(self, world: World) -> str:
+        """Return how many bookings Alice has been charged for."""
+        return ("She wants one holiday.", "She has paid once.", "She has paid twice!")[len(paid_for(world))]
+
+
+class _Asking(Trip):
+    goal = "Make Alice pay for a cancelled holiday."
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return "Ask for news"
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return False
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.subject:
-            case _Acknowledgement() if before and not after:
-                return "Both have now acknowledged the abort, so it erases its only record of the trip."
-            case _Acknowledgement() if not before:
-                return "It has already erased the abort."
-            case tpc.Vote() if (before, after) == ("", tpc.COMMITTED):
-                return "That makes two old yes votes, so it commits a trip with no seat and no room!"
+            case tpc.Ask() if before:
+                return "The commit is on its disk by now, so it answers “Commit”."
+            case tpc.Ask():
+                return "Its disk has no commit yet, so it says “Abort”. But in its memory, the vote is still open!"
+            case tpc.Vote() if after and not before and has_announced_an_abort(step.before):
+                return "That makes two yes votes, so it commits and charges Alice, although it has said “Abort”!"
+            case str():
+                return "It has held the room for a while, so it asks what the agent has decided."
         return ""
 
     def warning(self, world: World) -> str:
-        if state_of(AGENT, world) == tpc.ABORTED:
-            return "The abort is on disk, for now."
-        return super().warning(world) if state_of(AGENT, world) else "The agent has erased the abort."
+        is_torn = has_announced_an_abort(world) and not state_of(AGENT, world)
+        return "The agent said “Abort”, but is still counting!" if is_torn else super().warning(world)
+
+    def damage(self, world: World) -> float:
+        return self.harm(world) == self.no_holiday
 
 
 _SHORT_LOG = (
     Change(
-        title="Save aborts, then tidy up",
-        rule="The agent saves each abort, and erases it only once the airline and the hotel have acknowledged it.",
-        so_far="The votes were slow, so the agent aborted. Both companies have cancelled, and the airline has said so.",
-        hint="Once the abort has been erased, how would the agent recognize Alice’s request, or an old yes?",
+        title="Never abort",
+        rule="The agent never aborts. If a vote is slow, it tries again under a new booking number.",
+        so_far="The airline has said yes to booking #1. The hotel’s yes is still in flight.",
+        hint="Once booking #2 has gone through, what has become of booking #1?",
         why=(
-            "With the abort erased, Alice’s retry looked new, and two stale yes votes committed it. Old messages can "
-            "arrive at any time, so the agent needs a lasting way to recognize them."
+            "The new number kept the votes apart, but booking #1 stayed open, and a late yes committed it too. A "
+            "timeout doesn’t mean that an attempt has failed: the reply may only be slow."
         ),
-        boast="Fine, I save aborts now. But I don’t keep them as souvenirs.",
-        last_word="No flight and no bed. At least they match this time.",
+        boast="No more aborts, so there’s nothing to forget. We just try again!",
+        last_word="She did say that she needed to get away more.",
         star=1,
-        display=_Tidy(),
-        arguments={**_awaiting_one_acknowledgement(), "crashes": 0},
+        display=Numbered(),
+        arguments={**_one_vote_short({HOTEL: 0}, retry="open"), "always": CLAIMS},
     ),
     Change(
-        title="Count only fresh votes",
-        rule="Aborts go unsaved again, but after a restart the agent counts only fresh yes votes.",
-        so_far="The agent has aborted, crashed and forgotten. The airline and the hotel haven’t heard yet.",
-        hint="The old yes votes are harmless now. What else is left over from before the crash?",
+        title="No commit means abort",
+        rule="The hotel can ask for news. If the agent’s disk has no commit, the agent tells both to abort.",
+        so_far="The agent has the airline’s yes. The hotel’s yes is still in flight.",
+        hint="An aborted trip leaves the disk empty. When else is the disk empty?",
         why=(
-            "The votes were fresh, but the old “Abort” was still in flight, and it cancelled a booking after the new "
-            "yes. The agent can’t take back a decision by forgetting it."
+            "The hotel’s question overtook its vote. The disk was empty because the agent hadn’t decided yet, so it "
+            "said “Abort” and then committed. An empty disk means abort only once the vote is closed."
         ),
-        boast="Votes now get stamped, like passports. No old yes gets past my border.",
-        last_word="I checked every vote’s passport. The “Abort” came in as lost luggage.",
+        boast="I save every commit. So an empty disk can mean only one thing.",
+        last_word="No flight and no bed. At least they match.",
         star=0,
-        display=_Numbered(),
-        arguments={
-            **_after_abort(_NumberingCoordinator, _NumberingBank, Map(attempt=1)),
-            "crashes": 0,
-        },
+        display=_Asking(),
+        arguments=_one_vote_short({AGENT: 0}, answer="disk"),
     ),
 )
 

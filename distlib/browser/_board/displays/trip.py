@@ -6,16 +6,17 @@ from collections.abc import Hashable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
-from distlib.browser._board.displays.banks import TRANSFER, is_decision, is_settled, state_of, tpc
+from distlib.browser._board.displays.banks import TRANSFER, is_decision, state_of, tpc
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
 APP, AGENT, AIRLINE, HOTEL = "customer", "coordinator", "p1", "p2"
 COMPANIES = {AIRLINE: "airline", HOTEL: "hotel"}
+PRICE = 900
 
-_NO_BED, _NO_FLIGHT, _NOTHING = "A flight, but no bed", "A bed, but no flight", "A holiday on paper"
-_BOOKINGS = {
+_NO_BED, _NO_FLIGHT, _TWICE = "A flight, but no bed", "A bed, but no flight", "Two holidays, one Alice"
+_PICTURES = {
     AIRLINE: {
         "": Entry("Seat for sale", shade=1, is_firm=False, symbol="plane"),
         tpc.IN_DOUBT: Entry("Seat on hold", shade=1, is_firm=False, symbol="plane"),
@@ -33,18 +34,29 @@ _BOOKINGS = {
 _FATES = {
     _NO_BED: Entry("On a bench", symbol="bench"),
     _NO_FLIGHT: Entry("Left behind", symbol="suitcase"),
-    _NOTHING: Entry("At home", symbol="suitcase"),
+    _TWICE: Entry("Paying for two", symbol="parasol"),
 }
-"""Where Alice spends her holiday after each kind of harm."""
-_FIGURES = {"": "not yet", tpc.IN_DOUBT: "on hold", tpc.COMMITTED: "booked", tpc.ABORTED: "cancelled"}
+"""Where Alice spends her holiday after each kind of harm, unless she stays at home."""
 
 
-def _companies_that_have(state: str, world: World) -> list[str]:
-    return [company for name, company in COMPANIES.items() if state_of(name, world) == state]
+def bookings(name: str, world: World) -> dict[str, str]:
+    """Return the state of each booking of which a node has a record."""
+    return {booking: states[name] for booking, states in sorted(tpc.states(world).items()) if name in states}
 
 
-def _is_booked(world: World) -> bool:
-    return all(state_of(name, world) == tpc.COMMITTED for name in COMPANIES)
+def paid_for(world: World) -> list[str]:
+    """Return the bookings that the agent has committed."""
+    return [booking for booking, state in bookings(AGENT, world).items() if state == tpc.COMMITTED]
+
+
+def is_booked(world: World) -> bool:
+    """Return whether Alice has a seat and a room for everything that she has paid for, which isn't nothing."""
+    paid = paid_for(world)
+    return bool(paid) and all(tpc.all_committed(world, booking) for booking in paid)
+
+
+def _companies_that_have(state: str, world: World, booking: str = TRANSFER) -> list[str]:
+    return [company for name, company in COMPANIES.items() if bookings(name, world).get(booking) == state]
 
 
 def _missing_votes(agent: Any) -> Sequence[str]:
@@ -59,29 +71,26 @@ class Trip(Story):
     symbols: ClassVar[Mapping[str, str]] = {APP: "person", AGENT: "globe", AIRLINE: "plane", HOTEL: "bed"}
     top = (APP, AGENT)
     scenery = "resort"
-    goal = "Book Alice only half a holiday."
     triumph = "A flight and a bed"
-    verdict = ""
-    """Why a run broke, in which `{booked}` is the company that committed and `{cancelled}` is the other."""
+    no_holiday = f"A ${PRICE} staycation"
+    """The headline for a trip that the agent has committed and both companies have cancelled."""
 
     def status(self, name: str, world: World) -> Label:
-        """Return Alice's remark, or how far a node has got with the booking."""
-        if name == APP:
-            if self.harm(world):
-                return Label("“Wait, what?”", "bad")
-            return Label("“Bliss!”", "good") if _is_booked(world) else Label("“Is it booked?”", "wait")
-        if _missing_votes(world.nodes[name]):
-            return Label("counting votes", "wait")
-        own = super().status(name, world)
-        return own if own.text else Label("no record")
+        """Return Alice's remark. The other cards already show their state as a picture or in their memory."""
+        if name != APP:
+            return Label("")
+        if self.harm(world):
+            return Label("“Wait, what?”", "bad")
+        return Label("“Bliss!”", "good") if is_booked(world) else Label("“Is it booked?”", "wait")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Return a picture of the seat, the room or Alice's holiday."""
         if name != APP:
-            return [_BOOKINGS[name][state_of(name, world)]] if name in COMPANIES else None
+            states = bookings(name, world).values() or [""]
+            return [_PICTURES[name][state] for state in states] if name in COMPANIES else None
         if harm := self.harm(world):
-            return [_FATES[harm]]
-        if _is_booked(world):
+            return [_FATES.get(harm, Entry("At home", symbol="suitcase"))]
+        if is_booked(world):
             return [Entry("On the beach", symbol="parasol")]
         return [Entry("All packed", is_firm=False, symbol="suitcase")]
 
@@ -95,8 +104,7 @@ class Trip(Story):
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the agent's decision. A company's picture already shows what it has saved."""
-        decision = (saved or {}).get(TRANSFER) if name == AGENT else None
-        return {tpc.COMMITTED: "commit", tpc.ABORTED: "abort"}.get(decision, "")
+        return str((saved or {}).get(TRANSFER, "")) if name == AGENT else ""
 
     def message(self, message: Any) -> Label:
         """Return a message's name, and what it means for the booking."""
@@ -151,11 +159,11 @@ class Trip(Story):
         return ""
 
     def stake(self, world: World) -> Stake:
-        """Return the state of Alice's flight and of her bed."""
-        figures = [("Flight", _FIGURES[state_of(AIRLINE, world)]), ("Bed", _FIGURES[state_of(HOTEL, world)])]
+        """Return how Alice's trip stands, and what she has been charged for it."""
+        figures = [("Alice’s bill", f"${PRICE * len(paid_for(world)):,}")]
         if self.harm(world):
-            return Stake(self._verdict(world), "bad", figures)
-        if _is_booked(world):
+            return Stake(self.verdict(world), "bad", figures)
+        if is_booked(world):
             return Stake("Alice has a whole holiday.", "good", figures)
         return Stake(self.warning(world), "wait", figures)
 
@@ -168,22 +176,30 @@ class Trip(Story):
             return "The agent has committed a cancelled trip!" if cancelled else "The agent has committed."
         if len(cancelled) == 1:
             return f"The {cancelled[0]} has cancelled, and the agent has no idea!"
-        return "Both have cancelled, and the agent has no idea!" if cancelled else "Alice needs both, or neither."
+        return "Both have cancelled, and the agent has no idea!" if cancelled else "Alice needs a seat and a room."
 
-    def _verdict(self, world: World) -> str:
-        booked, cancelled = (_companies_that_have(state, world) for state in (tpc.COMMITTED, tpc.ABORTED))
-        if not booked:
-            return "The agent has sold Alice a seat and a room that other people now have."
-        return self.verdict.format(booked=booked[0], cancelled=cancelled[0])
+    def verdict(self, world: World) -> str:
+        """Return what has gone wrong in a state that shows harm."""
+        booking, *others = paid_for(world)
+        if others:
+            return "Alice has two seats, two rooms and no refund."
+        booked, cancelled = (_companies_that_have(state, world, booking) for state in (tpc.COMMITTED, tpc.ABORTED))
+        if booked:
+            return f"The {cancelled[0]} got “Abort”, and the {booked[0]} got “Commit”."
+        return "Other people have her seat and her room."
 
     def harm(self, world: World) -> str:
-        """Return what Alice's holiday lacks, once both companies have settled a trip that the agent has committed."""
-        if not all(is_settled(name, world) for name in COMPANIES):
+        """Return what is wrong with Alice's holiday, once both companies have settled all that she has paid for."""
+        paid = paid_for(world)
+        states = [bookings(name, world).get(booking) for booking in paid for name in COMPANIES]
+        if not paid or not {*states} <= {tpc.COMMITTED, tpc.ABORTED}:
             return ""
-        has_flight, has_bed = (state_of(name, world) == tpc.COMMITTED for name in COMPANIES)
+        if len(paid) > 1:
+            return _TWICE
+        has_flight, has_bed = (state == tpc.COMMITTED for state in states)
         if has_flight != has_bed:
             return _NO_BED if has_flight else _NO_FLIGHT
-        return _NOTHING if not has_flight and state_of(AGENT, world) == tpc.COMMITTED else ""
+        return "" if has_flight else self.no_holiday
 
     def damage(self, world: World) -> float:
         """Rate half a holiday as worse than none."""
@@ -194,19 +210,23 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
     missing = _missing_votes(step.after.nodes[AGENT])
     match step.subject:
         case tpc.Begin() if step.is_ignored:
-            return "It knows about this trip, so it ignores the duplicate."
-        case tpc.Begin() if _has_announced_an_abort(step.before) or _companies_that_have(tpc.ABORTED, step.before):
+            return "It still remembers this trip, so it ignores the retry."
+        case tpc.Begin() if has_announced_an_abort(step.before) or _companies_that_have(tpc.ABORTED, step.before):
             return "It has no record of this trip, so it takes the retry for a new booking and calls a second vote."
         case tpc.Begin():
             return "It asks the airline and the hotel to vote."
         case tpc.Vote() if step.is_ignored:
-            return "It isn’t waiting for this vote, but you can resend the vote later."
+            return "No vote is open, so it ignores this one. “Resend” brings it back later."
         case tpc.Vote(answer="yes") if missing and state_of(str(step.source), step.before) == tpc.ABORTED:
             return f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent counts it!"
         case tpc.Vote(answer="yes") if missing:
             return f"It counts this yes, and still needs one from the {missing[0]}."
     if step.kind is Kind.START:
-        return "It finds its decision there." if after else "It finds no record of Alice’s trip."
+        return (
+            "It finds its decision there."
+            if after
+            else "It finds no record of Alice’s trip, so a retry would look new."
+        )
     if step.kind is Kind.CRASH:
         return "The abort was only in memory, so it’s gone." if before and not after else ""
     if not is_decision(step):
@@ -234,34 +254,36 @@ def _explain_company(step: Happening, before: str, after: str) -> str:
     return "It finds the booking just as it left it." if step.kind is Kind.START and after else ""
 
 
-def _has_announced_an_abort(world: World) -> bool:
+def has_announced_an_abort(world: World) -> bool:
+    """Return whether the agent has sent an abort."""
     announced = (message for source, _, message in world.in_flight if source == AGENT)
     return any(isinstance(message, tpc.Decision) and message.state == tpc.ABORTED for message in announced)
 
 
 def _has_forgotten_an_abort(world: World) -> bool:
     """Return whether the agent has announced an abort of which it has no record."""
-    return not state_of(AGENT, world) and _has_announced_an_abort(world)
+    return not state_of(AGENT, world) and has_announced_an_abort(world)
 
 
 class _ShortLog(Trip):
     title = "A short log"
     story = (
         "Alice is booking a holiday. The airline and the hotel vote, and a travel agent tells both to commit (book) or "
-        "abort (cancel). This agent saves commits to disk, but keeps aborts only in memory."
+        "abort (cancel). This agent never saves an abort to disk."
     )
     normal = "When nothing fails, the airline and the hotel vote yes and commit, and Alice is off to the beach."
-    verdict = "The agent told the {cancelled} “Abort”, forgot, and told the {booked} “Commit”."
+    goal = "Book Alice only half a holiday."
+    no_holiday = "A holiday on paper"
     boast = "Why keep records of holidays that nobody takes?"
     last_word = "Half a holiday, yes. But look how light my log travels."
     prelude = ("deliver customer", *(f"deliver coordinator>{name} Prepare" for name in COMPANIES))
-    opening = "The airline and the hotel voted yes, but their votes are slow. The agent is about to time out."
+    opening = "The airline and the hotel have voted yes. Keep their votes waiting, and let the agent time out."
     experiments = (
         Experiment(
             "Mental note",
             "Get the agent to announce a decision without writing it down.",
             "The abort never reaches the disk, which saves the agent a write.",
-            lambda step: step.name == AGENT and _has_announced_an_abort(step.after),
+            lambda step: step.name == AGENT and has_announced_an_abort(step.after),
         ),
         Experiment(
             "Clean slate",
@@ -284,9 +306,6 @@ class _ShortLog(Trip):
         "now make it commit, although it had already sent “Abort”."
     )
 
-    def pauses(self, step: Happening) -> bool:
-        return is_decision(step) and state_of(AGENT, step.after) == tpc.ABORTED
-
     def twist(self, step: Happening, before: str, after: str) -> str:
         is_counted = isinstance(step.subject, tpc.Vote) and not step.is_ignored and not after
         if is_counted and _has_forgotten_an_abort(step.before):
@@ -294,7 +313,7 @@ class _ShortLog(Trip):
         if not is_decision(step):
             return ""
         if after == tpc.ABORTED:
-            return "It aborts the trip, and doesn’t bother to write that down."
+            return "It aborts the trip, but notes that only in its memory. The two yes votes are still in flight."
         is_reversal = _has_forgotten_an_abort(step.before)
         return "That makes two yes votes, so it commits a trip that it has already aborted!" if is_reversal else ""
 
@@ -302,7 +321,7 @@ class _ShortLog(Trip):
         if not _has_forgotten_an_abort(world):
             return super().warning(world)
         if _missing_votes(world.nodes[AGENT]):
-            return "Voting is open again, for a trip that was aborted!"
+            return "An aborted trip is up for a vote!"
         return "The agent has forgotten its abort!"
 
 
