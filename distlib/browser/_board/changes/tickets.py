@@ -1,205 +1,244 @@
-"""Two hotfixes for the tally that checks fencing tokens only on writes.
-
-Both start in the middle of a run, and their desks write straight after reading and give up when refused. That keeps
-their games small enough to compute in advance, and neither attack depends on it.
-"""
+"""Two hotfixes for the Ferris wheel's counter: a lock that never expires, and a write that needs no read."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from collections.abc import Hashable
+from dataclasses import replace
 from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.tickets import Tickets, office
-from distlib.node import CancelTimer, Save, Send, Step, World
+from distlib.browser._board.displays.tickets import Tickets, head_count, office
+from distlib.node import Message, Save, Send, World
+from distlib.runtimes.trace import Kind
 
 mistakes: Any = import_module("distlib.consistency.leader_election.mistakes")
-runs: Any = import_module("distlib.consistency.leader_election.runs")
+
+GHOST = "A ghost on the Ferris wheel"
+"""The headline for a rider who is counted twice."""
 
 
-@dataclass(frozen=True)
-class _OneShotDesk(office.Worker):  # type: ignore[misc]
-    """A worker that writes as soon as it has read, and gives up if it is refused."""
+class _EndlessLock(office.Lock):  # type: ignore[misc]
+    """A lock that never expires, and passes to Bob once Ann has released it."""
 
-    seen: int | None = None  # the value that it has read, for the display
+    def on_release(self, worker: str, token: int) -> Any:
+        if worker != "ann":
+            return super().on_release(worker, token)
+        lock: Any = self
+        return replace(lock, token=token + 1, holder="bob"), (Send("bob", office.Granted(token + 1)),)
 
-    def on_count(self, disk: str, token: int, count: int) -> Any:
-        if not self.waits_for(office.Read, token):
-            return self, ()
-        return replace(self, seen=count).ask("disk", office.Write(token, count + 1))
 
-    def on_refused(self, disk: str, token: int) -> Step[Any]:
-        if not self.waits_for(office.Write, token):
-            return self, ()
+class _PatientDesk(office.Worker):  # type: ignore[misc]
+    """A worker for a network that loses nothing. After a crash, it resends its request unless its job is done."""
+
+    def on_start(self, saved: int | None) -> Any:
         desk: Any = self
-        return replace(desk, jobs=0, asks=None), (CancelTimer("again"),)
+        return (replace(desk, done=1, asks=None), ()) if saved or self.done else self.ask(*self.asks)
+
+    def ask(self, whom: str, message: Message) -> Any:
+        desk: Any = self
+        return replace(desk, asks=(whom, message)), (Send(whom, message),)
 
 
-@dataclass(frozen=True)
-class _NoRepeatsTally(mistakes.WriteDisk):  # type: ignore[misc]
-    """A disk that has no fence, and instead refuses a write that wouldn't change its count."""
-
-    sellers: frozenset[str] = frozenset()  # the workers whose sales it has accepted
-
-    def on_write(self, worker: str, token: int, count: int) -> Step[Any]:
-        if count == self.count:
-            return self, (Send(worker, office.Written(token) if token == self.written else office.Refused(token)),)
-        tally: Any = self
-        sellers = self.sellers | {worker}
-        node = replace(tally, count=count, written=token, sellers=sellers, writes=len(sellers))
-        return node, (Save(node), Send(worker, office.Written(token)))
-
-
-@dataclass(frozen=True)
-class _LastReaderTally(mistakes.WriteDisk):  # type: ignore[misc]
-    """A disk that also refuses a new write unless it comes from the worker whose read arrived last."""
-
-    reader: str = ""
-
-    def on_read(self, worker: str, token: int) -> Step[Any]:
-        return replace(self, reader=worker), (Send(worker, office.Count(token, self.count)),)
-
-    def on_write(self, worker: str, token: int, count: int) -> Any:
-        if worker != self.reader and token != self.written:
-            return self, (Send(worker, office.Refused(token)),)
-        return super().on_write(worker, token, count)
-
-
-def _bob_is_reading(tally: type, anns_request: Any) -> dict[str, Any]:
-    """Return a game that starts when Ann's lease has expired, and both her request and Bob's read are in flight."""
-    nodes = runs.office(tally, worker=_OneShotDesk)
-    seen = anns_request.count - 1 if isinstance(anns_request, office.Write) else None
-    start = {
-        "ann": replace(nodes["ann"], token=1, seen=seen).ask("disk", anns_request),
-        "bob": replace(nodes["bob"], token=2).ask("disk", office.Read(2)),
-        "lock": (replace(nodes["lock"], token=2, holder="bob"), ()),
+def _bob_is_next() -> dict[str, Any]:
+    """Return a game in which Ann's write is in flight, Bob is queuing for the lock, and Ann may crash."""
+    nodes = {
+        "ann": _PatientDesk(token=1, asks=("disk", office.Write(1, 1))),
+        "bob": _PatientDesk(asks=("lock", office.Acquire(0))),
+        "lock": _EndlessLock(token=1, holder="ann"),
+        "disk": mistakes.WriteDisk(),
     }
-    return {"nodes": nodes, "start": start}
+    return {
+        "nodes": nodes,
+        "start": {"ann": (nodes["ann"], (Save(0), Send(*nodes["ann"].asks))), "bob": (nodes["bob"], ())},
+        "messages": "multiset",
+        "crashes": {"ann": 1},
+        "repair": True,
+        "eventually_possible": {"Bob gets his turn": _bob_has_had_the_lock},
+    }
 
 
-class _OneShotTickets(Tickets):
-    """Shows desks that may give up."""
+def _bob_has_had_the_lock(world: World) -> bool:
+    """The lock has passed to Bob."""
+    lock: Any = world.nodes["lock"]
+    return bool(lock.holder != "ann")
 
-    def value_read(self, name: str, world: World) -> int | None:
-        desk: Any = world.nodes[name]
-        return desk.seen if desk.done < desk.jobs else None
+
+def _is_unlocked(world: World) -> bool:
+    """Return whether Ann has sent her “Unlock”."""
+    return _bob_has_had_the_lock(world) or ("ann", "lock", office.Release(1)) in world.in_flight
+
+
+class _Endless(Tickets):
+    """Shows Ann's disk, and Bob's wait."""
+
+    goal = "Keep Bob waiting for the lock forever."
+
+    def status(self, name: str, world: World) -> Label:
+        if name == "bob" and self.harm(world):
+            return Label("waits forever", "bad")
+        return Label("never expires") if name == "lock" else super().status(name, world)
 
     def figure(self, name: str, world: World) -> str:
-        return "Not added" if _has_given_up(name, world) else super().figure(name, world)
+        return "" if name == "ann" else super().figure(name, world)  # her disk needs the room
 
-    def status(self, name: str, world: World) -> Label:
-        return Label("gave up") if _has_given_up(name, world) else super().status(name, world)
+    def disk(self, name: str, saved: Any) -> str:
+        if name != "ann":
+            return ""
+        return "Job done" if saved else "Job not done"
+
+    def pauses(self, step: Happening) -> bool:
+        return isinstance(step.subject, office.Written)
 
     def explain(self, step: Happening) -> str:
-        if isinstance(step.subject, office.Refused) and not step.is_ignored:
-            return f"{step.name.title()} hears that the write was refused, and gives up."
+        if step.kind is Kind.CRASH:
+            return "Her disk survives, and will tell her what to do when she restarts."
+        if step.kind is Kind.START and step.before.saved["ann"]:
+            return "Her disk says “Job done”, so Ann goes home."
+        if step.kind is Kind.START:
+            return "Her disk says “Job not done”, so Ann sends her write again. That crash came too early."
+        if step.name == "ann" and not step.is_ignored:
+            return "She has two things left to do."
+        if step.name == "lock" and step.source == "ann":
+            return "The lock passes to Bob, with token 2."
         return super().explain(step)
-
-
-def _has_given_up(name: str, world: World) -> bool:
-    node = world.nodes[name]
-    return isinstance(node, _OneShotDesk) and not node.jobs
-
-
-class _NoRepeatsTickets(_OneShotTickets):
-    """Shows the one number that the tally refuses."""
-
-    def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
-        return Label(f"refuses “Set to {node.count}”") if name == "disk" else super().status(name, world)
 
     def stake(self, world: World) -> Stake:
-        tally: Any = world.nodes["disk"]
-        stake = super().stake(world)
         if self.harm(world):
-            return stake._replace(note="Ann’s write arrived twice, and Bob’s sale vanished.")
-        if tally.count == 2:
-            return stake._replace(note="Both sales are on the tally. For good?", tone="wait")
-        if tally.count and all(desk.seen == 0 for desk in world.of(_OneShotDesk)):
-            return stake._replace(note="Both read 0, so only one write gets in. Try “Undo”.", tone="good")
-        return stake
+            return head_count(world, "Ann never sent “Unlock”, and nobody else can.", "bad")
+        if _is_unlocked(world):
+            return head_count(world, "Ann has sent “Unlock”, so Bob gets his turn.")
+        return head_count(world, "Bob can’t count his rider until Ann unlocks.", "wait")
 
-    def explain(self, step: Happening) -> str:
-        tally: Any = step.before.nodes["disk"]
-        match step.subject:
-            case office.Read():
-                return f"It answers {tally.count}."
-            case office.Write(token=token, count=count) if count == tally.count:
-                outcome = "this duplicate changes nothing" if token == tally.written else "it refuses the write"
-                return f"It already shows {count}, so {outcome}."
-            case office.Write(count=count) if count < tally.count:
-                return f"{count} isn’t {tally.count}, so Ann’s old write gets in again, and erases Bob’s sale."
-            case office.Write(count=count):
-                return f"{count} isn’t {tally.count}, so {str(step.source).title()}’s sale is counted."
-        return super().explain(step)
+    def harm(self, world: World) -> str:
+        has_left = world.nodes["ann"] is not None and world.saved["ann"]
+        return "Ann goes home with the lock" if has_left and not _is_unlocked(world) else ""
 
 
-class _LastReaderTickets(_OneShotTickets):
-    """Shows who read the tally last."""
+class _AddingCounter(mistakes.WriteDisk):  # type: ignore[misc]
+    """A counter that adds the number in a write to its count, once for each token."""
+
+    def write(self, worker: str, token: int, count: int) -> Any:
+        return super().write(worker, token, self.count + count)
+
+
+class _AddingDesk(office.Worker):  # type: ignore[misc]
+    """A worker that adds 1 without reading, and asks for the lock again if it gets no reply."""
+
+    def on_granted(self, lock: str, token: int, last: int = 0) -> Any:
+        node, effects = super().on_granted(lock, token, last)
+        return node.ask("disk", office.Write(token, 1)) if effects else (node, effects)
+
+    def on_timer(self, again: str) -> Any:
+        return self.on_start(None)
+
+
+def _ann_is_adding() -> dict[str, Any]:
+    """Return a game without Bob, in which Ann has the lock and her write is in flight."""
+    ann, lock = _AddingDesk(token=1), office.Lock(token=1, holder="ann")
+    return {
+        "nodes": {"ann": ann, "lock": lock, "disk": _AddingCounter()},
+        "start": {"ann": ann.ask("disk", office.Write(1, 1)), "lock": (lock, (lock.expiry(),))},
+        "always": {"counted once": _is_counted_once},
+    }
+
+
+def _is_counted_once(world: World) -> bool:
+    """Ann's rider is counted at most once."""
+    counter: Any = world.nodes["disk"]
+    return bool(counter.count <= 1)
+
+
+class _Adding(Tickets):
+    """Shows Ann's retries, and the token that the counter has already accepted."""
+
+    goal = "Get Ann’s one rider counted twice."
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        node: Any = world.nodes[name]
+        if name == "ann":
+            return "Retry" if node.waits_for(office.Write, node.token) else ""
+        return super().action(name, timer, world)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "disk":
-            return Label(f"last read by {node.reader.title()}" if node.reader else "not read yet")
+            return Label(f"token {node.written} is used up" if node.written else "no token used yet")
         return super().status(name, world)
 
-    def stake(self, world: World) -> Stake:
-        tally: Any = world.nodes["disk"]
-        stake = super().stake(world)
-        if tally.reader and not tally.writes:
-            return stake._replace(note=f"{tally.reader.title()} read last, so only {tally.reader.title()} may write.")
-        return stake
+    def value_read(self, name: str, world: World) -> int | None:
+        return None
+
+    def message(self, message: Any) -> Label:
+        if isinstance(message, office.Write):
+            return Label(f"Add 1 (token\N{NO-BREAK SPACE}{message.token})", "wait")
+        return super().message(message)
 
     def explain(self, step: Happening) -> str:
-        tally: Any = step.before.nodes["disk"]
-        sender = str(step.source).title()
+        counter: Any = step.before.nodes["disk"]
+        lock: Any = step.before.nodes["lock"]
         match step.subject:
-            case _ if step.is_ignored:
-                return super().explain(step)
-            case office.Read():
-                return f"It answers {tally.count}, and notes that {sender} is now the last reader."
-            case office.Write(token=token) if step.source != tally.reader and token != tally.written:
-                return f"{tally.reader.title()} read the tally last, so {sender}’s write is refused."
-            case office.Write(token=token, count=count) if token > tally.written and count <= tally.count:
-                return "Bob is the last reader, but his write comes from an earlier read. It erases Ann’s sale."
-            case office.Write(token=token) if token > tally.written:
-                return f"{sender} read the tally last, so the sale is counted."
+            case "again":
+                return "Ann has had no reply, so she starts over and asks for the lock."
+            case office.Acquire() if not lock.holder:
+                return f"The lock is free, so this is a new turn, with token {lock.token + 1}."
+            case office.Granted(token=token) if not step.is_ignored:
+                return f"Ann sends “Add 1” for the same rider, with token {token}."
+            case office.Write(token=token) if token == counter.written:
+                return f"Token {token} is used up, so the counter adds nothing and only repeats its reply."
+            case office.Write(token=token) if token > counter.written and counter.count:
+                return f"Token {token} is new, so the counter takes this for a new rider."
+            case office.Write(token=token) if token > counter.written:
+                return "The rider is counted, but Ann won’t know that until the reply arrives."
         return super().explain(step)
+
+    def stake(self, world: World) -> Stake:
+        ann: Any = world.nodes["ann"]
+        counter: Any = world.nodes["disk"]
+        if self.harm(world):
+            return head_count(world, "The staff search all night for the second rider.", "bad")
+        if ann.done:
+            return head_count(world, "Ann has her reply, so she won’t retry.")
+        if counter.count:
+            return head_count(world, "Ann doesn’t know that her rider is counted.", "wait")
+        return head_count(world, "Nobody goes home until every counted rider is off.")
+
+    def harm(self, world: World) -> str:
+        return "" if _is_counted_once(world) else GHOST
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a lock with fencing tokens": (
         Change(
-            title="Refuse the same number",
-            boast="They both wrote 1? Then no number gets in twice in a row. Who needs tokens?",
-            last_word="I said that the number had to change. I never said in which direction.",
+            title="Never expire the lock",
+            boast="No expiry, no trouble. If Ann crashes, she just picks up where she left off.",
+            last_word="On the bright side, nobody will ever write a wrong number again.",
             star=0,
-            rule="The tally no longer checks tokens. Instead, it refuses to be set to the number it already shows.",
-            so_far="Ann saw 0 and sent “Set to 1”, but her lock has expired. Now it’s Bob’s turn to read.",
-            hint="Get both sales counted. Which old write would the tally then accept? “Resend” delivers a duplicate.",
+            rule="The lock never expires, so only Ann’s “Unlock” can free it.",
+            so_far="Ann has the lock, and Bob is next. You can’t lose messages now, but you can crash Ann once.",
+            hint="Ann does two things when she hears “Rider counted”. What if she only gets to do the first?",
             why=(
-                "A duplicate of Ann’s old write arrived after Bob’s, and set the tally back to 1. Her token would "
-                "have shown that the write was stale, but the tally had stopped checking."
+                "Ann crashed after saving “Job done” but before sending “Unlock”, so she never sent it. That’s why "
+                "distributed locks are usually leases, which expire even if the holder never comes back."
             ),
-            display=_NoRepeatsTickets(),
-            arguments=_bob_is_reading(_NoRepeatsTally, office.Write(1, 1)),
+            display=_Endless(),
+            arguments=_bob_is_next(),
         ),
         Change(
-            title="Trust the last reader",
-            boast="Only the last reader may write. What could be fresher?",
-            last_word="He was the last to read. Nobody said he had to look at the answer.",
+            title="Just add 1",
+            boast="Expiry is back, and reading is banned. Go on, send me a duplicate.",
+            last_word="One rider got on, and two must get off. I’m not going up there to look.",
             star=1,
-            rule="Tokens are back, and the tally accepts a write only from the person who read it last.",
-            so_far="Ann doesn’t know that her lock has expired and Bob has it. Both are about to read the tally.",
-            hint="Both must read 0. Can Bob become the last reader again after Ann’s write has got in?",
+            rule="Ann just sends “Add 1”, and the counter accepts each token only once.",
+            so_far="Bob has the day off. Ann has sent “Add 1”, and can retry until she gets a reply.",
+            hint="Keep the reply from Ann. What must happen to the lock for her retry to get a new token?",
             why=(
-                "A duplicate of Bob’s read made him the last reader again, so his stale write got in and erased Ann’s "
-                "sale. The tally knew who had asked last, but not what he had seen."
+                "Ann never heard that her rider was counted, so she retried, and her new turn had a new token. A "
+                "token identifies a turn, not a rider, so it can’t expose every retry."
             ),
-            display=_LastReaderTickets(),
-            arguments=_bob_is_reading(_LastReaderTally, office.Read(1)),
+            display=_Adding(),
+            arguments=_ann_is_adding(),
         ),
     ),
 }

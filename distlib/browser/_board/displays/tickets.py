@@ -1,4 +1,4 @@
-"""The puzzle about fencing tokens, told as two desks that count the tickets they sell."""
+"""The puzzle about fencing tokens, told as two attendants who count the riders on a Ferris wheel."""
 
 from __future__ import annotations
 
@@ -18,22 +18,22 @@ _BOBS_TURN = ("deliver bob>lock", "deliver lock>bob", "deliver bob>disk", "deliv
 
 
 def _is_refused(step: Happening) -> bool:
-    tally: Any = step.before.nodes["disk"]
-    return isinstance(step.subject, office.Write) and step.subject.token < tally.newest
+    counter: Any = step.before.nodes["disk"]
+    return isinstance(step.subject, office.Write) and step.subject.token < counter.newest
 
 
 class Tickets(Story):
-    """The story of a tally that checks fencing tokens on writes, but not on reads."""
+    """The story of a counter that checks fencing tokens on writes, but not on reads."""
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob have each sold a ticket. They take turns with a lock to read the tally and add 1. "
-        "The lock can expire, so each turn gets a numbered token: once token 2 has written, token 1 can’t."
+        "Ann and Bob have each let one rider onto the Ferris wheel. They take turns with a lock to read the counter "
+        "and add 1. Each turn gets a numbered token, and once token 2 has set the counter, token 1 can’t."
     )
-    goal = "Get 2 sales accepted while the tally shows 1."
+    goal = "Make Bob wipe Ann’s rider off the counter."
     prelude = _ANNS_TURN
-    opening = "Ann has the lock. She saw 0 on the tally and sent “Set to 1”. Bob wants his turn."
-    normal = "When nothing fails, Ann and Bob take turns, and the tally reaches 2."
+    opening = "Ann has the lock. She saw 0 on the counter and sent “Set to 1”. Bob wants his turn."
+    normal = "When nothing fails, Ann and Bob take turns, and the counter reaches 2."
     experiments = (
         Experiment(
             "Occupied!",
@@ -49,21 +49,21 @@ class Tickets(Story):
         ),
         Experiment(
             "Yesterday’s key",
-            "Get the tally to refuse a write.",
+            "Get the counter to refuse a write.",
             "That’s fencing: after a write with a higher token, the old one is useless.",
             _is_refused,
         ),
     )
-    hint = "Ann and Bob must both read the same number. When does the tally start to refuse the older token?"
+    hint = "Bob must see 0 too, so hold Ann’s write back. How late can it arrive and still get in?"
     why = (
-        "Ann and Bob read the same number, so the second write erased the first: a lost update. The tally should "
-        "have fenced off (shut out) the expired token, but it learns of a newer token only from a write."
+        "Both saw 0 and wrote 1, so one write erased the other: a lost update. Fencing tokens should shut out an "
+        "expired turn, but this counter noticed token 2 only when it wrote, not when it read."
     )
     top = ("ann", "bob")
     boast = "Let the lock expire. The higher token always wins."
     last_word = "I put a guard on the writes. Who knew that reading could be dangerous?"
     scenery = "fairground"
-    names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Tally"}
+    names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Counter"}
     normal_moves = (
         *_ANNS_TURN,
         *("deliver ann>disk Write", "deliver disk>ann Written", "deliver ann>lock Release"),
@@ -73,7 +73,7 @@ class Tickets(Story):
 
     def timer(self, name: str, timer: Hashable) -> str:
         if isinstance(timer, int):  # a desk names this timer after the value that it read
-            return f"Write {timer + 1}"
+            return f"Set to {timer + 1}"
         return "Expire" if name == "lock" else ""  # a desk's retry would only do what “Resend” does
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -85,9 +85,9 @@ class Tickets(Story):
         if name == "lock":
             return Label(f"issued token {node.token}" if node.token else "no token issued")
         if name == "disk":
-            return Label(f"needs token {node.newest} or up" if node.newest else "takes any token")
-        if self.harm(world) and name != _last_writer(world):
-            return Label("sale erased", "bad")
+            return Label(_fence(node.newest))
+        if not office.nothing_lost(world) and name != _last_writer(world):
+            return Label("rider erased", "bad")
         if node.done:
             return Label("finished", "good")
         if not _has_token(node):
@@ -101,13 +101,13 @@ class Tickets(Story):
         if name in _OTHER:
             value = self.value_read(name, world)
             if value is not None:
-                return f"Saw {value} sold" if node.asks else f"Saw {value}"
+                return f"Saw {value}"
             if node.done:
-                return "Sale added"
-            return "1 sale to add" if node.asks else "Ready"  # short enough to share a row with the button
+                return "Rider added"
+            return "1 rider to add" if node.asks else "Ready"  # short enough to share a row with the button
         if name == "lock":
             return f"{node.holder.title()}’s turn" if node.holder else "Free"
-        return f"{node.count} sold"
+        return "1 rider" if node.count == 1 else f"{node.count} riders"
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -125,38 +125,35 @@ class Tickets(Story):
             case office.Write():
                 return Label(f"Set to {message.count} ({token})", "wait")
             case office.Count():
-                return Label(f"Tally is {message.count}")
+                return Label(f"Counter is {message.count}")
             case office.Refused():
                 return Label("Refused", "bad")
-        return Label("Sale accepted", "good") if isinstance(message, office.Written) else Label("Unlock")
+        return Label("Rider counted", "good") if isinstance(message, office.Written) else Label("Unlock")
 
     def explain(self, step: Happening) -> str:
         if step.name == "lock":
             return _explain_lock(step)
         if step.is_ignored:
             return f"{step.name.title()} isn’t waiting for that any more."
-        return _explain_tally(step) if step.name == "disk" else _explain_desk(step)
+        return _explain_counter(step) if step.name == "disk" else _explain_desk(step)
 
     def stake(self, world: World) -> Stake:
-        tally: Any = world.nodes["disk"]
-        figures = [("Sales accepted", str(tally.writes)), ("Tally shows", str(tally.count))]
-        tickets = [Token("ticket", is_missing=sale >= tally.count) for sale in range(2)]
-        if self.harm(world):
-            first = _OTHER[_last_writer(world)].title()
-            note = f"Both read {tally.count - 1} and wrote {tally.count}, so {first}’s sale vanished."
-            return Stake(note, "bad", figures, tickets)
+        counter: Any = world.nodes["disk"]
+        if not office.nothing_lost(world):
+            return head_count(world, f"{_OTHER[_last_writer(world)].title()}’s rider is still up there.", "bad")
         if warning := _warning(world, self.value_read):
-            return Stake(warning, "wait", figures, tickets)
-        if tally.count > len(_OTHER):
-            return Stake("One sale was added twice, but none was lost.", "wait", figures, tickets)
-        note = "Both sales are on the tally." if tally.count == len(_OTHER) else "The tally is right so far."
-        return Stake(note, "good", figures, tickets)
+            return head_count(world, warning, "wait")
+        if counter.count > len(_OTHER):
+            return head_count(world, "One rider was counted twice, but none was missed.", "wait")
+        if counter.count == len(_OTHER):
+            return head_count(world, "Both riders are counted, and will get home tonight.")
+        return head_count(world, "Any uncounted rider will be left up there all night.")
 
     def harm(self, world: World) -> str:
-        return "" if office.nothing_lost(world) else "Lost update: a sale vanished"
+        return "" if office.nothing_lost(world) else "Stranded on the Ferris wheel"
 
     def value_read(self, name: str, world: World) -> int | None:
-        """Return the tally that a desk has read and is working from, or None if that isn't known."""
+        """Return the counter that a desk has read and is working from, or None if that isn't known."""
         desk: Any = world.nodes[name]
         if desk.asks:
             return desk.asks[1].count - 1 if isinstance(desk.asks[1], office.Write) else None
@@ -166,12 +163,27 @@ class Tickets(Story):
         return values[0] if len(values) == 1 and not desk.done else None
 
 
+def head_count(world: World, note: str, tone: str = "good") -> Stake:
+    """Return a stake that compares the counter with the riders, of whom there is one for each desk."""
+    counter: Any = world.nodes["disk"]
+    riders, count = len(_OTHER.keys() & world.nodes.keys()), counter.count
+    people = [Token("person", is_missing=n >= count, is_extra=n >= riders) for n in range(max(riders, count))]
+    return Stake(note, tone, [("On the wheel", str(riders)), ("Counted", str(count))], people)
+
+
+def _fence(lowest: int) -> str:
+    """Say which tokens the counter refuses, given the lowest one that it accepts."""
+    if lowest <= 1:
+        return "takes any token"
+    return "refuses token 1" if lowest == 2 else f"refuses tokens 1–{lowest - 1}"
+
+
 def _wants_lock(desk: Any) -> bool:
     return bool(desk.asks) and isinstance(desk.asks[1], office.Acquire)
 
 
 def _has_token(desk: Any) -> bool:
-    return desk.done < desk.jobs and not _wants_lock(desk)
+    return desk is not None and desk.done < desk.jobs and not _wants_lock(desk)
 
 
 def _both_have_tokens(world: World) -> bool:
@@ -186,29 +198,29 @@ def _has_expired(name: str, world: World) -> bool:
 
 
 def _last_writer(world: World) -> str:
-    tally: Any = world.nodes["disk"]
-    return next(target for _, target, message in world.in_flight if message == office.Written(tally.written))
+    counter: Any = world.nodes["disk"]
+    return next(target for _, target, message in world.in_flight if message == office.Written(counter.written))
 
 
 def _warning(world: World, value_read: Callable[[str, World], int | None]) -> str:
-    """Describe the most imminent threat to the tally, or return an empty string."""
-    tally: Any = world.nodes["disk"]
+    """Describe the most imminent threat to the counter, or return an empty string."""
+    counter: Any = world.nodes["disk"]
     desks: dict[str, Any] = {name: world.nodes[name] for name in _OTHER}
-    lowest = max(tally.written + 1, tally.newest)  # the lowest token that can still add a sale
+    lowest = max(counter.written + 1, counter.newest)  # the lowest token that can still add a rider
     writing = [name for name, desk in desks.items() if _has_token(desk) and desk.token >= lowest]
     values = {name: value for name in writing if (value := value_read(name, world)) is not None}
     for name, value in values.items():
         if not desks[name].asks:
-            return f"{name.title()} has read {value}, and won’t write until you press “Write {value + 1}”."
+            return f"{name.title()} saw {value}, and is ready to set the counter to {value + 1}."
     for name, value in values.items():
-        if value < tally.count:
-            return f"{name.title()} still thinks that the tally is {value}."
+        if value < counter.count:
+            return f"{name.title()} still thinks that the counter is {value}."
     for name in writing:
-        stale = office.Count(desks[name].token, tally.count - 1)
+        stale = office.Count(desks[name].token, counter.count - 1)
         if name not in values and any(message == stale for _, _, message in world.in_flight):
-            return f"{name.title()} was sent “Tally is {stale.count}”, which is now stale."
+            return f"{name.title()} was sent “Counter is {stale.count}”, which is now stale."
     if len(values) == len(desks):
-        return f"Both have read {tally.count}. Whose write goes first?"
+        return f"Both saw {counter.count}. Whose “Set to {counter.count + 1}” goes first?"
     if len(writing) == len(desks):
         return "Ann and Bob both think they have the lock."
     expired = [name for name in writing if _has_expired(name, world)]
@@ -233,7 +245,7 @@ def _explain_lock(step: Happening) -> str:
         case "over" if old.holder and getattr(step.before.nodes[old.holder], "done", 0):
             return f"The lock is free again. {holder} had finished with it anyway."
         case "over" if old.holder:
-            return f"{holder} took too long, so the lock is free again. {holder} isn’t told, and carries on."
+            return f"A lock with a time limit is called a lease. {holder}’s has run out, but {holder} isn’t told."
     return f"{holder} releases the lock." if old.holder != new.holder else "That turn had already ended."
 
 
@@ -241,11 +253,9 @@ def _explain_desk(step: Happening) -> str:
     clerk = step.name.title()
     match step.subject:
         case office.Granted():
-            return f"Armed with token {step.subject.token}, {clerk} asks what the tally shows."
-        case office.Count(count=value) if getattr(step.after.nodes[step.name], "asks", None):
-            return f"{clerk} works out {value} + 1, and sends “Set to {value + 1}”."
+            return f"Armed with token {step.subject.token}, {clerk} asks what the counter shows."
         case office.Count(count=value):
-            return f"{clerk} is working out {value} + 1, slowly. Press “Write {value + 1}” to send the answer."
+            return f"{clerk} works out {value} + 1. Press “Set to {value + 1}” to send the answer."
         case office.Written():
             return f"{clerk} is done, and releases the lock."
         case office.Refused():
@@ -254,23 +264,25 @@ def _explain_desk(step: Happening) -> str:
             return f"{clerk} is tired of waiting, and sends the same request again."
     if _has_expired(step.name, step.before):
         return f"The lock has expired, but {clerk} doesn’t know that."
-    return "The tally won’t change until this envelope arrives."
+    return "The counter won’t change until this envelope arrives."
 
 
-def _explain_tally(step: Happening) -> str:
-    tally: Any = step.before.nodes["disk"]
+def _explain_counter(step: Happening) -> str:
+    counter: Any = step.before.nodes["disk"]
     request, clerk = step.subject, str(step.source).title()
     if isinstance(request, office.Read):
-        return f"It answers {tally.count}. It checks tokens only on writes, so anyone may read."
+        if counter.count:
+            return f"It answers {counter.count}. Every rider who has been added so far is in that number."
+        return "It answers 0. Reading changes nothing, so it still takes any token."
     if _is_refused(step):
-        return f"It has accepted a write with token {tally.newest}, so it refuses token {request.token}."
-    if request.token == tally.written:
+        return f"Token {counter.newest} got there first, so token {request.token} is refused. That’s called fencing."
+    if request.token == counter.written:
         return "It has seen this write before, so it only repeats its answer."
-    if request.count <= tally.count:
-        return f"The token is valid, but {clerk}’s count is stale, so this write erases the previous sale."
+    if request.count <= counter.count:
+        return f"The token is valid, but {clerk}’s count is stale, so this write erases the previous rider."
     if _has_expired(str(step.source), step.before):
-        return f"{clerk}’s lock has expired, but the write gets in, because no higher token has written yet."
-    return f"The token is good, so {clerk}’s sale is counted."
+        return f"{clerk}’s turn is over, but the write gets in, because no higher token has set the counter."
+    return f"{clerk}’s rider is counted, and anyone who reads from now on will see that."
 
 
 DISPLAYS: dict[str, Display] = {"a lock with fencing tokens": Tickets()}
