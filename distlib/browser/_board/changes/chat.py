@@ -111,6 +111,7 @@ class _VotingMember(LamportMember):
 class _Organizing(Chat):
     """Shows Ann's plans, and what she and Bob are waiting for."""
 
+    goal = "Send Bob, who wants pizza, to the sushi bar."
     lonely_dish = "Sushi"
     offline = "cat"
 
@@ -126,7 +127,7 @@ class _Organizing(Chat):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Go):
-            return Label(f"Go after {_plans(message.plans)}", symbol="check")
+            return Label(f"Go (I sent {_plans(message.plans)})", symbol="check")
         if isinstance(message, _Plan):
             idea = super().message(message.post)
             return idea._replace(text=f"Plan: {idea.text}")
@@ -170,6 +171,7 @@ def _plans(count: int) -> str:
 class _Votes(Chat):
     """Shows votes in place of acknowledgements, and how each friend has voted."""
 
+    goal = "Make pizza and sushi both win the vote."
     lonely_dish = "Pizza"
 
     def status(self, name: str, world: World) -> Label:
@@ -236,10 +238,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "everyone has acknowledged": (
         Change(
             title="Let the majority decide",
-            rule=(
-                "Friends text “I’m in” for the best restaurant so far. Add whoever suggested it, and that’s 2 votes "
-                "of 3, so any recipient goes there."
-            ),
+            rule="Friends text “I’m in” for the best idea so far, and anyone who gets that text goes there.",
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(
                 "Order still mattered: one friend saw sushi before pizza, voted for each in turn, and so counted in "
@@ -250,11 +249,11 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=2,
             display=_Votes(),
             arguments=_once_bob_has_sushi(group(_VotingMember, RACE)),
-            so_far="Cat has a signal again. Bob has seen “Sushi”, but pizza still beats sushi.",
+            so_far="An idea plus one “I’m in” makes 2 votes of 3. Cat is back online, and pizza still beats sushi.",
         ),
         Change(
             title="Appoint an organizer",
-            rule="Ann texts a new plan for each better idea. Bob waits for them all and follows the last to arrive.",
+            rule="Ann texts a plan for each better idea, then “Go”. Bob follows the last plan to arrive.",
             hint="How can you make Ann send two plans? And must they reach Bob in the order she sent them?",
             why=(
                 "Ann’s new plan overtook her old one, so the stale plan reached Bob last. Counting texts shows that "
@@ -265,7 +264,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=0,
             display=_Organizing(),
             arguments=_with_an_organizer(),
-            so_far="Both ideas are on their way to Ann, and Cat has lost her signal again. Pizza still beats sushi.",
+            so_far="Pizza still beats sushi. Ann’s “Go” will say how many plans she sent, and Bob waits for them all.",
         ),
     )
 }

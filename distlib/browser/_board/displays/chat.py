@@ -48,9 +48,10 @@ class Chat(Story):
     title = "Everyone has acknowledged"
     story = (
         "Bob texts “Pizza”. Cat texts “Sushi”, then loses her signal. Phones answer each idea by telling the whole "
-        "group “Got it”. Friends leave once they’ve heard from both others, and pizza beats sushi."
+        "group “Got it”. A friend leaves after any text from each of the other two, and prefers pizza to sushi."
     )
     goal = "Send the friends to different restaurants."
+    opening = "Phones answer each idea with “Got it”. Tap an envelope to deliver it."
     normal = "Ann gets “Pizza” before leaving, so she meets Bob at the pizzeria."
     normal_moves = (
         f"deliver bob>ann {_PIZZA}",
@@ -103,7 +104,7 @@ class Chat(Story):
         missing = _awaited(node)
         if not missing:
             return Label("waiting for an idea", "wait")
-        return Label(f"waiting for {missing[0]}", "wait") if len(missing) == 1 else Label("waiting for both")
+        return Label(f"waiting for {', '.join(missing)}", "wait" if len(missing) == 1 else "calm")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         """Return a faint picture of a friend's favourite idea, which becomes the restaurant once the friend leaves."""
@@ -187,8 +188,8 @@ def overtaking(step: Happening) -> str:
     if step.source not in DISHES or has_seen(step.after.nodes[step.name], str(step.source)):
         return ""
     if step.source == "bob":
-        return "It overtook Bob’s own “Pizza”, but it still counts!"
-    return "It overtook Cat’s own “Sushi”, but it still counts!"
+        return "Bob sent “Pizza” before this, but any text counts as hearing from him."
+    return "Cat sent “Sushi” before this, but any text counts as hearing from her."
 
 
 def _explain_leaving(step: Happening) -> str:
