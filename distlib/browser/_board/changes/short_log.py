@@ -173,8 +173,10 @@ class Numbered(Trip):
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the bookings that the agent has committed."""
-        numbers = [_number(booking) for booking in (FIRST, SECOND) if name == AGENT and booking in (saved or {})]
-        return f"{', '.join(numbers)} committed" if numbers else ""
+        if name != AGENT:
+            return ""
+        numbers = [_number(booking) for booking in (FIRST, SECOND) if booking in (saved or {})]
+        return f"{', '.join(numbers)} committed" if numbers else "No commit"
 
     def message(self, message: Any) -> Label:
         """Return a message's name with its booking number."""
