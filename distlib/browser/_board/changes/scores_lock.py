@@ -204,7 +204,7 @@ class Napping(Fetching):
 class Retrying(Fetching):
     """Shows a cache that retries its query until the database acknowledges it."""
 
-    goal = "Keep the cache empty forever, by losing one message."
+    goal = "Keep the cache empty forever."
     when_stuck = "The cache is waiting for a result that will never come."
 
     def status(self, name: str, world: World) -> Label:
@@ -282,7 +282,7 @@ _PATCHES = (
         last_word="I insured the outward journey. Nobody mentioned a return.",
         star=0,
         rule="The cache retries its query until the database says “Got it”.",
-        so_far="Bob is waiting, and the cache has sent its query.",
+        so_far="The cache has sent its query. You may lose only one message.",
         hint="A lost query is sent again. Which message is never sent again, once the cache has heard “Got it”?",
         why=(
             "“Got it” is an acknowledgement: it proves that the query arrived, but not that the result will. You lost "
