@@ -94,10 +94,9 @@ def test_the_gold_ring_forfeits_the_star_until_both_guarantees_are_broken_again_
 
 def test_the_deaf_banks_recovery_restarts_the_coordinator_and_has_the_bank_ask(page):
     board = open_puzzle(page, "a-deaf-bank")
-    press(board, "deliver coordinator>p1 Prepare", "crash coordinator", "start coordinator", "timer p1")
-    press(board, "deliver p1>coordinator Ask", "reset")
-    press(board, "timer coordinator", "deliver coordinator>p1 Decision", "crash coordinator")
-    press(board, "deliver coordinator>p1 Prepare", "next guarantee")
+    abort_too_early = ("timer coordinator", "deliver coordinator>p1 Decision", "deliver coordinator>p1 Prepare")
+    press(board, *abort_too_early, "next guarantee")
+    press(board, *abort_too_early, "deliver coordinator>p2 Prepare", "crash coordinator", "next guarantee", "declare")
     expect(board.locator(".db-stamp .db-held")).to_have_text("Every dollar is safe")
     expect(board.locator(".db-card .db-pill")).to_have_text(["aborted"] * 3)
     press(board, "replay")

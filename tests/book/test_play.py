@@ -129,12 +129,12 @@ def test_the_stake_counts_a_payment_as_soon_as_the_to_do_list_has_saved_it(page)
     expect(board.locator(".db-amount").first).to_have_text("Paid for 1")
 
 
-def test_a_message_that_can_be_overtaken_says_that_it_was_sent_first(page):
+def test_a_message_that_can_be_overtaken_says_that_it_was_sent_earlier(page):
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=everyone-has-acknowledged]")
     board.scroll_into_view_if_needed()
     press(board, "deliver cat>bob")
-    expect(board.locator(".db-envelope", has_text="Sent first").locator("b")).to_have_text(["Pizza"])
+    expect(board.locator(".db-envelope", has_text="Sent before").locator("b")).to_have_text(["Pizza"])
 
 
 def test_the_board_announces_the_flaw_and_the_diagram_marks_it(page):
@@ -185,12 +185,12 @@ def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # rather than a timeout and an abort
 
 
-def test_the_liars_button_sends_one_vote_and_one_undo_takes_it_back(page: Page) -> None:
+def test_the_liars_button_sends_a_vote_to_everybody_and_one_undo_takes_it_back(page: Page) -> None:
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-majority-with-a-liar]")
     board.scroll_into_view_if_needed()
-    board.get_by_role("button", name="Tell Ann “Bike”", exact=True).click()
-    expect(board.locator("[data-do^='deliver liar'] b")).to_have_text(["Bike"])
+    board.get_by_role("button", name="Vote “Bike”", exact=True).click()
+    expect(board.locator("[data-do^='deliver liar'] b")).to_have_text(["Bike", "Bike"])
     press(board, "undo")
     expect(board.locator("[data-do^='deliver liar']")).to_have_count(0)
 
@@ -211,7 +211,6 @@ def test_a_message_that_must_wait_for_an_earlier_one_says_so(page: Page) -> None
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=money-in-flight]")
     board.scroll_into_view_if_needed()
-    press(board, "timer a b", "timer a look")
     waiting = board.locator(".db-envelope", has_text="Behind “$10”")
     expect(waiting.locator(".db-letter")).to_have_attribute("data-do", re.compile("^deliver a>b Marker"))
 
@@ -371,7 +370,7 @@ def test_every_vote_is_in_the_diagram_even_if_sending_it_was_not_a_step(page):
     board = page.locator("[data-boards=a-majority-with-a-liar]")
     board.scroll_into_view_if_needed()
     press(board, "send liar>a Vote(value x", "deliver liar>a")
-    press(board, "send liar>b Vote(value y")
+    press(board, "send liar>a Vote(value y")
     press(board, "deliver liar>b Vote(value y", "replay")
     board.get_by_role("slider").press("End")
     expect(board.get_by_role("button", name="Back to the result")).to_be_visible()

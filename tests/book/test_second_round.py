@@ -54,9 +54,9 @@ def test_the_second_round_stays_hidden_until_the_player_knows_whether_the_protoc
     expect(board.locator("[data-do='round 2']")).to_have_text("Round 2: break the shortcut")
 
 
-def forge_two_votes(board):
-    press(board, "send liar>a _Forgery(voter b, value x", "deliver liar>a _Forgery(voter b", "deliver c>a")
-    press(board, "send liar>a _Forgery(voter c, value y", "deliver liar>b _Forgery(voter c")
+def replay_two_votes(board):
+    press(board, "deliver a>b", "deliver c>b", "send liar>b", "deliver liar>b")
+    press(board, "resend", "option a>b", "deliver a>b", "resend", "option c>b", "deliver c>b")
 
 
 def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
@@ -65,7 +65,7 @@ def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
     verdict = win_by_keyboard(board)  # with hints, which doesn't count as solving it
     press(board, "round 2")
     board.get_by_role("button", name="Skip round").click()
-    forge_two_votes(board)
+    replay_two_votes(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
     assert not page.locator(".solved").count()
     press(board, "onward")
@@ -81,7 +81,7 @@ def test_a_hotfix_earns_a_star_only_if_it_is_broken_unaided_and_that_star_surviv
     win_by_keyboard(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
     press(board, "onward")
-    forge_two_votes(board)
+    replay_two_votes(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")
     page.reload()
     expect(page.locator("#a-majority-with-a-liar > h2")).to_have_attribute("data-stars", "★★☆")
@@ -129,10 +129,9 @@ def test_a_round_that_fails_to_load_says_so_and_can_be_tried_again(page):
 
 def test_a_run_that_a_duplicate_can_still_win_is_not_called_over(page):
     open_solved_puzzles(page)
-    board = board_of(page, "a file moves slowly")
+    board = board_of(page, "a deaf bank")
     press(board, "round 2")
-    board.get_by_role("button", name="Skip round").click()
-    expect(board.locator(".db-title")).to_contain_text("Round 3")
-    press(board, "deliver s1>s2", "deliver s2>directory", "deliver directory>s1")  # The file moves.
-    press(board, "deliver client>directory", "deliver directory>client", "deliver client>s2", "deliver s2>client")
+    expect(board.locator(".db-title")).to_contain_text("Round 2")
+    press(board, "deliver coordinator>p1 Prepare", "deliver p1>coordinator")
+    press(board, "deliver coordinator>p2 Decision", "deliver coordinator>p1 Decision")
     expect(board.locator(".db-note")).to_contain_text("you can still resend")

@@ -48,7 +48,6 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     ],
     "Alice’s card is declined": [("Alice", "I have $100, the bike is $80, and I’m walking home.")],
     "Alice gets her bike": [("Alice", "A bank that listens! I’m off to ring my new bell at it.")],
-    "Bob misses the concert": [("Bank manager", "We did mean to pay you, sir. Our position has evolved.")],
     "Two yes votes, no payment": [("Bob", "Everybody agreed to pay me. So where’s my money?")],
     "Both banks are stuck": [("Alice", "My $40 is on hold, and so is my phone call.")],
     "Bob has spent it": [("Bob", "It said $140. I took a screenshot.")],
@@ -71,17 +70,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Ann", "Every word is still there, including the typos."),
         ("Ann", "It moved? Nobody told me."),
     ],
-    "Lost update: a sale vanished": [
-        ("Stage manager", "We have more people than tickets sold. Again."),
-        ("Stage manager", "One plus one is one? Who hired these two?"),
-        ("Stage manager", "Two heads in the tent, and one on the tally."),
-    ],
-    "Both sales counted": [("Stage manager", "I’ve counted the heads twice, and the tally is right.")],
-    "One coin, spent twice": [
-        ("Mal", "A pleasure doing business with you both."),
-        ("Mal", "Two debts settled, and all it cost me was my word."),
-        ("Mal", "I’ve always been a great believer in democracy."),
-    ],
+    "One coin, spent twice": [("Mal", "I’ve always been a great believer in democracy.")],
     "No coin is spent twice": [("Mal", "I preferred the old rules.")],
     "One seat, sold twice": [
         ("Ann", "Excuse me, I think you’re sitting on me."),
@@ -91,15 +80,9 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "The seat stays empty": [("Usher", "Best seat in the house, and I’m keeping my coat on it.")],
     "One seat, one ticket": [("Usher", "One seat with one person in it. I could get used to this.")],
     "Bob is locked out": [("Bob", "I could have walked to the stadium by now.")],
-    "Bob waits forever": [
-        ("Bob", "Never mind the score. Who won the league?"),
-        ("Bob", "I’ve started to find the spinner rather soothing."),
-    ],
-    "Stampede!": [("Bob", "I was told that I was in charge!")],
+    "Stampede!": [("Bob", "But I was told that the lease was mine!")],
     "The cache is haunted": [("Bob", "Ann has gone home, and she got the lease instead of me?")],
-    "Saved by the lease": [("Bob", "You can stall me, but there’s always another chance.")],
     "An endless tea break": [("Bob", "How big is that teapot?")],
-    "Everybody is banned": [("Bob", "It’s a very safe cache, now that it has no users.")],
     "A free bike": [
         ("Mia", "Five stars. Would not pay again."),
         ("Mia", "I never knew that shopping could be so affordable."),
@@ -138,15 +121,50 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     ],
     "Nobody eats alone": [("Cat", "Same restaurant! Now for the bill.")],
     "Every dollar counted once": [("Head office", "$300 again. Why do we even ask?")],
-    "In the till, but not in the report": [("Head office", "That isn’t what the engineer told us.")],
-    "Every till missed the $10": [("Head office", "Gossip always travels faster than money.")],
     "$10 vanished": [("Head office", "Has anyone looked behind the sofa?")],
-    "$10 out of thin air": [("Head office", "A record quarter, and we didn’t sell a thing.")],
-    "$20 out of thin air": [("Head office", "Count it again. We may make even more.")],
+    "Alice is on hold": [("Alice", "My call is important to them. It has been for three hours.")],
+    "Alice pays twice": [("Alice", "I like Bob, but not twice as much.")],
+    "The bank pays for half a bike": [("Bank manager", "I’d like our half back. The front wheel will do.")],
+    "Round and round it goes": [("Ann", "My essay has travelled more than I have.")],
+    "Left behind in the move": [("Ann", "You packed the blank page and binned the essay?")],
+    "Saved in mid-move": [("Ann", "That took a second longer than usual. Is something wrong?")],
+    "It arrived before it left": [("Auditor", "I don’t have a form for time travel.")],
+    "The $10 is out to lunch": [("Auditor", "It left at 11:59 and arrived at 12:01. Where was it at noon?")],
+    "Stranded on the Ferris wheel": [
+        ("Rider", "Hello? Why have the lights gone off?"),
+        ("Rider", "Lovely view. I’ve had nine hours to admire it."),
+        ("Rider", "One plus one is two! I’m the other one!"),
+    ],
+    "Ann goes home with the lock": [("Bob", "I’m next, though. I’ve been next since Tuesday.")],
+    "A ghost on the Ferris wheel": [("Ann", "I only let one person on. So who’s the other one?")],
+    "Everyone gets home": [("Bob", "Two on, two off. I almost miss the ghost.")],
+    "Only the liar still has a vote": [("Mal", "It’s so sad when you can’t trust your friends.")],
+    "Voted for pizza, got a jet": [("Mal", "Think of it as very fast delivery.")],
+    "The $10 missed the count": [("Head office", "Gossip always travels faster than money.")],
+    "Hull’s secret $20": [("Head office", "Why is there more in that till than in the report?")],
+    "One banknote, two towns": [("Head office", "We’ve just paid tax on $10 that doesn’t exist.")],
+    "$20 fell off the van": [("Head office", "Nobody goes home until we find it.")],
+    "$20 vanished": [("Head office", "Everybody, turn out your pockets.")],
+    "Bob can’t be locked out": [("Bob", "You can stall me, but there’s always another lease.")],
+    "Everybody is sent off": [("Bob", "It’s a very safe cache, now that it has no users.")],
+    "The goal that never was": [("Bob", "Still 1–1. Why is the whole street singing?")],
+    "Bob gets to cheer": [("Bob", "Goal! And only slightly after the neighbours.")],
+    "Bob sleeps through the match": [("Bob", "Wake me when it kicks off.")],
+    "Got it. Lost it.": [("Bob", "Never mind the score. Who won the league?")],
+    "One query feeds the crowd": [("Bob", "Is it in yet? Is it in yet? Oh, 2–1!")],
+    "Two holidays, one Alice": [
+        ("Alice", "Lovely. I’ll send myself a postcard."),
+        ("Alice", "I did ask for extra legroom, but this is silly."),
+    ],
+    "A $900 staycation": [
+        ("Alice", "For that money, my sofa should come with breakfast."),
+        ("Alice", "I’ve put a towel on my own chair."),
+    ],
+    "An empty room, held forever": [("Alice", "Somewhere, a chocolate is ageing on my pillow.")],
 }
 """The (speaker, words) pairs for each headline. Games that share a headline take turns with its remarks."""
 
-_WINDFALLS = {"$40 out of thin air", "$10 out of thin air", "$20 out of thin air"}
+_WINDFALLS = {"$40 out of thin air"}
 _SCHEMERS = {"Mal", "Mia"}
 _SETBACKS = {"Paid for, never sent", "“Failed”, but delivered"}
 

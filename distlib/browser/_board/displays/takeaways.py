@@ -39,7 +39,7 @@ TAKEAWAYS = {
     "a file moves slowly": Takeaway(
         "Consistency versus availability",
         "Storage systems often block writes to a shard while it changes owner, because a short outage is better than "
-        "a lost write. Clients retry, and a version number on each address tells them which one is stale.",
+        "a lost write. Clients retry, or servers hold their requests until the new owner is ready.",
     ),
     "vote, then save": Takeaway(
         "Write-ahead logging",

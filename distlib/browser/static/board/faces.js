@@ -55,7 +55,6 @@
   const visor = () => [line("M16 20q16-9 32 0", "#17694a", 3), shape("M11 24q21-17 42 0-21-6-42 0z", "#2fa873")];
   const headphones = () => [line("M13 31C9 2 55 2 51 31", WHITE, 3), pair(line("M14 31v7", NAVY, 7)), pair(line("M11.5 32v5", WHITE, 4))];
   const quiff = (hair) => [shape("M19 21c-3-8 3-14 11-15 5-.5 8-1 10-3q2 3 0 5 4 0 7-2c2 9-6 14-16 13q-7-1-12 2z", hair), line("M24 14q4-4 12-3.5", "#8c5a3a", 1.3)];
-  const headset = () => [line("M14 32C10 2 54 2 50 32M14 38q1 8 7 8", INK, 2), line("M14 32v5", INK, 6), dot(21, 46, 2.2, INK)];
 
   /* Each character has a backdrop, skin, cut, hair colour, top, something on the body and things on the head.
    * The names are in lower case, so that a translated edition doesn't take them for text. */
@@ -71,7 +70,7 @@
       mal: ["#f58f7c", FAIR, "crop", BLACK, "#3d3553", stripes, beanie, mask],
       auditor: [LILAC, PALE, "bun", "#8b8a9c", "#4b5068", collar, visor, glasses("#8a3050")],
       "bank manager": [MINT, TAN, "bald", GREY, NAVY, tie, moustache],
-      "stage manager": [ROSE, OLIVE, "curls", BROWN, BLACK, null, headset],
+      rider: [ROSE, OLIVE, "curls", BROWN, RED],
       usher: [SKY, OLIVE, "crop", BROWN, RED, bowTie, pillbox],
       "head office": ["#8fb0e8", DARK, "curls", GREY, NAVY, pearls, earrings],
       director: [SUN, FAIR, "crop", "#8a5a3c", BLACK, scarf(RED), beard, beret],

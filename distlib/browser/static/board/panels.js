@@ -63,12 +63,12 @@
     const looks = { look: "lose", symbol: "cross", label: text("lose", about) };
     const isCoached = run.isAtStart && !isOff && run.now.flying[0].id === id && !game.options.par && (run.now.flying.length === 1 || !game.experiments.list.length);
     const [oldest, ...later] = run.picture.flying.filter(({ from, to }) => from === message.from && to === message.to);
-    const mayBeOvertaken = game.level.network === "multiset" && oldest.id === id && later.some((other) => other.id !== id);
+    const rival = game.level.network === "multiset" && oldest.id === id && later.find((other) => other.id !== id);
     return [
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
       mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
       isOff && !run.isMidway && run.isOrdered && oldest.id !== id && el("span.queued", { "aria-hidden": true }, text("inLine", view.cast.about(oldest))),
-      mayBeOvertaken && el("span.queued", { "aria-hidden": true }, text("sentFirst")),
+      rival && el("span.queued", { "aria-hidden": true }, text("sentBefore", view.cast.about(rival))),
       run.isDuplicate(message) && el("span.queued", { "aria-hidden": true }, text("duplicateTag")),
       isCoached && el("span.coach", { "aria-hidden": true }, text("coach")),
     ];

@@ -384,6 +384,7 @@
       this.wasGuided = guarantees.wereGuided;
       await run.restart(this.level.prelude);
       if (this.isHuntingMedals && experiments.ahead(run.now).length < experiments.open.length) await run.restart(); // the prelude rules one out
+      if (!this.movesMade) this.view.steadier.forget();
     }
 
     huntMedals() {

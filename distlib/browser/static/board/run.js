@@ -29,6 +29,12 @@
       return known.get(scene);
     };
     return {
+      /* Return every scene that can follow a run. A source that can't look ahead omits this method. */
+      scenesAfter(run) {
+        const reached = new Set([sceneAfter(run)]);
+        for (const scene of reached) for (const number of scene.next ?? []) reached.add(scenes[number]);
+        return [...reached];
+      },
       /* Return the nearest `event` after a run that `isWanted`, its `distance`, and the first `step` towards it. An ignored
        * delivery has no step, so its key stands in for one. A source that can't look ahead omits this method. */
       wayTo(run, isWanted) {

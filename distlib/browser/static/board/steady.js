@@ -28,7 +28,7 @@
       this.measuredWidth = undefined;
     }
 
-    /* Measure again before the next drawing, because the fonts have changed. */
+    /* Measure again before the next drawing, because the fonts have changed or the prelude has ended. */
     forget() {
       this.measuredWidth = undefined;
     }
@@ -48,7 +48,8 @@
     measure() {
       const { level, stage, stake, cards, cast, isNarrow } = this.view;
       const { claims = [], opening } = level;
-      const scenes = (isNarrow && level.scenes) || []; // a level that is computed live has none
+      // A level that is computed live has no scenes.
+      const scenes = isNarrow && level.scenes ? dsBoard.precomputed(level.scenes).scenesAfter(level.prelude) : [];
       const moves = new Set(scenes.flatMap((scene) => scene.moves?.map(({ key }) => key) ?? []));
       this.measuredWidth = stage.offsetWidth;
       for (const part of this.heights.keys()) part.style.removeProperty("--db-reserved");

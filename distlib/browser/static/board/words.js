@@ -35,7 +35,7 @@ dsBoard.WORDS = {
   sender: "From {from}",
   duplicateTag: "Duplicate",
   inLine: "Behind “{message}”",
-  sentFirst: "Sent first",
+  sentBefore: "Sent before “{message}”",
   deliver: "Deliver “{message}” from {from} to {to}",
   lose: "Lose “{message}” from {from} to {to}",
   inFlight: "Message “{message}” from {from} to {to}",
