@@ -98,7 +98,7 @@ def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-page-for-two]")
     board.scroll_into_view_if_needed()
-    press(board, "timer r1 come", "deliver r1>cache", "timer r1 patience", "timer r2 come", "deliver r2>cache")
+    press(board, "deliver r1>cache", "timer r1 patience", "timer r2 come", "deliver r2>cache")
     board.locator("[data-do=finale]").wait_for()
     assert not page.locator(".solved").count()
     press(board, "finale")

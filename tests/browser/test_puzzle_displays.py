@@ -184,15 +184,15 @@ def test_a_link_can_play_on_after_a_conceded_win():
 def test_the_cache_waits_for_ann_and_the_database_never_answers_once_bob_is_locked_out():
     wins = [scene for scene in precomputed.every_scene(tour("a page for two").board, 5_000) if scene["won"]]
     frames = [frame for scene in wins for frame in scene["won"]["aftermath"]]
-    assert {frame["scene"]["stake"]["figures"][0]["value"] for frame in frames} == {"Ann"}
+    assert {frame["scene"]["nodes"][2]["status"]["text"] for frame in frames} == {"locked by Ann"}
     assert ("timer", "database") not in {(frame["event"]["kind"], frame["event"]["node"]) for frame in frames}
 
 
-def test_the_stake_names_the_holder_each_time_that_its_lease_changes_hands():
+def test_the_cache_names_the_holder_each_time_that_its_lease_changes_hands():
     board, keys = tour("a page for two, for a while").board, ["timer r1 come", "timer r2 come"]
     for fan, name in (("r1", "Ann"), ("r2", "Bob"), ("r1", "Ann")):
         keys.append(f"deliver {fan}>cache")
-        assert board.scene(run_of(board, *keys))["stake"]["figures"][0]["value"] == name
+        assert board.scene(run_of(board, *keys))["nodes"][2]["status"]["text"] == f"leased to {name}"
         keys.append("timer cache")
 
 
