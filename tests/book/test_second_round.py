@@ -135,3 +135,14 @@ def test_a_run_that_a_duplicate_can_still_win_is_not_called_over(page):
     press(board, "deliver coordinator>p1 Prepare", "deliver p1>coordinator")
     press(board, "deliver coordinator>p2 Decision", "deliver coordinator>p1 Decision")
     expect(board.locator(".db-note")).to_contain_text("you can still resend")
+
+
+def test_a_character_keeps_its_colour_in_a_round_that_another_has_left(page):
+    open_solved_puzzles(page)
+    board = board_of(page, "a page for two")
+    bob = board.get_by_role("group", name="Bob", exact=True)
+    hue = bob.get_attribute("data-hue")
+    press(board, "round 2")
+    board.locator(".db-later").wait_for()
+    assert not board.get_by_role("group", name="Ann", exact=True).count()
+    expect(bob).to_have_attribute("data-hue", hue)

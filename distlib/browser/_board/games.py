@@ -38,7 +38,8 @@ def levels(name: str) -> Iterator[Json]:
     first, changes = board(name), CHANGES.get(name, ())
     level = {**first.level(), "scenes": required_scenes(first), "search": search(first)}
     level["guarantees"] = _guarantees(first.display, level["scenes"])
-    later = [{**change.level(arguments(name)), "scenery": level["scenery"]} for change in changes]
+    troupe = {"troupe": [node["id"] for node in level["opening"]["nodes"]]}
+    later = [{**change.level(arguments(name)), **troupe, "scenery": level["scenery"]} for change in changes]
     level |= {"changes": [{"star": change.star} for change in changes], "hasBlueprint": name in BLUEPRINTS}
     if name in TAKEAWAYS:
         level["takeaway"] = TAKEAWAYS[name]._asdict()
@@ -48,7 +49,7 @@ def levels(name: str) -> Iterator[Json]:
     yield from (with_reactions(changed, turn + place) for place, changed in enumerate(later, 1))
     if name in BLUEPRINTS:
         blueprint = BLUEPRINTS[name].level(arguments(name))
-        designs = [with_reactions(design, turn + place) for place, design in enumerate(blueprint["designs"], 3)]
+        designs = [with_reactions(each | troupe, turn + place) for place, each in enumerate(blueprint["designs"], 3)]
         yield {**blueprint, "designs": designs}
 
 

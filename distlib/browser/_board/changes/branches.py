@@ -133,7 +133,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=1,
             rule="Every envelope gets its own courier, so the mail can arrive in any order.",
             why=(
-                "Leeds counted the $10 and then mailed it. It overtook the marker, so York reported it too. A marker "
+                "Leeds counted the $10 and then mailed it. The money overtook the marker, so "
+                "York reported it too. A marker "
                 "separates counted money from uncounted money only if the route is FIFO."
             ),
             hint="Leeds has to count the $10 before mailing it. What must reach York first?",

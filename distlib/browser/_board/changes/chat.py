@@ -253,7 +253,9 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Appoint an organizer",
-            rule="Ann texts a plan for each better idea, then “Go”. Bob follows the last plan to arrive.",
+            rule=(
+                "Ann texts a new plan whenever she hears a better idea, then “Go”. Bob follows the last plan to arrive."
+            ),
             hint="How can you make Ann send two plans? And must they reach Bob in the order she sent them?",
             why=(
                 "Ann’s new plan overtook her old one, so the stale plan reached Bob last. Counting texts shows that "

@@ -56,7 +56,7 @@ class _Tidy(BikeMoney):
             return "“Commit what?” With no “Prepare” on record, it is deaf again."
         if isinstance(step.subject, tpc.Decision):
             if not _pays_once(step.after):
-                return "It pays Bob’s $40 all over again."
+                return "It pays Bob the $40 all over again."
             return "It moves the $40, and then forgets that the payment ever existed."
         if isinstance(step.subject, tpc.Prepare) and not before:
             if _times_paid(step.name, step.before):

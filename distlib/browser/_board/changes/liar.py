@@ -253,7 +253,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="Two matching votes still end the count, but anyone caught voting both ways is banned.",
             hint="Ann must see Bob’s real vote and a fake one. Which can arrive first without ending her count?",
             why=(
-                "Ann and Bob believed the name on each vote, so Mal framed them both. Catching liars works only if "
+                "Ann and Bob trusted the name on each vote, so Mal framed them both. Catching liars works only if "
                 "each message proves who sent it, which is called authentication."
             ),
             so_far="Mal has learnt to forge votes in other people’s names.",

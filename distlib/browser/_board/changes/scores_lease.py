@@ -162,7 +162,7 @@ def _is_fresh(world: World) -> bool:
 class Banning(Scores):
     """Shows these nodes, and who has been banned."""
 
-    goal = "Leave no fan allowed to fetch the score."
+    goal = "Get both fans banned."
     permit = Leased.permit
     timers: ClassVar = Leased.timers
     when_stuck = "The lease is free, but no fan is allowed to have it."

@@ -215,7 +215,7 @@ class Numbered(Trip):
             case tpc.Decision(state=tpc.COMMITTED):
                 return f"The {thing} is Alice’s, with no refunds."
             case str() if step.name == AGENT:
-                return "It tires of waiting, and calls a new vote as booking #2."
+                return "It times out, and calls a new vote as booking #2."
         return super().explain(step)
 
     def warning(self, world: World) -> str:

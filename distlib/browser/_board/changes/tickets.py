@@ -232,10 +232,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=1,
             rule="Ann just sends “Add 1”, and the counter accepts each token only once.",
             so_far="Bob has the day off. Ann has sent “Add 1”, and can retry until she gets a reply.",
-            hint="Keep the reply from Ann. What must happen to the lock for her retry to get a new token?",
+            hint="Don’t let the reply reach Ann. What must happen to the lock for her retry to get a new token?",
             why=(
                 "Ann never heard that her rider was counted, so she retried, and her new turn had a new token. A "
-                "token identifies a turn, not a rider, so it can’t expose every retry."
+                "token identifies a turn, not a rider, so it can’t detect every retry."
             ),
             display=_Adding(),
             arguments=_ann_is_adding(),

@@ -116,7 +116,7 @@ _FOILED = _Attack(
     ),
     why=(
         "That’s a snapshot read: both reports describe the same moment. A payment gets one timestamp, later than any "
-        "report that left it out. It never waits for the audit, so there’s no deadlock."
+        "report that left it out. Payments never wait for the audit, so there’s no deadlock."
     ),
     last_word="We passed an audit by changing the time on a payment. And it’s legal!",
 )

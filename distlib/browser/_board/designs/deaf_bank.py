@@ -117,7 +117,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _FROZEN,
         ),
         "why": (
-            "The no told the coordinator nothing new, and the bank itself kept no record. When “Prepare” arrived, "
+            "The no vote told the coordinator nothing new, and the bank itself kept no record. When “Prepare” arrived, "
             "nothing stopped it from voting yes."
         ),
         "last_word": "Your bank talks, but it still doesn’t listen.",
@@ -213,7 +213,7 @@ BLUEPRINTS = {
                 "When may a bank forget a cancelled payment?",
                 (
                     Option("refusal", "Forget after “Prepare”", "Once that is refused, the job is done.", "ban"),
-                    Option("never", "Never forget", "Old records pile up for ever.", "lock"),
+                    Option("never", "Never forget", "Old records pile up forever.", "lock"),
                     Option("timeout", "Forget after a day", "Messages usually take under a second.", "timer"),
                 ),
             ),

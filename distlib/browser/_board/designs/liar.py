@@ -134,7 +134,7 @@ def _draft(election: str, signed: str) -> Draft:
                 Move(_MAL_FOR_PIZZA, "That really is Mal’s vote too, so Bob buys the pizza."),
             ),
             why=(
-                "Every vote was real, and no signature can stop Mal from signing both. Your two winning groups "
+                "Every vote was real, and signatures can’t stop Mal from voting both ways. Your two quorums "
                 "shared only one voter, and he was the liar. They need to share an honest voter too."
             ),
             last_word="I learnt that one from you, in round 1.",
@@ -177,7 +177,8 @@ def _draft(election: str, signed: str) -> Draft:
             Move("deliver c>b", "The real Cat tells everyone the same thing, so the pizza is stuck on two votes."),
         ),
         why=(
-            "The signature stops forgeries, and the poll number stops replays. Two purchases need six votes, and even "
+            "The signature stops forgeries, and the poll number stops replays. Two different "
+            "winners need six votes, and even "
             "if Mal votes twice, there are only five. Three out of four is called a Byzantine quorum."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design.",

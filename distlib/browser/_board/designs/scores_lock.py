@@ -154,7 +154,12 @@ BLUEPRINTS = {
                 "until",
                 "How long is the query retried?",
                 (
-                    Option("result", "Retry until the result", "Even if the database already has the query.", "send"),
+                    Option(
+                        "result",
+                        "Retry until the result arrives",
+                        "Even if the database already has the query.",
+                        "send",
+                    ),
                     Option("receipt", "Retry until “Got it”", "There’s no need to nag a busy database.", "check"),
                 ),
             ),

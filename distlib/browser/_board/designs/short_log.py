@@ -175,7 +175,7 @@ BLUEPRINTS = {
                     Option(
                         "closed",
                         "Check the disk and the open votes",
-                        "No commit and no open vote means “Abort”.",
+                        "If it finds neither, it says “Abort”.",
                         "question",
                     ),
                 ),

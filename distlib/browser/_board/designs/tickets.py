@@ -200,7 +200,7 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
             Move("deliver ann>disk Write(token 3", "Her rider’s name is new to the counter, so that makes 2."),
         ),
         "why": (
-            "A read fences off every older token, so no late write can slip in behind it. The rider’s name is a "
+            "A read fences off every older token, so no late write can slip in after it. The rider’s name is a "
             "request ID: it stays the same in every retry, so nobody is counted twice."
         ),
         "last_word": "A fence that goes all the way round. I did supply the first half.",
@@ -223,7 +223,9 @@ _FENCES = (
 )
 _REPEATS = (
     Option("token", "Count each token once", "It ignores a write whose token has already been used.", "ticket"),
-    Option("name", "Count each name once", "It ignores a write for a rider whose name it has.", "person"),
+    Option(
+        "name", "Count each name once", "It ignores a write if it has already recorded that rider’s name.", "person"
+    ),
 )
 
 BLUEPRINTS = {

@@ -100,7 +100,9 @@ class Branches(Story):
     )
     goal = "Fool the audit: get a final report that isn’t $300."
     prelude = ("timer a b", "timer a look")
-    opening = "Leeds mailed $10, counted its till and mailed two markers. Each route is first in, first out (FIFO)."
+    opening = (
+        "Leeds mailed $10, counted its till and mailed two markers. Each route (channel) is first in, first out (FIFO)."
+    )
     normal = "The branches keep paying each other, and the audit still finds all $300."
     experiments = (
         Experiment(
@@ -149,7 +151,7 @@ class Branches(Story):
     )
     hint = "Money travels either ahead of its payer’s marker or behind it. Who reports it in each case?"
     why = (
-        "On a FIFO route, the recipient reports the money ahead of a marker, "
+        "On a FIFO route, the recipient reports money that travels ahead of a marker, "
         "and the payer has already reported the money behind it. This is a Chandy–Lamport snapshot."
     )
     triumph = "Every dollar counted once"

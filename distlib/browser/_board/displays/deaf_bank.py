@@ -135,7 +135,7 @@ class _DeafPayment(BikeMoney):
         ),
         Experiment(
             "Never heard of it",
-            "Make the coordinator abort without a timeout or a no.",
+            "Make the coordinator abort without a timeout or a “No” vote.",
             "A crash made it forget the payment, so “Abort” was the only safe answer.",
             _presumes_abort,
         ),
@@ -186,20 +186,20 @@ class _DeafPayment(BikeMoney):
         if step.name not in OWNERS:
             return self._coordinator_twist(step, after)
         if ignores_decision(step):
-            return "“Abort what?” It hasn’t had “Prepare”, so this goes straight in the bin."
+            return "“Abort what?” It hasn’t seen “Prepare”, so this goes straight in the bin."
         if (before, after) == ("", tpc.IN_DOUBT):
             vote = "It votes yes and freezes Alice’s $40." if step.name == "p1" else "It votes yes."
             return f"{vote} Now it is in doubt: it may not cancel until it hears the decision."
         if (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
             outcome = "unfreezes Alice’s $40" if step.name == "p1" else "cancels"
-            return f"It has had “Prepare”, so it listens and {outcome}."
+            return f"It has seen “Prepare”, so it listens and {outcome}."
         if (before, after) == ("", tpc.ABORTED):
             return "It hasn’t voted, so it is free to cancel. It saves that on disk and answers “Abort”."
         return "It asks the coordinator and the other bank what was decided." if step.kind is Kind.TIMER else ""
 
     def _coordinator_twist(self, step: Happening, after: str) -> str:
         if _presumes_abort(step):
-            return "“What payment?” It has forgotten the vote, so it plays safe and aborts."
+            return "“What payment?” It has forgotten the payment, so it plays safe and aborts."
         match step.kind, step.subject:
             case Kind.TIMER, _:
                 return "It gives up and sends “Abort”. You choose what arrives first."

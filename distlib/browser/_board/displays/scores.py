@@ -367,6 +367,8 @@ class Locked(Scores):
             return "Ann has left with the lock. Bob hasn’t found out yet."
         if self.holder(world) == "Bob":
             return "Bob has the lock, so you can only delay him."
+        if self.holder(world) == "Ann" and "Bob" in _told(world, site.Wait):
+            return "Bob is waiting, but Ann is still here to finish the job."
         return super().outlook(world)
 
     def is_conceded(self, world: World) -> bool:
@@ -407,8 +409,8 @@ class Leased(Scores):
         ),
         Experiment(
             "Stampede!",
-            "There is only one lease. Make the database work for both fans anyway.",
-            "Both fans thought they had the lease. One had expired, but its query kept running.",
+            "There is only one lease. Make the database run both fans’ queries anyway.",
+            "Both fans thought they had the lease. One lease had expired, but that fan’s query kept running.",
             lambda step: _starts_query(step) and _is_stampede(step.after),
         ),
     )
@@ -425,7 +427,7 @@ class Leased(Scores):
             last_word="Only one of them had the lease. The other merely believed it.",
         ),
         Guarantee(
-            "Ann can’t leave and get a second lease.",
+            "Once Ann has left, she can’t get a second lease.",
             _is_haunting,
             hint="Ann won’t ask again once she has left. Could “Resend” make her old request turn up again?",
             headline="The cache is haunted",
@@ -443,7 +445,7 @@ class Leased(Scores):
         "(starvation), but as soon as you stop, he gets the score."
     )
     boast = "One fan fetches while the rest wait, and I’ve put that fan on the clock."
-    last_word = "One out of three! You can stall Bob, but you’ll need lunch. My clock won’t."
+    last_word = "That one holds! You can stall Bob, but you’ll need lunch. My clock won’t."
     triumph = "Bob can’t be locked out"
 
     def status(self, name: str, world: World) -> Label:

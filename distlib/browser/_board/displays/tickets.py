@@ -57,7 +57,7 @@ class Tickets(Story):
     hint = "Bob must see 0 too, so hold Ann’s write back. How late can it arrive and still get in?"
     why = (
         "Both saw 0 and wrote 1, so one write erased the other: a lost update. Fencing tokens should shut out an "
-        "expired turn, but this counter noticed token 2 only when it wrote, not when it read."
+        "expired turn, but this counter noticed token 2 only on a write, not on a read."
     )
     top = ("ann", "bob")
     boast = "Let the lock expire. The higher token always wins."

@@ -216,7 +216,7 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Begin():
             return "It asks the airline and the hotel to vote."
         case tpc.Vote() if step.is_ignored:
-            return "No vote is open, so it ignores this one. “Resend” brings it back later."
+            return "Voting is closed, so it ignores this vote. “Resend” brings it back later."
         case tpc.Vote(answer="yes") if missing and state_of(str(step.source), step.before) == tpc.ABORTED:
             return f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent counts it!"
         case tpc.Vote(answer="yes") if missing:

@@ -17,12 +17,14 @@
   ]);
 
   dsBoard.Cast = class {
-    constructor(nodes) {
+    /* A later round that has lost a node passes the first round's IDs as `troupe`, so that the others keep their colours. */
+    constructor(nodes, troupe = []) {
       this.ids = nodes.map((node) => node.id);
       this.names = new Map(nodes.map((node) => [node.id, node.name]));
       // Only some payments have a customer. Its colour comes last, so that the coordinator and the banks keep theirs.
       const isExtra = (id) => id === "customer" && this.ids.includes("coordinator");
-      this.byHue = this.ids.toSorted((one, other) => isExtra(one) - isExtra(other));
+      const everyone = this.ids.every((id) => troupe.includes(id)) ? troupe : this.ids;
+      this.byHue = everyone.toSorted((one, other) => isExtra(one) - isExtra(other));
     }
 
     name(id) {

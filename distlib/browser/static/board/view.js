@@ -43,8 +43,8 @@
   };
 
   /* Return a portrait of each of a level's nodes, optionally all in the same `mood`. */
-  dsBoard.actorsOf = ({ opening: { nodes }, offstage }, mood) => {
-    const cast = new Cast(nodes);
+  dsBoard.actorsOf = ({ opening: { nodes }, offstage, troupe }, mood) => {
+    const cast = new Cast(nodes, troupe);
     const actor = (node) => el(".actor", { "data-hue": cast.hue(node.id) }, dsBoard.badge({ ...node, mood }), el("span.name", {}, node.name));
     return nodes.filter(({ id }) => !offstage.includes(id)).map(actor);
   };
@@ -54,7 +54,7 @@
     constructor(place, level, scene) {
       this.level = level;
       this.skipped = 0; // how many of the `starts` have scrolled out of sight
-      this.cast = new Cast(scene.nodes);
+      this.cast = new Cast(scene.nodes, level.troupe);
       const onstage = this.cast.ids.filter((id) => !level.offstage?.includes(id));
       this.cards = new Map(onstage.map((id) => [id, new Card(this.cast.name(id), this.cast.hue(id))]));
       const row = (isTop) => {
