@@ -176,7 +176,7 @@ class Numbered(Trip):
         if name != AGENT:
             return ""
         numbers = [_number(booking) for booking in (FIRST, SECOND) if booking in (saved or {})]
-        return f"{', '.join(numbers)} committed" if numbers else "No commit"
+        return f"{', '.join(numbers)} committed" if numbers else "empty log"
 
     def message(self, message: Any) -> Label:
         """Return a message's name with its booking number."""

@@ -48,7 +48,7 @@ class Chat(Story):
     title = "Everyone has acknowledged"
     story = (
         "Bob texts “Pizza”. Cat texts “Sushi”, then loses her signal. Phones answer each idea by telling the whole "
-        "group “Got it”. A friend leaves after hearing anything from both of the others, and prefers pizza to sushi."
+        "group “Got it”. A friend sets off after hearing anything from both of the others, and prefers pizza to sushi."
     )
     goal = "Send the friends to different restaurants."
     opening = "Phones answer each idea with “Got it”. Tap an envelope to deliver it."

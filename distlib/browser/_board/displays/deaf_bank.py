@@ -153,7 +153,7 @@ class _DeafPayment(BikeMoney):
             last_word="So it missed one “Abort”. It can ask the coordinator, or Bob’s bank.",
         ),
         Guarantee(
-            "An ignored “Abort” can always be repeated.",
+            "An abort never leaves both banks stuck.",
             _blocks_after_abort,
             hint="Alice’s bank can ask two machines, and you can crash only one. How can you keep the other in doubt?",
             headline="Alice is on hold",

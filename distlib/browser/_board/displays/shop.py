@@ -66,7 +66,7 @@ class BikeShop(Story):
 
     title = "A shop and its warehouse"
     story = (
-        "Mia is buying one bike, and wouldn’t mind two. If her phone gets no reply, it says “Failed” and retries. "
+        "Mia is buying one bike. If her phone gets no reply, it says “Failed” and retries. "
         "The shop and the warehouse both recognize duplicates. For a new order, the shop charges Mia, sends "
         "“Ship #1”, and confirms."
     )

@@ -277,7 +277,7 @@ class _ShortLog(Trip):
     boast = "Why keep records of holidays that nobody takes?"
     last_word = "Half a holiday, yes. But look how light my log travels."
     prelude = ("deliver customer", *(f"deliver coordinator>{name} Prepare" for name in COMPANIES))
-    opening = "The airline and the hotel have voted yes. Keep their votes waiting, and let the agent time out."
+    opening = "The airline and the hotel have voted yes. What if the agent times out before the votes arrive?"
     experiments = (
         Experiment(
             "Mental note",

@@ -250,8 +250,8 @@ class _ColdFeet(Wedding):
     )
     hint = "Suppose neither of them has heard from the registrar. Does that mean that they aren’t married?"
     why = (
-        "Neither had heard a decision, but that didn’t stop the registrar from making one. This is why two-phase "
-        "commit blocks: once everybody has said yes, they must all wait for the coordinator (here, the registrar)."
+        "Neither had heard a decision, but that didn’t stop the registrar from making one. In two-phase commit, "
+        "everybody who has said yes must wait for the coordinator (here, the registrar). That wait is called blocking."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:

@@ -104,7 +104,8 @@
   /* Show the display's stake in `element` or, if it has none, whether each claim holds. */
   dsBoard.drawStake = (element, { stake, won, crashes }, claims, isLively) => {
     const left = Number.isInteger(crashes) && el("span.crashes", { "data-count": crashes }, icon("plug"), el("span", {}, text("crashesLeft", { count: crashes })));
-    element.hidden = !stake && !claims.length && !left;
+    const hasContent = stake ? stake.note || stake.figures.length || stake.tokens.length : claims.length;
+    element.hidden = !hasContent && !left;
     element.dataset.tone = stake?.tone ?? (won ? "bad" : "good");
     const [first, ...others] = stake?.figures.map(figure) ?? [];
     const tokens = stake?.tokens.length > 0 && el(".tokens", { "aria-hidden": true }, stake.tokens.map(token));

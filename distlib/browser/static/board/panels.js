@@ -127,7 +127,8 @@
     const hintWord = game.stars !== undefined && !game.wasGuided ? price : "hint";
     const isSettled = isOver || Boolean(run.flawedFrame);
     const question = el("span.question", { "aria-hidden": true }, icon("shield"), text("thinkItsSafe"));
-    const declare = offer(game, "declare", () => isSettled || game.declare(), { isOff: isSettled }, question, " ", text("nobodyCan"));
+    const [symbol, ...verdict] = game.showsGuarantees ? ["shield", text("checker")] : [null, question, " ", text("nobodyCan")];
+    const declare = offer(game, "declare", () => isSettled || game.declare(), { symbol, isOff: isSettled }, ...verdict);
     const mayResend = run.resendable(game.advice?.resent).length > 0;
     return [
       back,
@@ -202,7 +203,7 @@
   const guidance = (game) => {
     const { advice, isGuided, run } = game;
     if (advice?.verdict === "safe" && (isGuided || !run.job)) {
-      const playedOut = game.isPlayedOut && !game.message && el(".remark", {}, say(game.isHuntingMedals ? "noMedalAhead" : "playedOut"));
+      const playedOut = game.isPlayedOut && !game.message && el(".remark", {}, say(game.isHuntingMedals ? "noMedalAhead" : game.showsGuarantees ? "stillStanding" : "playedOut"));
       if (!isGuided && (game.isHuntingMedals || !game.isKnownBreakable)) return playedOut;
       if (advice.isHopeless) return el(".remark", {}, text("noWay"));
       const rewind = offer(game, "rewind", () => game.rewind(), { look: "primary", symbol: "undo" }, text("rewind"));
@@ -287,7 +288,7 @@
     view.draw({
       mode: "play",
       mood: hasEnded ? (won || breach ? "won" : "held") : isFresh ? "fresh" : "",
-      scene: { ...scene, nodes: scene.nodes.map(reacting), ...(isDareOver && { stake: { ...scene.stake, note: proof || breach ? "" : text("noDanger") } }) },
+      scene: { ...scene, nodes: scene.nodes.map(reacting), ...(isDareOver && { stake: { ...scene.stake, note: proof || game.showsGuarantees ? "" : text("noDanger") } }) },
       flying: hasEnded ? [] : flying,
       working: hasEnded || isFresh ? undefined : (run.job ?? run.now).event?.node,
       isLively,
