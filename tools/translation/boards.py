@@ -13,7 +13,7 @@ from distlib.browser._board.scene import translated
 from distlib.browser.translation import FIELD, Pattern
 from tools.translation.segments import Finder, hints
 
-_MOVE_KEY = re.compile(r"deliver \w+>|(deliver|lose|timer) \{[A-Z]+\}|\w+\(sender ")
+_MOVE_KEY = re.compile(r"(deliver|lose) [\w{}]+>|timer \{[A-Z]+\}|\w+\(sender ")
 """Matches the key of a scripted move, or the message that such a key names."""
 
 
