@@ -374,4 +374,4 @@ def test_every_vote_is_in_the_diagram_even_if_sending_it_was_not_a_step(page):
     press(board, "deliver liar>b Vote(value y", "replay")
     board.get_by_role("slider").press("End")
     expect(board.get_by_role("button", name="Back to the result")).to_be_visible()
-    expect(board.locator(".db-arrow")).to_have_count(4)  # the two honest votes never arrived
+    expect(board.locator(".db-arrow")).to_have_count(6)  # two honest votes, and Mal's two votes to both friends

@@ -56,7 +56,10 @@ def test_the_second_round_stays_hidden_until_the_player_knows_whether_the_protoc
 
 def replay_two_votes(board):
     press(board, "deliver a>b", "deliver c>b", "send liar>b", "deliver liar>b")
-    press(board, "resend", "option a>b", "deliver a>b", "resend", "option c>b", "deliver c>b")
+    for voter in "ac":
+        press(board, "resend")
+        board.locator(f"[data-do^='option {voter}>b']").click()
+        press(board, f"deliver {voter}>b")
 
 
 def test_a_win_in_a_later_round_neither_solves_the_first_nor_disturbs_it(page):
