@@ -6,8 +6,8 @@ from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake, Token
-from distlib.browser._board.displays.banks import COIN, OPENING, OWNERS, TRANSFER, state_of, tpc
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
+from distlib.browser._board.displays.banks import OPENING, OWNERS, TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import REQUEST, Payment, bank_states, change_in
 from distlib.node import World
 from distlib.puzzles import banks as mistakes
@@ -98,11 +98,8 @@ class BikeMoney(Payment):
         return "$40 frozen" if has_promised else super().disk(name, saved)
 
     def wallet(self, world: World, note: str, tone: str) -> Stake:
-        """Return a stake that shows Alice's coins, with a lock in place of each frozen one."""
-        free, owned = self.spendable(world), self.balance("p1", world)
-        coins = [Token("$")] * (free // COIN) + [Token("lock", 1)] * ((owned - free) // COIN)
-        spent = [Token("$", 1, is_missing=True)] * ((OPENING - owned) // COIN)
-        return Stake(note, tone, [("Alice can spend", f"${free}")], coins + spent)
+        """Return a stake that shows how much Alice can spend."""
+        return Stake(note, tone, [("Alice can spend", f"${self.spendable(world)}")])
 
 
 class _DeafPayment(BikeMoney):
@@ -153,7 +150,7 @@ class _DeafPayment(BikeMoney):
             last_word="So it missed one “Abort”. It can ask the coordinator, or Bob’s bank.",
         ),
         Guarantee(
-            "An abort never leaves both banks stuck.",
+            "Ignoring “Abort” never gets both banks stuck.",
             _blocks_after_abort,
             hint="Alice’s bank can ask two machines, and you can crash only one. How can you keep the other in doubt?",
             headline="Alice is on hold",
@@ -225,7 +222,7 @@ class _DeafPayment(BikeMoney):
         if not _is_aborted(world):
             return "$40 is frozen until her bank hears the decision."
         if world.nodes["coordinator"] is not None:
-            return "$40 is frozen, but the coordinator can repeat “Abort”."
+            return "$40 is frozen until “Abort” is repeated."
         if not state_of("p2", world):
             return "Bob’s bank hasn’t voted, so it can still answer “Abort”."
         if state_of("p2", world) == tpc.ABORTED:
