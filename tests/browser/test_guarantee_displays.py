@@ -29,10 +29,11 @@ def test_a_game_has_guarantees_exactly_if_nobody_can_break_it(name):
 
 
 @pytest.mark.parametrize("name", GUARANTEED)
-def test_two_guarantees_can_be_broken_and_the_games_own_claim_cannot(name):
-    holds = [guarantee["holds"] for guarantee in first_round(name)["guarantees"]]
-    assert sorted(holds) == [False, False, True]
-    assert holds == [guarantee.is_broken_by is None for guarantee in GAMES[name].guarantees]
+def test_the_first_two_guarantees_can_be_broken_and_the_last_is_the_games_own_claim(name):
+    shown = first_round(name)["guarantees"]
+    assert [guarantee["holds"] for guarantee in shown] == [False, False, True]
+    declared = [GAMES[name].guarantees[guarantee["number"]] for guarantee in shown]
+    assert [guarantee.is_broken_by is None for guarantee in declared] == [False, False, True]
 
 
 @pytest.mark.parametrize("name", GUARANTEED)

@@ -427,7 +427,7 @@ class Leased(Scores):
             last_word="Only one of them had the lease. The other merely believed it.",
         ),
         Guarantee(
-            "Once Ann has left, she can’t get a second lease.",
+            "Once Ann has left, she can’t get a new lease.",
             _is_haunting,
             hint="Ann won’t ask again once she has left. Could “Resend” make her old request turn up again?",
             headline="The cache is haunted",
