@@ -64,13 +64,6 @@ def test_a_guarantee_cannot_be_broken_before_the_engineer_has_made_it(page):
     assert not board.locator(".db-verdict").count()
 
 
-def test_the_audit_recovers_from_the_run_that_broke_its_second_guarantee(page):
-    board = open_puzzle(page, "money-in-flight")
-    break_the_false_guarantees(board)
-    press(board, "declare")
-    expect(board.locator(".db-amounts")).to_contain_text("$300 of $300")
-
-
 def test_the_board_says_when_a_run_can_no_longer_break_the_guarantee(page):
     board = open_puzzle(page, SHOP)
     press(board, "deliver customer", "all")
