@@ -56,7 +56,8 @@ class Painter:
         texts |= {"role": display.role, "prompt": display.opening}
         texts |= {"boast": display.boast, "lastWord": display.last_word}
         layout = {"top": [*top], "keySentence": display.key_sentence, "scenery": display.scenery}
-        return {**texts, "experiments": experiments, **layout, "offstage": [*display.offstage]}
+        layout |= {"offstage": [*display.offstage], "withoutPlug": [*display.without_plug]}
+        return {**texts, "experiments": experiments, **layout}
 
     def scene(self, world: World, timers: Mapping[str, Iterable[Any]]) -> Json:
         """Return the scene for a state, given each node's pending timers."""

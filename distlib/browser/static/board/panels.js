@@ -47,7 +47,7 @@
     return [
       run.offers(id).map(send),
       timers.filter(({ text: words }) => words).map(timer),
-      move(`crash ${id}`, { look: "crash", symbol: "plug", label: text("unplugNode", { node: name }) }),
+      !game.level.withoutPlug?.includes(id) && move(`crash ${id}`, { look: "crash", symbol: "plug", label: text("unplugNode", { node: name }) }),
       move(`start ${id}`, { look: "start", symbol: "power", label: text("plugInNode", { node: name }) }, text("plugIn")),
     ];
   };
