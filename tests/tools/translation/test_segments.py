@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 
 from distlib.browser.translation import in_lines
+from tests.repository import ROOT
 from tools.translate import text_of
 from tools.translation.segments import Finder, hints, in_code, in_markdown, in_notebook, in_script
 
@@ -99,3 +101,10 @@ def test_a_short_sentence_in_a_script_may_start_with_a_contraction():
 def test_a_drawing_whose_path_starts_with_a_placeholder_is_not_offered_for_translation():
     script = "path(`M${x + 3} ${y}l10 25L${x + 23} ${y}z`)"
     assert in_script(script, lambda text: "译文") == script
+
+
+def test_every_sentence_of_the_board_is_offered_for_translation():
+    script = (ROOT / "distlib/browser/static/board/words.js").read_text(encoding="utf-8")
+    sentences = re.findall(r'(?m)^  \w+: "(.*)",$', in_script(script, lambda text: "译文"))
+    assert len(sentences) > 100
+    assert [sentence for sentence in sentences if sentence != "译文"] == []

@@ -73,7 +73,7 @@ class Liar(Story):
     )
     role = "You are Mal, and you deliver the post."
     goal = "Make one coin buy a bike and a pizza."
-    opening = "You are Mal, and you deliver the post. Vote, then tap an envelope to deliver it."
+    opening = "Vote with one of Mal’s buttons, and then tap an envelope to deliver it."
     experiments = (
         Experiment(
             "Own goal",

@@ -216,11 +216,11 @@
 
   /* Explain the buttons whose purpose isn't obvious. */
   const key = ({ run, level }) => {
-    const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
+    const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind && !(kind === "crash" && level.withoutPlug?.includes(move.node)));
     const item = (symbol, word) => el(`span.${word}`, {}, icon(symbol), text(word));
     const mayLose = run.keepsMessages || has("lose");
     const mayDeliver = soFar(level) && run.now.flying.length > 0; // otherwise the prompt says how
-    return el(".key", {}, mayDeliver && el("span", {}, text("begin")), mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"), run.keepsMessages && item("send", "keyResend"));
+    return el(".key", {}, mayDeliver && el("span", {}, text("begin")), mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"));
   };
 
   /* Return the step counter. A puzzle has none, because its goal is the harm, which takes more taps than the flaw does. */
@@ -235,9 +235,10 @@
     const { nodes } = run.now.scene;
     const crashed = nodes.find(({ id }) => run.move(`start ${id}`));
     if (crashed) return el(".facts.quiet", {}, say("quietWhileDown", { node: crashed.name }));
-    if (nodes.some((node) => cardButtons(game, node).flat().some(Boolean))) return el(".facts.quiet", {}, say("quiet"));
-    const isUseful = ({ id }) => run.move(`deliver ${id}`)?.outcomes.length;
-    return run.resendable().some(isUseful) ? el(".facts.quiet", {}, say("quietButResend")) : el(".remark", {}, say("exhausted"));
+    const mayResend = run.resendable().some(({ id }) => run.move(`deliver ${id}`)?.outcomes.length);
+    const hasButtons = nodes.some((node) => cardButtons(game, node).flat().some(Boolean));
+    if (hasButtons) return el(".facts.quiet", {}, say(mayResend ? "quietOrResend" : "quiet"));
+    return mayResend ? el(".facts.quiet", {}, say("quietButResend")) : el(".remark", {}, say("exhausted"));
   };
 
   const commentary = (game) => {

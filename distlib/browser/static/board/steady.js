@@ -38,10 +38,12 @@
       const { root, stage, note } = this.view;
       if (root.dataset.mode !== "play" || ["won", "held"].includes(root.dataset.mood) || !stage.offsetWidth) return;
       if (this.measuredWidth !== stage.offsetWidth) this.measure();
+      note.classList.remove("db-tight");
+      const isPushingStage = !this.view.isNarrow && heights.get(stage) > 0 && stage.offsetHeight > heights.get(stage);
+      note.classList.toggle("db-tight", isPushingStage);
       for (const [part, height] of heights) heights.set(part, Math.max(height, part.offsetHeight));
       for (const [part, height] of heights) part.style.setProperty("--db-reserved", `${height}px`);
-      note.classList.remove("db-tight");
-      note.classList.toggle("db-tight", note.scrollHeight > note.clientHeight);
+      if (note.scrollHeight > note.clientHeight) note.classList.add("db-tight");
     }
 
     /* Find out how tall the stake and each card can become, by drawing them out of sight. */
