@@ -97,7 +97,11 @@ class _Agent(tpc.Coordinator):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class _Company(tpc.Bank):  # type: ignore[misc]
-    """A participant that can hold several bookings at the same time."""
+    """A participant that can hold several bookings at the same time.
+
+    Two rules keep the search small. It ignores a request to prepare a booking that it has settled, and it ignores a
+    decision about a booking that it has never held. Either has the same effect as a lost message.
+    """
 
     asks: bool = True
     log: Map = Map()  # on disk
@@ -107,10 +111,13 @@ class _Company(tpc.Bank):  # type: ignore[misc]
 
     def on_prepare(self, agent: str, booking: str, amount: int) -> Any:
         if booking in self.log:
-            return super().on_prepare(agent, booking, amount)
+            return self, (Send(agent, tpc.Vote(booking, "yes")),) if booking in self.in_doubt() else ()
         log = self.log | {booking: tpc.Entry(tpc.IN_DOUBT, 0)}
         timers = [SetTimer(booking, self.timeout)] if self.asks else []
         return replace(self, log=log), (Save(log), Send(agent, tpc.Vote(booking, "yes")), *timers)
+
+    def on_decision(self, agent: str, booking: str, state: str) -> Any:
+        return self.settle(booking, state) if booking in self.log else (self, ())
 
     def on_no_record(self, agent: str, booking: str) -> Step[Self]:
         return self, ()
@@ -210,8 +217,6 @@ class Numbered(Trip):
                 return f"Booking {number} was still open, so it commits that one too, and charges Alice again!"
             case tpc.Vote():
                 return f"Booking {number} has both yes votes, so it commits and charges Alice."
-            case tpc.Decision(state=tpc.COMMITTED) if tpc.COMMITTED in bookings(step.name, step.before).values():
-                return f"Alice now has a second {thing}, for her suitcase perhaps."
             case tpc.Decision(state=tpc.COMMITTED):
                 return f"The {thing} is Alice’s, with no refunds."
             case str() if step.name == AGENT:
@@ -220,7 +225,7 @@ class Numbered(Trip):
 
     def warning(self, world: World) -> str:
         """Return how many bookings Alice has been charged for."""
-        return ("She wants one holiday.", "She has paid once.", "She has paid twice!")[len(paid_for(world))]
+        return "She has paid once." if paid_for(world) else "She wants one holiday."
 
 
 class _Asking(Trip):

@@ -67,9 +67,10 @@ def _missing_votes(agent: Any) -> Sequence[str]:
 class Trip(Story):
     """Shows Alice's booking. The travel agent is the coordinator, and the airline and the hotel are participants."""
 
-    names: ClassVar[Mapping[str, str]] = {APP: "Alice’s app", AGENT: "Travel agent", AIRLINE: "Airline", HOTEL: "Hotel"}
+    names: ClassVar[Mapping[str, str]] = {APP: "Alice", AGENT: "Travel agent", AIRLINE: "Airline", HOTEL: "Hotel"}
     symbols: ClassVar[Mapping[str, str]] = {APP: "person", AGENT: "globe", AIRLINE: "plane", HOTEL: "bed"}
     top = (APP, AGENT)
+    without_plug = (APP, *COMPANIES)
     scenery = "resort"
     triumph = "A flight and a bed"
     no_holiday = f"A ${PRICE} staycation"
@@ -138,12 +139,12 @@ class Trip(Story):
         return "Retry “Book my trip”" if isinstance(message, tpc.Begin) else ""
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the requests for news, and the restart notice that prompts them."""
-        return isinstance(message, tpc.Ask | tpc.Recover)
+        """Show only votes, decisions and Alice's request. The prelude has already put both yes votes in flight."""
+        return isinstance(message, tpc.Prepare | tpc.Ask | tpc.Recover)
 
     def pauses(self, step: Happening) -> bool:
-        """Never pause, because the flaw doesn't depend on the order of a handler's effects."""
-        return False
+        """Pause only at the agent's timeout, where a crash can leave one company out of the abort."""
+        return step.kind is Kind.TIMER and step.name == AGENT
 
     def explain(self, step: Happening) -> str:
         """Explain a step by this round's own rule if that applies, and otherwise by the rules of two-phase commit."""
@@ -151,7 +152,7 @@ class Trip(Story):
         if twist := self.twist(step, before, after):
             return twist
         if step.name == APP:
-            return "Its request has already left, so a crash won’t stop it." if step.kind is Kind.CRASH else ""
+            return ""
         return (_explain_agent if step.name == AGENT else _explain_company)(step, before, after)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -182,20 +183,20 @@ class Trip(Story):
         """Return what has gone wrong in a state that shows harm."""
         booking, *others = paid_for(world)
         if others:
-            return "Alice has two seats, two rooms and no refund."
+            return "She has paid twice, and there are no refunds."
         booked, cancelled = (_companies_that_have(state, world, booking) for state in (tpc.COMMITTED, tpc.ABORTED))
         if booked:
             return f"The {cancelled[0]} got “Abort”, and the {booked[0]} got “Commit”."
         return "Other people have her seat and her room."
 
     def harm(self, world: World) -> str:
-        """Return what is wrong with Alice's holiday, once both companies have settled all that she has paid for."""
+        """Return what is wrong with Alice's holiday, once she has paid twice or both companies have settled."""
         paid = paid_for(world)
+        if len(paid) > 1:
+            return _TWICE
         states = [bookings(name, world).get(booking) for booking in paid for name in COMPANIES]
         if not paid or not {*states} <= {tpc.COMMITTED, tpc.ABORTED}:
             return ""
-        if len(paid) > 1:
-            return _TWICE
         has_flight, has_bed = (state == tpc.COMMITTED for state in states)
         if has_flight != has_bed:
             return _NO_BED if has_flight else _NO_FLIGHT
@@ -210,9 +211,9 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
     missing = _missing_votes(step.after.nodes[AGENT])
     match step.subject:
         case tpc.Begin() if step.is_ignored:
-            return "It still remembers this trip, so it ignores the retry."
+            return "This trip is still in its memory, so it ignores the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or _companies_that_have(tpc.ABORTED, step.before):
-            return "It has no record of this trip, so it takes the retry for a new booking and calls a second vote."
+            return "It treats the retry as a new booking, so it needs two yes votes. “Resend” brings back used ones."
         case tpc.Begin():
             return "It asks the airline and the hotel to vote."
         case tpc.Vote() if step.is_ignored:
@@ -228,7 +229,9 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
             else "It finds no record of Alice’s trip, so a retry would look new."
         )
     if step.kind is Kind.CRASH:
-        return "The abort was only in memory, so it’s gone." if before and not after else ""
+        if not before:
+            return "It hadn’t decided anything yet, so it had no decision to forget."
+        return "The commit is safe on its disk." if after else "The abort was only in memory, so it’s gone."
     if not is_decision(step):
         return ""
     return "That makes two yes votes, so it commits the trip." if after == tpc.COMMITTED else "It aborts the trip."
@@ -268,8 +271,9 @@ def _has_forgotten_an_abort(world: World) -> bool:
 class _ShortLog(Trip):
     title = "A short log"
     story = (
-        "Alice is booking a holiday. The airline and the hotel vote, and a travel agent tells both to commit (book) or "
-        "abort (cancel). This agent never saves an abort to disk."
+        "Alice’s online travel agent needs a yes from both an airline and a hotel. With both votes it commits (books "
+        "the trip), but if they’re slow it aborts (cancels), and Alice may retry. The agent saves only commits to "
+        "disk, and starts again if Alice retries a trip that it can’t remember."
     )
     normal = "When nothing fails, the airline and the hotel vote yes and commit, and Alice is off to the beach."
     goal = "Book Alice only half a holiday."
@@ -306,6 +310,12 @@ class _ShortLog(Trip):
         "now make it commit, although it had already sent “Abort”."
     )
 
+    def status(self, name: str, world: World) -> Label:
+        agent = world.nodes[AGENT]
+        if name == APP and agent and not _missing_votes(agent) and _has_forgotten_an_abort(world):
+            return Label("“Try again?”", "wait")
+        return super().status(name, world)
+
     def twist(self, step: Happening, before: str, after: str) -> str:
         is_counted = isinstance(step.subject, tpc.Vote) and not step.is_ignored and not after
         if is_counted and _has_forgotten_an_abort(step.before):
@@ -313,11 +323,13 @@ class _ShortLog(Trip):
         if not is_decision(step):
             return ""
         if after == tpc.ABORTED:
-            return "It aborts the trip, but notes that only in its memory. The two yes votes are still in flight."
+            return "It aborts the trip, and notes that in its memory. Its disk stays empty."
         is_reversal = _has_forgotten_an_abort(step.before)
         return "That makes two yes votes, so it commits a trip that it has already aborted!" if is_reversal else ""
 
     def warning(self, world: World) -> str:
+        if state_of(AGENT, world) == tpc.ABORTED:
+            return "The agent remembers its abort, for now."
         if not _has_forgotten_an_abort(world):
             return super().warning(world)
         if _missing_votes(world.nodes[AGENT]):
