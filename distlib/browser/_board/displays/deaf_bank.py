@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
-from distlib.browser._board.displays.banks import OPENING, OWNERS, TRANSFER, state_of, tpc
+from distlib.browser._board.displays.banks import OPENING, OWNERS, TRANSFER, is_settled, state_of, tpc
 from distlib.browser._board.displays.payments import REQUEST, Payment, bank_states, change_in
 from distlib.node import World
 from distlib.puzzles import banks as mistakes
@@ -49,10 +49,10 @@ def _freezes_after_abort(step: Happening) -> bool:
 
 
 def _blocks_after_abort(step: Happening) -> bool:
-    """Return whether a bank has ignored an abort, and no running node can repeat it."""
+    """Return whether Alice's bank has ignored an abort, and no running node can repeat it."""
     world = step.after
     is_blocked = world.nodes["coordinator"] is None and bank_states(world) == {tpc.IN_DOUBT}
-    return is_blocked and any(_has_ignored_abort(bank, world) for bank in OWNERS)
+    return is_blocked and _has_ignored_abort("p1", world)
 
 
 def _presumes_abort(step: Happening) -> bool:
@@ -90,8 +90,8 @@ class BikeMoney(Payment):
         if name != "p1":
             return None
         is_affordable = self.spendable(world) >= BIKE
-        outlook = "can buy" if is_affordable else "can’t buy"
-        return [Entry(f"${BIKE} bike: {outlook}", is_firm=is_affordable, symbol="bike")]
+        text = "Enough for her bike" if is_affordable else "Not enough for her bike"
+        return [Entry(text, is_firm=is_affordable, symbol="bike")]
 
     def disk(self, name: str, saved: Any) -> str:
         has_promised = name == "p1" and saved and TRANSFER in saved and saved[TRANSFER].state == tpc.IN_DOUBT
@@ -107,15 +107,17 @@ class _DeafPayment(BikeMoney):
 
     title = "A deaf bank"
     story = (
-        "Alice is paying Bob $40, but she’d rather buy a bike. “Prepare” makes her bank freeze the $40, and “Abort” "
-        "calls the payment off. Until “Prepare” arrives, a bank ignores “Abort”."
+        "Alice is paying Bob $40, but she’d rather buy an $80 bike. A computer, the coordinator, asks both banks to "
+        "vote on the payment (“Prepare”), and calls it off (“Abort”) if a vote is late. When her bank votes yes, it "
+        "freezes the $40. Until “Prepare” arrives, a bank ignores “Abort”."
     )
     goal = "Get a bank to ignore “Abort”, and then to move the money."
     boast = "Why cancel a payment that you’ve never heard of? We have procedures here."
     last_word = "My banks may be deaf, but they never lose a cent."
     scenery = "village"
-    prelude = (REQUEST,)
-    opening = "The coordinator wants both banks to vote on Alice’s payment. If it times out, it sends “Abort”."
+    prelude = (REQUEST, "deliver coordinator>p2 Prepare", "deliver p2>coordinator Vote")
+    opening = "Bob’s bank has voted yes to the payment. The coordinator is waiting for Alice’s bank to vote."
+    without_plug = (*OWNERS,)
     asked = ("coordinator", *OWNERS)
     experiments = (
         Experiment(
@@ -150,9 +152,9 @@ class _DeafPayment(BikeMoney):
             last_word="So it missed one “Abort”. It can ask the coordinator, or Bob’s bank.",
         ),
         Guarantee(
-            "Ignoring “Abort” never gets both banks stuck.",
+            "If her bank misses “Abort”, asking fixes it.",
             _blocks_after_abort,
-            hint="Alice’s bank can ask two machines, and you can crash only one. How can you keep the other in doubt?",
+            hint="Alice’s bank can ask two machines, and you can crash only one. What must the other never hear?",
             headline="Alice is on hold",
             why=(
                 "Both banks voted yes, so neither may cancel by itself, and the only machine that knows the decision "
@@ -175,7 +177,22 @@ class _DeafPayment(BikeMoney):
             for name, node in nodes.items()
         }
 
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Hide the button of Bob's bank until Alice's bank has settled the payment, since only a recovery needs it."""
+        return "" if name == "p2" and not is_settled("p1", world) else super().action(name, timer, world)
+
+    def figure(self, name: str, world: World) -> str:
+        return "$40 frozen" if name == "p1" and is_frozen(world) else super().figure(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        return None if name == "p2" else super().entries(name, world)
+
+    def disk(self, name: str, saved: Any) -> str:
+        return "" if name in OWNERS else super().disk(name, saved)  # the player can't crash a bank
+
     def status(self, name: str, world: World) -> Label:
+        if state_of(name, world) == tpc.IN_DOUBT:
+            return Label("voted yes", "wait")
         is_deaf = _has_ignored_abort(name, world) and not state_of(name, world)
         return Label("ignored “Abort”", "wait") if is_deaf else super().status(name, world)
 
@@ -227,9 +244,9 @@ class _DeafPayment(BikeMoney):
             return "Bob’s bank hasn’t voted, so it can still answer “Abort”."
         if state_of("p2", world) == tpc.ABORTED:
             return "Bob’s bank has cancelled, so it can repeat “Abort”."
-        if any(_has_ignored_abort(bank, world) for bank in OWNERS):
+        if _has_ignored_abort("p1", world):
             return "$40 is frozen, and no running machine knows the decision."
-        return "Both banks are stuck, but neither has ignored “Abort”."
+        return "Alice is stuck, but her bank hasn’t missed an “Abort”."
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
         if getattr(world.nodes["coordinator"], "missing", None):
