@@ -99,7 +99,7 @@ class BikeShop(Story):
     )
     guarantees = (
         Guarantee(
-            "“Confirmed” means that “Ship #1” was sent.",
+            "Once you’ve paid, we won’t forget your bike.",
             _confirms_in_vain,
             hint="The shop works through a to-do list. What if it crashes halfway, and then gets the order again?",
             headline="Paid for, never sent",
@@ -131,6 +131,7 @@ class BikeShop(Story):
     boast = "Every word of that guarantee is true. Our lawyers have read it twice."
     last_word = "We may lose the odd order, but we have never lost a bike."
     scenery = "road"
+    without_plug = ("customer",)
     names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}
     symbols: ClassVar = {"customer": "phone"}
 
@@ -257,9 +258,11 @@ class BikeShop(Story):
         if not orders:
             return "Mia hasn’t paid, and nothing has shipped.", "good"
         if not _is_on_its_way(world):
-            return "Mia has paid, but the warehouse was never told.", "wait"
+            if _is_confirmed("customer", world):
+                return "Mia has paid, but the warehouse was never told.", "wait"
+            return "Mia has paid. She’ll retry until she sees “Confirmed”.", "wait"
         if not parcels:
-            return "Mia has paid, but no bike has shipped.", "wait"  # also true if “Ship #1” has been lost
+            return "Mia has paid, and the shop remembered to send “Ship #1”.", "wait"  # even if it has been lost
         if world.nodes["warehouse"] is None:
             return "The warehouse is down. What survives?", "wait"
         if not _is_confirmed("customer", world):
