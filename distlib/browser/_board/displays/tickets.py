@@ -27,12 +27,13 @@ class Tickets(Story):
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob have each let one rider onto the Ferris wheel. They take turns with a lock to read the counter "
-        "and add 1. Each turn gets a numbered token, and once token 2 has set the counter, token 1 can’t."
+        "Ann and Bob have each let one rider onto the Ferris wheel, so each must read the counter and add 1. A lock "
+        "makes them take turns: Ann gets token 1, and when her time is up, Bob gets token 2. Once Bob has set the "
+        "counter, it refuses Ann’s old token."
     )
-    goal = "Make Bob wipe Ann’s rider off the counter."
-    prelude = _ANNS_TURN
-    opening = "Ann has the lock. She saw 0 on the counter and sent “Set to 1”. Bob wants his turn."
+    goal = "Count both riders, but make the total 1."
+    prelude = (*_ANNS_TURN, "timer lock", "deliver bob>lock", "deliver lock>bob")
+    opening = "Ann saw 0 and sent “Set to 1”, but then her lock expired. Now it’s Bob’s turn to read the counter."
     normal = "When nothing fails, Ann and Bob take turns, and the counter reaches 2."
     experiments = (
         Experiment(
@@ -60,7 +61,7 @@ class Tickets(Story):
         "expired turn, but this counter noticed token 2 only on a write, not on a read."
     )
     top = ("ann", "bob")
-    boast = "Let the lock expire. The higher token always wins."
+    boast = "Ann can be as late as she likes. The higher token always wins."
     last_word = "I put a guard on the writes. Who knew that reading could be dangerous?"
     scenery = "fairground"
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Counter"}
@@ -73,7 +74,7 @@ class Tickets(Story):
 
     def timer(self, name: str, timer: Hashable) -> str:
         if isinstance(timer, int):  # a desk names this timer after the value that it read
-            return f"Set to {timer + 1}"
+            return "Add 1"
         return "Expire" if name == "lock" else ""  # a desk's retry would only do what “Resend” does
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -147,7 +148,7 @@ class Tickets(Story):
             return head_count(world, "One rider was counted twice, but none was missed.", "wait")
         if counter.count == len(_OTHER):
             return head_count(world, "Both riders are counted, and will get home tonight.")
-        return head_count(world, "Any uncounted rider will be left up there all night.")
+        return head_count(world, "Any uncounted rider will be left up there all night.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if office.nothing_lost(world) else "Stranded on the Ferris wheel"
@@ -211,7 +212,7 @@ def _warning(world: World, value_read: Callable[[str, World], int | None]) -> st
     values = {name: value for name in writing if (value := value_read(name, world)) is not None}
     for name, value in values.items():
         if not desks[name].asks:
-            return f"{name.title()} saw {value}, and is ready to set the counter to {value + 1}."
+            return f"{name.title()} saw {value}, and is ready to add 1."
     for name, value in values.items():
         if value < counter.count:
             return f"{name.title()} still thinks that the counter is {value}."
@@ -221,10 +222,7 @@ def _warning(world: World, value_read: Callable[[str, World], int | None]) -> st
             return f"{name.title()} was sent “Counter is {stale.count}”, which is now stale."
     if len(values) == len(desks):
         return f"Both saw {counter.count}. Whose “Set to {counter.count + 1}” goes first?"
-    if len(writing) == len(desks):
-        return "Ann and Bob both think they have the lock."
-    expired = [name for name in writing if _has_expired(name, world)]
-    return f"{expired[0].title()} doesn’t know that the lock has expired." if expired else ""
+    return ""
 
 
 def _explain_lock(step: Happening) -> str:
@@ -255,7 +253,7 @@ def _explain_desk(step: Happening) -> str:
         case office.Granted():
             return f"Armed with token {step.subject.token}, {clerk} asks what the counter shows."
         case office.Count(count=value):
-            return f"{clerk} works out {value} + 1. Press “Set to {value + 1}” to send the answer."
+            return f"{clerk} sees {value}, and won’t look again before adding 1."
         case office.Written():
             return f"{clerk} is done, and releases the lock."
         case office.Refused():
@@ -264,7 +262,7 @@ def _explain_desk(step: Happening) -> str:
             return f"{clerk} is tired of waiting, and sends the same request again."
     if _has_expired(step.name, step.before):
         return f"The lock has expired, but {clerk} doesn’t know that."
-    return "The counter won’t change until this envelope arrives."
+    return f"{step.subject} + 1 = {step.subject + 1}, but the counter won’t change until this envelope arrives."
 
 
 def _explain_counter(step: Happening) -> str:
