@@ -1,4 +1,4 @@
-"""Two hotfixes for the audit that can see half a payment."""
+"""Two hotfixes for the audit that can see half of the crown's move."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.audit import Audit, given_answers
+from distlib.browser._board.displays.audit import Audit, counted, given_answers, has_committed, in_words
 from distlib.node import Message, Send, SetTimer, Step, World
 from distlib.transactions.isolation import runs
 from distlib.transactions.isolation.mistakes import ForgetfulShard
-from distlib.transactions.isolation.protocol import OPENING, Ok
+from distlib.transactions.isolation.protocol import Ok
 from distlib.transactions.isolation.sharded import (
     CommitAt,
     Prepare,
@@ -65,36 +65,36 @@ class _ReleasingReader(Reader):
 
 
 def _no_deadlock(world: World) -> bool:
-    """The payment and the audit never wait for each other."""
-    banks = world.of(_LockingShard)
-    return not (any(bank.held for bank in banks) and any(bank.delayed for bank in banks))
+    """The move and the audit never wait for each other."""
+    guards = world.of(_LockingShard)
+    return not (any(guard.held for guard in guards) and any(guard.delayed for guard in guards))
 
 
 class _Locked(Audit):
-    """Shows which side holds each bank's lock, and which is waiting for it."""
+    """Shows which side holds each building's lock, and which is waiting for it."""
 
-    goal = "Get both the audit and the payment stuck forever."
+    goal = "Get both the audit and the move stuck forever."
 
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
-        banks = world.of(_LockingShard)
+        guards = world.of(_LockingShard)
         tone = "bad" if self.harm(world) else "wait"
-        if name == "writer" and any(bank.held for bank in banks):
+        if name == "writer" and any(guard.held for guard in guards):
             return Label("waiting for audit", tone)
-        if name == "reader" and any(bank.delayed for bank in banks):
-            return Label("waiting for payment", tone)
+        if name == "reader" and any(guard.delayed for guard in guards):
+            return Label("waiting for move", tone)
         if isinstance(node, _LockingShard) and (node.held or node.delayed):
-            return Label("payment must wait" if node.held else "audit must wait", tone)
+            return Label("move must wait" if node.held else "audit must wait", tone)
         return super().status(name, world)
 
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
         node = world.nodes[name]
         if not isinstance(node, _LockingShard):
-            return None
+            return super().entries(name, world)
         if node.is_read_locked:
             return [Entry("Locked by audit", shade=[*world.nodes].index("reader"), symbol="lock")]
         if node.prepared:
-            return [Entry("Locked by payment", shade=[*world.nodes].index("writer"), symbol="lock")]
+            return [Entry("Locked by move", shade=[*world.nodes].index("writer"), symbol="lock")]
         return [Entry("Unlocked", is_firm=False, symbol="lock")]
 
     def message(self, message: Any) -> Label:
@@ -105,36 +105,36 @@ class _Locked(Audit):
         if not isinstance(old, _LockingShard) or not isinstance(node, _LockingShard):
             return super().explain(step)
         if isinstance(step.subject, _Release):
-            return "It unlocks, and gets on with the payment." if old.held else "It unlocks the account."
+            return "The guard unlocks the door, and gets on with the move." if old.held else "The door is unlocked."
         if node.held:
-            return "The audit holds the lock, so the payment must wait until the audit is over."
+            return "The audit holds the lock, so the move must wait until the audit is over."
         if node.is_read_locked:
-            return f"It answers ${given_answers(step.after)[step.name]}, and locks the account until the audit is over."
+            return "The guard answers, and locks the door until the audit is over."
         if read_finished(step.before):
-            return "The audit is over, so the payment goes ahead."
+            return "The audit is over, so the move goes ahead."
         if node.delayed:
-            return "The payment holds the lock, so the audit must wait until “Commit” arrives."
+            return "The move holds the lock, so the audit must wait until “Move it” arrives."
         if node.prepared:
-            return "It locks the account for the payment, until “Commit” arrives."
+            return "The guard locks the door until “Move it” arrives."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        banks = world.of(_LockingShard)
+        guards = world.of(_LockingShard)
         if self.harm(world):
-            return stake._replace(note="The audit and the payment are waiting for each other.", tone="bad")
-        if len(given_answers(world)) == len(banks):
-            return stake._replace(note="Both banks have answered, so the audit can finish.", tone="good")
-        if all(bank.prepared or len(bank.versions) > 1 for bank in banks):
-            return stake._replace(note="Both banks have agreed, so the payment can finish.", tone="good")
-        if any(bank.held for bank in banks):
-            return stake._replace(note="The payment is waiting for the audit.", tone="wait")
-        if any(bank.delayed for bank in banks):
-            return stake._replace(note="The audit is waiting for the payment.", tone="wait")
+            return stake._replace(note="The audit and the move are waiting for each other.", tone="bad")
+        if len(given_answers(world)) == len(guards):
+            return stake._replace(note="Both guards have answered, so the audit can finish.", tone="good")
+        if all(guard.prepared or has_committed(guard) for guard in guards):
+            return stake._replace(note="Both guards are ready, so the move can finish.", tone="good")
+        if any(guard.held for guard in guards):
+            return stake._replace(note="The move is waiting for the audit.", tone="wait")
+        if any(guard.delayed for guard in guards):
+            return stake._replace(note="The audit is waiting for the move.", tone="wait")
         return stake._replace(note="Nothing is stuck yet.", tone="good")
 
     def harm(self, world: World) -> str:
-        return super().harm(world) if _no_deadlock(world) else "Deadlock at the bank"
+        return super().harm(world) if _no_deadlock(world) else "A right royal deadlock"
 
 
 # Timestamps -----------------------------------------------------------------------------------------------------------
@@ -142,7 +142,7 @@ class _Locked(Audit):
 
 @dataclass(frozen=True)
 class NoonShard(Shard):
-    """A shard that reports its balance as of noon, unasked, when its own clock strikes noon."""
+    """A shard that reports its value as of noon, unasked, when its own clock strikes noon."""
 
     is_afternoon: bool = False
 
@@ -168,12 +168,12 @@ class SplittingWriter(Writer):
         return node, tuple(Send(voter, CommitAt(own)) for voter, own in node.votes.items() if commits)
 
 
-def noon_audit(writer: type[Writer], bank: type[NoonShard] = NoonShard) -> dict[str, Any]:
-    """Return the nodes of an audit in which each bank reports at noon."""
+def noon_audit(writer: type[Writer], guard: type[NoonShard] = NoonShard) -> dict[str, Any]:
+    """Return the nodes of an audit in which each guard reports at noon."""
     return {
         "writer": writer(_NODES["writer"].writes),
-        "x": bank(),
-        "y": bank(),
+        "x": guard(),
+        "y": guard(),
         "reader": _WaitingReader(("x", "y"), _NOON),
     }
 
@@ -182,35 +182,35 @@ def _clock_time(timestamp: int) -> str:
     return "12:01" if timestamp > _NOON else "11:59"
 
 
-def _payment_time(bank: Any) -> str:
-    """Return the time that a bank has given the payment, or an empty string if it hasn't heard of the payment."""
-    timestamp = max([*bank.prepared, *bank.versions])
+def _move_time(guard: Any) -> str:
+    """Return the time that a guard has given the move, or an empty string if the guard hasn't heard of it."""
+    timestamp = max([*guard.prepared, *guard.versions])
     return _clock_time(timestamp) if timestamp else ""
 
 
 def _has_one_timestamp(world: World) -> bool:
-    """The banks never commit the payment on different sides of noon."""
-    return len({_payment_time(bank) for bank in world.of(Shard) if len(bank.versions) > 1}) < 2
+    """The guards never commit the move on different sides of noon."""
+    return len({_move_time(guard) for guard in world.of(Shard) if has_committed(guard)}) < 2
 
 
 class Timestamped(Audit):
-    """Shows each bank's clock, and the timestamp that the bank gives the payment."""
+    """Shows each guard's clock, and the timestamp that the guard gives the move."""
 
-    goal = "Make the payment happen both before and after noon."
+    goal = "Make the crown move both before and after noon."
     timers: ClassVar = {"noon": "Strike noon"}
 
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
-        if not isinstance(node, NoonShard) or not (time := _payment_time(node)):
+        if not isinstance(node, NoonShard) or not (time := _move_time(node)):
             return super().status(name, world)
         if node.prepared:
             return Label(f"ready at {time}", "wait")
-        return Label(f"{'paid' if name == 'x' else 'got'} $10 at {time}", "bad" if self.harm(world) else "good")
+        return Label(f"{'out' if name == 'x' else 'in'} at {time}", "bad" if self.harm(world) else "good")
 
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
         node = world.nodes[name]
         if not isinstance(node, NoonShard):
-            return None
+            return super().entries(name, world)
         text = "Clock: 12:01" if node.is_afternoon else "Clock: 11:59"
         return [Entry(text, shade=[*world.nodes].index(name), is_firm=node.is_afternoon, symbol="timer")]
 
@@ -218,57 +218,56 @@ class Timestamped(Audit):
         label = super().message(message)
         if isinstance(message, PreparedAt | CommitAt):
             return label._replace(detail=f"at {_clock_time(message.timestamp)}")
-        return label._replace(detail="at noon") if isinstance(message, Ok) else label
+        return Label("Noon report", "wait") if isinstance(message, Ok) else label
 
     def explain(self, step: Happening) -> str:
         old, node = step.before.nodes[step.name], step.after.nodes[step.name]
         if not isinstance(old, NoonShard) or not isinstance(node, NoonShard):
             return super().explain(step)
-        time, answer = _payment_time(node), given_answers(step.after).get(step.name)
+        time, said = _move_time(node), in_words(given_answers(step.after).get(step.name, 0))
         match step.subject:
             case Prepare():
-                return f"It looks at its clock, and gives the payment a timestamp: {time}."
+                return f"The guard looks at the clock, and gives the move a timestamp: {time}."
             case CommitAt() if old.delayed:
-                return f"It records the payment at {time}, and can now report its noon balance: ${answer}."
+                return f"The guard logs the move at {time}, and can now send the noon report: {said}."
             case CommitAt():
-                return f"It moves the money, and records the payment at its timestamp: {time}."
+                return f"The guard writes the move in the logbook, with its timestamp: {time}."
         if node.delayed:
-            return "It is mid-payment, so its noon report must wait for “Commit”."
-        return f"It reports its noon balance, ${answer}. The other bank goes by its own clock."
+            return "The guard is busy with the move, so the noon report must wait for “Move it”."
+        return f"The guard reports {said}. The other guard goes by a different clock."
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        left, arrived = (_payment_time(world.nodes[bank]) for bank in "xy")
+        left, arrived = (_move_time(world.nodes[guard]) for guard in "xy")
         if self.harm(world):
-            return stake._replace(note=f"Alice paid at {left}, and Bob was paid at {arrived}.")
+            return stake._replace(note=f"The crown left at {left}, and arrived at {arrived}.")
         if left and left == arrived:
-            return stake._replace(note=f"Both banks say {left}, so the audit will add up.", tone="good")
+            return stake._replace(note=f"Both guards say {left}, so the audit will add up.", tone="good")
         if left and arrived:
-            return stake._replace(note=f"Alice’s bank says {left}, but Bob’s says {arrived}.", tone="wait")
+            return stake._replace(note=f"The Tower says {left}, but the Palace says {arrived}.", tone="wait")
         if left or arrived:
-            return stake._replace(note=f"One bank has timestamped the payment {left or arrived}.", tone="wait")
-        return stake._replace(note="The payment has no timestamp yet.", tone="good")
+            return stake._replace(note=f"One guard has timestamped the move {left or arrived}.", tone="wait")
+        return stake._replace(note="The move has no timestamp yet.", tone="good")
 
     def harm(self, world: World) -> str:
         if consistent_snapshot(world):
             return ""
-        (auditor,) = world.of(Reader)
-        return "It arrived before it left" if auditor.values["x"] == OPENING else "The $10 is out to lunch"
+        return "It arrived before it left" if counted(world) else "The crown is out to lunch"
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
     "an audit without locks": (
         Change(
-            title="Lock the accounts",
+            title="Lock the doors",
             boast="Fine, I’ll use locks. You will never see a wrong total again.",
             last_word="I promised you no wrong totals. Do you see a total?",
             star=0,
-            rule="The audit or the payment, whichever reaches a bank first, locks that bank until it has finished.",
+            rule="The audit or the move, whichever reaches a building first, locks that building until it is over.",
             why=(
-                "The audit locked one bank and the payment locked the other, so each is waiting for the other to "
+                "The audit locked one building and the move locked the other, so each is waiting for the other to "
                 "finish: a deadlock. Databases that use locks escape by aborting one of the transactions."
             ),
-            hint="At each bank, the first request to arrive makes the other wait. Must the same one be first at both?",
+            hint="The first request to reach a guard makes the other wait. Must the same one be first at both?",
             display=_Locked(),
             arguments={
                 "nodes": {**runs.shards(_LockingShard), "reader": _ReleasingReader(("x", "y"), _NOON)},
@@ -276,17 +275,17 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             },
         ),
         Change(
-            title="Count the money at noon",
-            boast="No more locks. Both banks report their noon balance. Noon is noon!",
-            last_word="One payment, two timestamps. Let me be the one to tell Legal.",
+            title="Count the crowns at noon",
+            boast="No more locks. Both guards report what they had at noon. Noon is noon!",
+            last_word="One move, two timestamps. Please let me be the one to tell Her Majesty.",
             star=2,
-            rule="On “Get ready”, each bank notes the time on its own clock. That’s its timestamp for the payment.",
-            so_far="Each bank will report its balance when its clock strikes noon. You control the clocks.",
+            rule="On “Get ready”, each guard looks at the clock, and uses that time as the move’s timestamp.",
+            so_far="Each guard will report to the auditor when the local clock strikes noon. You control the clocks.",
             why=(
-                "One payment got two timestamps, so at noon one bank counted it and the other didn’t. No two clocks "
+                "One move got two timestamps, so only one of the noon reports included it. No two clocks "
                 "agree exactly (that’s clock skew), and no two messages take exactly the same time."
             ),
-            hint="A bank reads its clock when “Get ready” arrives. Must both clocks show the same time?",
+            hint="A guard reads the clock when “Get ready” arrives. Must both clocks show the same time?",
             display=Timestamped(),
             arguments={
                 "nodes": noon_audit(SplittingWriter),

@@ -1,4 +1,4 @@
-"""The audit's blueprint: which timestamp a payment gets, and when a bank that is mid-payment reports its balance."""
+"""The audit's blueprint: which timestamp the move gets, and when a guard who is busy with it reports."""
 
 from __future__ import annotations
 
@@ -10,9 +10,8 @@ from distlib.browser._board.changes.audit import NoonShard, SplittingWriter, Tim
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Stake
-from distlib.browser._board.displays.audit import Audit, given_answers
+from distlib.browser._board.displays.audit import Audit, given_answers, has_committed
 from distlib.node import Map, Send, Step, World
-from distlib.transactions.isolation.protocol import OPENING
 from distlib.transactions.isolation.sharded import CommitAt, Shard, Writer, read_finished
 
 
@@ -33,92 +32,95 @@ class _BackdatingWriter(Writer):
 
 
 class _NoonReports(Timestamped):
-    """Judges a design by the banks' reports, which can clash even if their timestamps agree."""
+    """Judges a design by the guards' reports, which can clash even if their timestamps agree."""
 
-    triumph = "The books balance"
+    triumph = "Exactly one crown"
 
     def stake(self, world: World) -> Stake:
         stake, answers = super().stake(world), given_answers(world)
         if len(answers) < len(world.of(Shard)):
-            return stake._replace(note="The auditor needs both noon balances.", tone="wait")
-        if {*answers.values()} == {OPENING}:
-            return stake._replace(note="Both reports leave the payment out.", tone="good")
-        return stake._replace(note="Only one report includes the payment.", tone="bad" if self.harm(world) else "wait")
+            return stake._replace(note="The auditor needs both noon reports.", tone="wait")
+        if answers == {"x": 1, "y": 0}:
+            return stake._replace(note="At noon, the crown really was in the Tower.", tone="good")
+        return stake._replace(note="Only one report includes the move.", tone="bad" if self.harm(world) else "wait")
 
     def harm(self, world: World) -> str:
         return Audit.harm(self, world)
 
 
 def _is_done(world: World) -> bool:
-    """The audit has finished, and both banks have committed the payment."""
-    return read_finished(world) and all(len(bank.versions) > 1 for bank in world.of(Shard))
+    """The audit has finished, and both guards have committed the move."""
+    return read_finished(world) and all(map(has_committed, world.of(Shard)))
 
 
 class _Attack(NamedTuple):
-    """The engineer's moves once Bob's bank is ready, and what the board says about their result."""
+    """The engineer's moves once the Palace guard is ready, and what the board says about their result."""
 
     moves: Sequence[Move]
     why: str
     last_word: str
 
 
-_BOB_IS_READY = (Move("deliver writer>y"), Move("deliver y>writer"))
+_PALACE_IS_READY = (Move("deliver writer>y"), Move("deliver y>writer"))
 
 
 def _old_trick(choice: str, commit: str) -> tuple[Move, ...]:
-    """Return the attack in which Alice's bank hears of the payment after noon, with captions for its key steps."""
+    """Return the attack in which the Tower guard hears of the move after noon, with captions for its key steps."""
     return (
-        Move("timer x", "Your old trick! Noon strikes at Alice’s bank, which reports $100."),
+        Move("timer x", "Your old trick! Noon strikes at the Tower, and the guard reports “It’s here”."),
         Move("deliver x>reader"),
-        Move("deliver writer>x"),
-        Move("deliver x>writer", choice),
-        Move("deliver writer>x", "Alice is down to $90, but the auditor has her at $100."),
         Move("timer y"),
+        Move("deliver writer>x", "Only now, at 12:01, is the Tower guard ready to hand the crown over."),
+        Move("deliver x>writer", choice),
+        Move("deliver writer>x", "The crown leaves the Tower."),
         Move("deliver writer>y", commit),
         Move("deliver y>reader"),
     )
 
 
-_COUNTS_IT = "The payment is timestamped 11:59, so Bob’s noon balance includes it: $110."
+_COUNTS_IT = "The crown arrives. The logbook says 11:59, so the guard reports that it was here at noon."
 _TWO_TIMESTAMPS = _Attack(
-    _old_trick("Alice’s bank will use 12:01, and Bob’s will use 11:59.", _COUNTS_IT),
-    why="That’s round 3 again. The $10 reached Bob at 11:59 and left Alice at 12:01, so at noon they both had it.",
-    last_word="The money arrived before it left. I’m calling it Express Delivery.",
+    _old_trick("The Tower will use 12:01, and the Palace will use 11:59.", _COUNTS_IT),
+    why=(
+        "That’s round 3 again. The logbooks say that the crown reached the Palace at 11:59 and left the Tower at "
+        "12:01, so at noon it was in both."
+    ),
+    last_word="The crown arrived before it left. I’m calling it Express Delivery.",
 )
 _BACKDATED = _Attack(
-    _old_trick("It tells both banks to use the earlier timestamp, 11:59.", _COUNTS_IT),
+    _old_trick("She tells both guards to use the earlier timestamp, 11:59.", _COUNTS_IT),
     why=(
-        "Alice’s bank had already reported its noon balance when the payment was backdated to 11:59. That changed "
+        "The Tower guard had already reported the crown at noon when the move was backdated to 11:59. That changed "
         "the past, and the auditor writes in ink."
     ),
-    last_word="Backdating a payment during an audit? Bold.",
+    last_word="Backdating the logbook during an audit? Bold.",
 )
 _TOO_SOON = _Attack(
     (
-        Move("deliver writer>x", "Its clock says 11:59 too."),
-        Move("deliver x>writer", "Both banks say 11:59, so the payment belongs in the noon balances."),
-        Move("deliver writer>x", "Alice is down to $90. The engineer delays Bob’s “Commit”."),
-        Move("timer y", "It is mid-payment, but it reports immediately: $100."),
+        Move("deliver writer>x", "The Tower’s clock says 11:59 too."),
+        Move("deliver x>writer", "Both guards say 11:59, so the move belongs in both noon reports."),
+        Move("deliver writer>x", "The crown leaves the Tower. The engineer delays the Palace’s “Move it”."),
+        Move("timer y", "The guard is busy with the move, but reports immediately: “Not here”."),
         Move("timer x"),
         Move("deliver y>reader"),
         Move("deliver x>reader"),
     ),
     why=(
-        "The payment was timestamped 11:59, so it belonged in both reports. But Bob’s bank reported before “Commit” "
-        "arrived, and left the $10 out."
+        "The move was timestamped 11:59, so it belonged in both reports. But the Palace guard reported before “Move "
+        "it” arrived, and left the crown out."
     ),
     last_word="Even my first version got that bit right. I’m framing this.",
 )
 _FOILED = _Attack(
     _old_trick(
-        "It tells both banks to use the later timestamp, 12:01.",
-        "Bob has $110, but the payment is timestamped 12:01, so his noon balance is still $100.",
+        "The crown couldn’t move until both guards were ready, so she uses the later timestamp, 12:01.",
+        "The crown is here now, but the auditor asked about noon. The logbook gives the true answer: “Not here”.",
     ),
     why=(
-        "That’s a snapshot read: both reports describe the same moment. A payment gets one timestamp, later than any "
-        "report that left it out. Payments never wait for the audit, so there’s no deadlock."
+        "The crown can’t move until both guards are ready, so at noon it really was in the Tower. The Palace’s answer "
+        "is old but true, like a photo taken at noon. Asking everyone about the same moment is called a snapshot read."
     ),
-    last_word="We passed an audit by changing the time on a payment. And it’s legal!",
+    last_word="One crown, no locks, and nobody had to fib. I’m almost disappointed.",
 )
 
 _WRITERS = {"own": SplittingWriter, "earlier": _BackdatingWriter, "later": Writer}
@@ -130,8 +132,8 @@ def _draft(timestamp: str, midway: str) -> Draft:
     return Draft(
         display=_NoonReports(),
         arguments={"nodes": noon_audit(_WRITERS[timestamp], NoonShard if waits else _PunctualShard)},
-        so_far="Bob’s bank got ready at 11:59. Alice’s bank hasn’t heard of the payment yet.",
-        script=(*_BOB_IS_READY, *attack.moves),
+        so_far="The Palace guard got ready at 11:59. The Tower guard hasn’t heard of the move yet.",
+        script=(*_PALACE_IS_READY, *attack.moves),
         why=attack.why,
         last_word=attack.last_word,
     )
@@ -139,26 +141,24 @@ def _draft(timestamp: str, midway: str) -> Draft:
 
 BLUEPRINTS = {
     "an audit without locks": Blueprint(
-        goal="Bob must get paid, and the audit must find $200.",
-        premise="Each bank still reports its noon balance, and can’t take a report back.",
+        goal="The crown must move, and the auditor must count it exactly once.",
+        premise="The auditor asks where the crown was at noon, not where it is now. Each guard keeps a logbook.",
         decisions=(
             Decision(
                 "timestamp",
-                "One bank gets ready at 11:59, the other at 12:01. When was the payment?",
+                "One guard is ready at 11:59, the other at 12:01. When was the move?",
                 (
-                    Option("own", "Each keeps its own timestamp", "A bank knows best what its clock said.", "bank"),
-                    Option("earlier", "Both use the earlier timestamp", "Both record the payment at 11:59.", "undo"),
-                    Option("later", "Both use the later timestamp", "Both record the payment at 12:01.", "timer"),
+                    Option("own", "Each uses their own timestamp", "Guards trust their own clocks.", "person"),
+                    Option("earlier", "Both use the earlier timestamp", "The move began at 11:59.", "undo"),
+                    Option("later", "Both use the later timestamp", "The move was agreed at 12:01.", "timer"),
                 ),
             ),
             Decision(
                 "midway",
-                "What if noon strikes while a bank is mid-payment?",
+                "What if noon strikes while a guard is busy with the move?",
                 (
-                    Option(
-                        "answer", "Report at noon sharp", "No money has moved there yet, so it reports $100.", "bolt"
-                    ),
-                    Option("wait", "Report after “Commit”", "The auditor has to wait for the payment.", "pause"),
+                    Option("answer", "Report at noon sharp", "The logbook shows no move yet.", "bolt"),
+                    Option("wait", "Report after “Move it”", "The auditor has to wait for the move.", "pause"),
                 ),
             ),
         ),

@@ -1,202 +1,213 @@
-"""The puzzle about snapshot reads, told as an audit that runs during Alice's payment to Bob."""
+"""The puzzle about snapshot reads, told as an audit that runs while the Queen moves her crown.
+
+The crown stands for the amount that the transaction transfers from shard `x` (the Tower) to shard `y` (the Palace).
+"""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.transactions.isolation import sharded as snapshots
-from distlib.transactions.isolation.protocol import Ok
+from distlib.transactions.isolation.protocol import OPENING, Ok
 
-_OPENING = 100
-_TOTAL = 2 * _OPENING
-_OWNERS = {"x": "Alice", "y": "Bob"}
+_PLACES = {"x": "Tower", "y": "Palace"}
+
+
+def _crowns(guard: str, value: int) -> int:
+    """Return the number of crowns that a shard's value stands for."""
+    return int((value == OPENING) == (guard == "x"))
+
+
+def _tally(world: World) -> dict[str, int]:
+    """Return the number of crowns that the auditor has written down for each guard."""
+    (auditor,) = world.of(snapshots.Reader)
+    return {guard: _crowns(guard, value) for guard, value in auditor.values.items()}
+
+
+def counted(world: World) -> int:
+    """Return the auditor's total so far."""
+    return sum(_tally(world).values())
 
 
 def given_answers(world: World) -> dict[str, int]:
-    """Return the balance that each bank has reported, whether or not it has reached the auditor."""
-    (auditor,) = world.of(snapshots.Reader)
-    replies = (each for each in world.in_flight if isinstance(each[2], Ok))
-    return {**auditor.values, **{source: message.value for source, _, message in replies}}
+    """Return the number of crowns that each guard has reported, whether or not that has reached the auditor."""
+    replies = {guard: _crowns(guard, each.value) for guard, _, each in world.in_flight if isinstance(each, Ok)}
+    return {**_tally(world), **replies}
 
 
-def _new_answer(step: Happening) -> int | None:
-    """Return the balance that a bank reports in this step, if any."""
-    return None if step.name in given_answers(step.before) else given_answers(step.after).get(step.name)
+def has_committed(guard: Any) -> bool:
+    """Return whether a guard has recorded the move."""
+    return len(guard.versions) > 1
+
+
+def in_words(crowns: int) -> str:
+    """Return a guard's answer as a quotation."""
+    return "“It’s here”" if crowns else "“Not here”"
 
 
 def _is_right_but_stale(world: World) -> bool:
-    """Return whether the auditor holds both opening balances, although both banks have committed."""
-    (auditor,) = world.of(snapshots.Reader)
-    have_committed = all(len(bank.versions) > 1 for bank in world.of(snapshots.Shard))
-    return have_committed and all(auditor.values.get(bank) == _OPENING for bank in _OWNERS)
+    """Return whether the auditor has the crown in the Tower alone, although both guards have committed."""
+    return _tally(world) == {"x": 1, "y": 0} and all(map(has_committed, world.of(snapshots.Shard)))
 
 
 class Audit(Story):
-    """The timestamps aren't shown, because every run of the first round dates the payment before the audit."""
+    """The timestamps aren't shown, because every run of the first round dates the move before the audit."""
 
     title = "An audit without locks"
     story = (
-        "Alice and Bob have $100 each, and she is paying him $10. Her app tells both banks to get ready, and then to "
-        "commit. Meanwhile, an auditor adds up their balances. A bank that is mid-payment makes the auditor wait."
+        "The Queen is moving her only crown from the Tower to the Palace. She tells both guards “Get ready”, and then "
+        "“Move it”. Meanwhile, an auditor is counting crowns. "
+        "Guards won’t answer while busy with the move."
     )
-    goal = "Make the auditor count a total that isn’t $200."
-    normal = "When the payment reaches both banks first, the auditor waits for it, and counts $90 + $110."
-    prelude = ("deliver writer>y Prepare", "deliver y>writer", "deliver reader>y")
-    opening = "Bob’s bank is mid-payment, so the auditor is waiting for it. Which envelope reaches Alice’s bank first?"
+    goal = "Make the auditor count two crowns."
+    normal = "Both guards are busy with the move, so the auditor waits, and then finds one crown in the Palace."
+    prelude = ("deliver reader>x", "deliver x>reader", "deliver writer>x Prepare", "deliver x>writer")
+    opening = "The auditor counted the crown at the Tower, just before the guard there got busy. Now for the Palace."
     experiments = (
         Experiment(
             "Please hold",
-            "Make a bank keep the auditor waiting.",
-            "The bank is in the middle of a payment. Your audit is important to us.",
-            lambda step: isinstance(step.subject, snapshots.ReadAt) and _new_answer(step) is None,
+            "Make a guard keep the auditor waiting.",
+            "All of our guards are busy. Your audit is important to us.",
+            lambda step: isinstance(step.subject, snapshots.ReadAt) and step.name not in given_answers(step.after),
         ),
         Experiment(
             "Spoke too soon",
-            "Get a bank to agree to the payment after it has answered the auditor.",
-            "The bank gets ready anyway, and never corrects its answer.",
-            lambda step: isinstance(step.subject, snapshots.Prepare) and step.name in given_answers(step.before),
+            "Get the Palace guard to agree to the move after answering the auditor.",
+            "The guard gets ready anyway, and never corrects the answer.",
+            lambda step: isinstance(step.subject, snapshots.Prepare) and given_answers(step.before).get(step.name) == 0,
         ),
         Experiment(
             "Two wrongs",
-            "Give the auditor the right total from two balances that are out of date.",
+            "Give the auditor the right total from two answers that are out of date.",
             "Two wrongs make a right, as long as both answers describe the same moment.",
             lambda step: _is_right_but_stale(step.after) and not _is_right_but_stale(step.before),
         ),
     )
-    hint = "Bob’s answer will include the payment. What does a bank answer if it hasn’t heard of the payment yet?"
+    hint = "The auditor has already counted the crown once. Can it reach the Palace before the guard there answers?"
     why = (
-        "One bank answered before it heard of the payment, and the other after committing, so the auditor saw half a "
-        "payment: an error called read skew. The banks end up with $200 between them, but the audit stays wrong."
+        "One guard answered before the move and the other after it. Both told the truth, but about different moments. "
+        "When a database adds up answers like these, the error is called read skew."
     )
     top = ("writer", "reader")
-    boast = "No bank answers mid-payment, so the auditor can’t see half of one."
+    boast = "No guard answers mid-move, so the crown can’t be counted twice."
     last_word = "Each answer was true. I never said they were true at the same time."
-    scenery = "office"
-    names: ClassVar = {"writer": "Alice’s app", "reader": "Auditor", "x": "Alice’s bank", "y": "Bob’s bank"}
-    symbols: ClassVar = {"writer": "phone", "reader": "person", "x": "bank", "y": "bank"}
+    scenery = "city"
+    names: ClassVar = {"writer": "Queen", "reader": "Auditor", "x": "Tower guard", "y": "Palace guard"}
+    symbols: ClassVar = dict.fromkeys(names, "person")
 
     def status(self, name: str, world: World) -> Label:
-        """Return how far a node has got with the payment or the audit."""
+        """Return how far a character has got with the move or the audit."""
         node: Any = world.nodes[name]
-        if name in self.top:
-            heard = node.votes if name == "writer" else node.values
-            if name == "reader" and not snapshots.consistent_snapshot(world):
-                return Label("baffled", "bad")
-            if len(heard) == len(_OWNERS):
-                return Label("sent “Commit”" if name == "writer" else "finished counting", "good")
-            return Label("paying" if name == "writer" else "counting", "wait")
-        if node.prepared and self.harm(world):  # the balances on the cards don't add up until it commits
-            return Label("has yet to pay $10" if name == "x" else "has yet to get $10", "wait")
-        if node.prepared:
-            return Label("mid-payment", "wait")
-        return Label("committed", "good") if len(node.versions) > 1 else Label("no payment yet")
-
-    def figure(self, name: str, world: World) -> str:
-        """Return a bank's balance, the payment or the auditor's sum."""
-        node: Any = world.nodes[name]
+        is_wrong = not snapshots.consistent_snapshot(world)
+        if name == "writer":
+            if is_wrong:
+                return Label("not amused", "bad")
+            return Label("said “Move it”", "good") if len(node.votes) == len(_PLACES) else Label("waiting for “Ready”")
         if name == "reader":
-            return " + ".join(f"${node.values[bank]}" if bank in node.values else "$?" for bank in node.shards)
-        return "$10 to Bob" if name == "writer" else f"${node.versions[max(node.versions)]}"
+            if snapshots.read_finished(world):
+                return Label("calling the police", "bad") if is_wrong else Label("satisfied", "good")
+            is_on_hold = any(guard.delayed for guard in world.of(snapshots.Shard))
+            return Label("kept waiting", "wait") if is_on_hold else Label("counting")
+        if node.prepared:
+            return Label("busy with move", "wait")
+        return Label("move done", "good") if has_committed(node) else Label("on duty")
 
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a picture of what a bank has told the auditor."""
-        if name in self.top:
-            return None
-        node: Any = world.nodes[name]
-        answer = given_answers(world).get(name)
-        shade = [*world.nodes].index("reader")
-        if node.delayed:
-            return [Entry("Auditor waiting", shade=shade, is_firm=False, symbol="pause")]
-        text = f"Reported ${answer}" if answer else "Not audited yet"
-        return [Entry(text, shade=shade, is_firm=bool(answer), symbol="lens")]
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        """Return a picture of the Queen's day, the auditor's tally or a guard's display case."""
+        shade = [*world.nodes].index(name)
+        if name == "reader":
+            tally = _tally(world)
+            symbols = {guard: "crown" if crowns else "cross" for guard, crowns in tally.items()}
+            return [
+                Entry(place, shade=shade, is_firm=guard in tally, symbol=symbols.get(guard, "question"))
+                for guard, place in _PLACES.items()
+            ]
+        if name == "writer":
+            if snapshots.consistent_snapshot(world):
+                return [Entry("Moving day", shade=shade, is_firm=False, symbol="parcel")]
+            return [Entry(f"Jailed for {'forgery' if counted(world) else 'theft'}", shade=shade, symbol="lock")]
+        has_left = any(map(has_committed, world.of(snapshots.Shard)))
+        if has_committed(world.nodes[name]) if name == "y" else not has_left:
+            return [Entry("The crown", shade=shade, symbol="crown")]
+        if name == "y" and has_left:
+            return [Entry("On its way", shade=shade, is_firm=False, symbol="crown")]
+        return [Entry("No crown", shade=shade, is_firm=False, symbol="cross")]
 
     def message(self, message: Any) -> Label:
         """Return the label of an envelope."""
         match message:
             case snapshots.Prepare():
-                return Label("Get ready", detail="to pay $10" if message.value < _OPENING else "to get $10")
+                return Label("Get ready")
             case snapshots.PreparedAt():
                 return Label("Ready")
             case snapshots.CommitAt():
-                return Label("Commit", "good", "move the $10")
+                return Label("Move it", "good")
             case snapshots.ReadAt():
-                return Label("Balance?")
-        return Label(f"${message.value}", "wait", "before payment" if message.value == _OPENING else "after payment")
+                return Label("Got a crown?")
+        if message.value == OPENING:  # which means "here" at the Tower, but "not here" at the Palace
+            return Label("My answer", "wait")
+        return Label("It’s here", "wait", symbol="crown") if message.value > OPENING else Label("Not here", "wait")
 
     def explain(self, step: Happening) -> str:
         """Return what a step means for the audit."""
         old: Any = step.before.nodes[step.name]
         node: Any = step.after.nodes[step.name]
-        answers = given_answers(step.after)
-        answer = answers.get(step.name)
-        if _new_answer(step) and sum(answers.values()) != _TOTAL and len(answers) == len(_OWNERS):
-            other = next(bank for bank in _OWNERS if bank != step.name)
-            action = "commits and answers" if isinstance(step.subject, snapshots.CommitAt) else "answers"
-            clash = "includes the payment" if answers[other] != _OPENING else "leaves the payment out"
-            return f"It {action} ${answer}. That clashes with the other bank’s ${answers[other]}, which {clash}."
+        answer = given_answers(step.after).get(step.name)
+        said = in_words(answer or 0)
         match step.subject:
-            case snapshots.Prepare() if answer:
-                return f"It agrees to the payment, although it has already told the auditor ${answer}."
+            case snapshots.Prepare() if answer is not None:
+                return f"The guard gets ready, but has already told the auditor {said}."
             case snapshots.Prepare():
-                return "No money moves yet, but the auditor will get no answer here until “Commit” arrives."
+                return "The guard is now busy, and won’t answer the auditor until “Move it” arrives."
             case snapshots.PreparedAt() if len(node.votes) < len(node.writes):
-                waited_for = next(owner for bank, owner in _OWNERS.items() if bank not in node.votes)
-                return f"It can’t commit until {waited_for}’s bank is ready too."
+                return "She won’t move the crown until the other guard is ready too."
             case snapshots.PreparedAt():
-                return "Both banks are ready, so it tells them to commit."
+                return "Both guards are ready, so she gives the order."
             case snapshots.ReadAt() if node.delayed:
-                return "Its balance is about to change, so it won’t answer until “Commit” arrives."
-            case snapshots.ReadAt() if answer == _OPENING:
-                return f"It hasn’t heard of any payment, so it answers immediately: ${answer}."
+                return "“Not now, I’m busy.” The auditor will get an answer after the move."
+            case snapshots.ReadAt() if has_committed(node):
+                return f"The move is over here, so the guard answers {said}."
             case snapshots.ReadAt():
-                return f"It has committed, so it answers with its new balance: ${answer}."
-            case snapshots.CommitAt() if old.delayed:
-                return f"It changes the balance, and finally gives the auditor an answer: ${answer}."
-            case snapshots.CommitAt() if answer:
-                return f"It changes the balance, so the ${answer} it reported to the auditor is stale."
+                return f"The guard hasn’t heard of any move, and answers immediately: {said}."
             case snapshots.CommitAt():
-                return "It changes the balance. From now on, its answer will include the payment."
-        if len(node.values) == len(_OWNERS):
-            return f"The auditor adds it up twice, and gets ${_counted(step.after)} both times."
-        return f"The auditor writes down {_OWNERS[str(step.source)]}’s balance, in ink."
+                news = "The crown leaves the Tower." if step.name == "x" else "The crown arrives at the Palace."
+                if old.delayed:
+                    return f"{news} The guard is free at last, and tells the auditor {said}."
+                return news if answer is None else f"{news} Nobody tells the auditor."
+        if not snapshots.read_finished(step.after):
+            return "The auditor writes it down, in ink."
+        return ("No crown anywhere!", "One crown, as it should be.", "One plus one is two crowns!")[counted(step.after)]
 
     def stake(self, world: World) -> Stake:
         """Return the auditor's total, beside the correct one."""
-        total = f"${_counted(world)}" if snapshots.read_finished(world) else "?"
-        figures = [("Correct total", f"${_TOTAL}"), ("Audit total", total)]
-        coins = [Token("$", is_missing=dollars >= _counted(world)) for dollars in range(0, _TOTAL, 10)]
-        coins += [Token("$", is_extra=True) for _ in range(_TOTAL, _counted(world), 10)]
-        answers = given_answers(world)
-        early = [_OWNERS[bank] for bank, answer in answers.items() if answer == _OPENING]
-        late = [_OWNERS[bank] for bank, answer in answers.items() if answer != _OPENING]
-        if not snapshots.consistent_snapshot(world):
-            return Stake(f"{early[0]} was counted before the payment, {late[0]} after it.", "bad", figures, coins)
-        if early and late:
-            return Stake("The answers clash. Let the auditor add them up.", "wait", figures, coins)
-        if len(answers) == len(_OWNERS):
-            return Stake("These answers add up to $200. Try another order.", "good", figures, coins)
-        if not answers and all(bank.prepared for bank in world.of(snapshots.Shard)):
-            return Stake("Both answers will include the payment.", "good", figures, coins)
-        if early:
-            return Stake(f"{early[0]}’s bank answered before the payment.", "wait", figures, coins)
-        if late:
-            return Stake(f"{late[0]}’s bank answered after the payment.", "good", figures, coins)
-        return Stake("Neither bank has answered the auditor yet.", "good", figures, coins)
+        return Stake(*_outlook(world), [("Real crowns", "1"), ("Crowns counted", str(counted(world)))])
 
     def harm(self, world: World) -> str:
-        """Return a headline that gives the audit's wrong total."""
+        """Return a headline for the audit's wrong total."""
         if snapshots.consistent_snapshot(world):
             return ""
-        return f"The auditor finds ${_counted(world)}"
+        return "One crown too many" if counted(world) else "The crown is missing"
 
 
-def _counted(world: World) -> int:
-    (auditor,) = world.of(snapshots.Reader)
-    return sum(auditor.values.values())
+def _outlook(world: World) -> tuple[str, str]:
+    """Say how close the audit is to going wrong, and return a tone to match."""
+    answers = given_answers(world)
+    if not snapshots.consistent_snapshot(world):
+        return "The same crown was counted twice." if counted(world) else "The crown slipped past the audit.", "bad"
+    if len(answers) == len(_PLACES):
+        if sum(answers.values()) == 1:
+            return "These answers make one crown. Try another order.", "good"
+        return f"Both guards have said {in_words(answers['x'])}…", "wait"
+    if not answers:
+        return "Neither guard has answered the auditor yet.", "good"
+    ((guard, crowns),) = answers.items()
+    if guard == "x" and crowns and has_committed(world.nodes["y"]):
+        return "The crown has moved, but the audit isn’t over…", "wait"
+    return f"The {_PLACES[guard]} guard has told the auditor {in_words(crowns)}.", "good"
 
 
 DISPLAYS: dict[str, Display] = {"an audit without locks": Audit()}
