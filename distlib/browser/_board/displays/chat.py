@@ -47,11 +47,11 @@ class Chat(Story):
 
     title = "Everyone has acknowledged"
     story = (
-        "Bob texts “Pizza”. Cat texts “Sushi”, then loses her signal. Phones answer each idea by telling the whole "
-        "group “Got it”. A friend sets off after hearing anything from both of the others, and prefers pizza to sushi."
+        "Three friends are choosing dinner, and pizza beats sushi. Bob texts “Pizza”. Cat texts “Sushi”, then loses "
+        "her signal. Phones answer each idea with “Got it”. Nobody sets off until they’ve heard from everyone."
     )
     goal = "Send the friends to different restaurants."
-    opening = "Phones answer each idea with “Got it”. Tap an envelope to deliver it."
+    opening = "Pizza beats sushi. Tap an envelope to deliver it."
     normal = "Ann gets “Pizza” before leaving, so she meets Bob at the pizzeria."
     normal_moves = (
         f"deliver bob>ann {_PIZZA}",
@@ -142,7 +142,7 @@ class Chat(Story):
             return f"{news} {friend} grabs her coat and waits for any idea."
         waiting = f"{friend} still needs a text from {_awaited(new)[0]}."
         if isinstance(step.subject, Post):
-            return f"The phone tells the whole group “Got it”. {waiting}"
+            return f"The phone automatically tells the whole group “Got it”. {waiting}"
         if step.source in old.heard:
             return f"That’s nothing new. {waiting}"
         if news := overtaking(step):
