@@ -90,7 +90,7 @@ class BikeMoney(Payment):
         if name != "p1":
             return None
         is_affordable = self.spendable(world) >= BIKE
-        text = "Enough for her bike" if is_affordable else "Not enough for her bike"
+        text = "Can afford a bike" if is_affordable else "Can’t afford a bike"
         return [Entry(text, is_firm=is_affordable, symbol="bike")]
 
     def disk(self, name: str, saved: Any) -> str:
