@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar, Self
 
@@ -29,6 +29,13 @@ class QuietDirectory(sharding.Directory):  # type: ignore[misc]
     def on_taken(self, server: str, move: int) -> Step[Self]:
         node, effects = super().on_taken(server, move)
         return node, tuple(effect for effect in effects if isinstance(effect, Save))
+
+
+class TrustingClient(sharding.Client):  # type: ignore[misc]
+    """A client that doesn't read its write back. The board hides that read, which would multiply the states."""
+
+    def on_answer(self, server: str, text: Any) -> Any:
+        return replace(self, written=True, found=text), (CancelTimer("again"),)
 
 
 class _ImpatientServer(sharding.Server):  # type: ignore[misc]
@@ -347,7 +354,7 @@ _SHORTCUTS = (
         last_word="Zero downtime! Both servers have never been busier.",
         star=2,
         rule="A server that isn’t in charge forwards Ann’s save to the other server.",
-        so_far="The directory has ordered the move, and Ann has just pressed Save.",
+        so_far="The librarian has ordered the move, and Ann has just pressed Save.",
         why=(
             "The essay overtook the file, so neither server was in charge, and each passed the save to the other. "
             "That’s a forwarding loop, and it lasts for as long as you delay the file."
@@ -365,7 +372,7 @@ _SHORTCUTS = (
         last_word="The service was up the whole time it was losing her essay.",
         star=0,
         rule="The old server never freezes. If the file has left, it still accepts Ann’s save, and forwards a copy.",
-        so_far="The directory has ordered the move, and Ann has just pressed Save.",
+        so_far="The librarian has ordered the move, and Ann has just pressed Save.",
         why=(
             "The file left without the essay, and the forwarded copy never got into it. The old server had said "
             "“Saved” on the strength of a disk that was about to be wiped."

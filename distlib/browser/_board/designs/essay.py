@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar, NamedTuple
 
-from distlib.browser._board.changes.essay import QuietDirectory
+from distlib.browser._board.changes.essay import QuietDirectory, TrustingClient
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Label
@@ -219,7 +219,7 @@ _ATTACKS = {
 def _draft(late_save: str, second_file: str) -> Draft:
     attack = _ATTACKS[late_save, second_file]
     nodes = {
-        "client": sharding.Client(),
+        "client": TrustingClient(),
         "s1": _OldServer(sharding.Copy(sharding.SERVES), late_save),
         "s2": _NewServer(second_file=second_file),
         "directory": QuietDirectory(),

@@ -10,6 +10,7 @@ from distlib.browser._board.changes.essay import (
     Forwarded,
     ForwardingServer,
     OpenServer,
+    TrustingClient,
     no_forwarding_loop,
     runs,
 )
@@ -149,7 +150,7 @@ def _draft(late: str, early: str) -> Draft:
     return Draft(
         display=_Handover(),
         arguments={
-            "nodes": runs.chunk(server=_OLD_SERVERS[late]) | {"s2": _NEW_SERVERS[early]()},
+            "nodes": runs.chunk(server=_OLD_SERVERS[late]) | {"s2": _NEW_SERVERS[early](), "client": TrustingClient()},
             "always": {"nothing lost": sharding.nothing_lost, "no loop": no_forwarding_loop},
         },
         so_far="The blank file has just left, and Ann’s save is about to reach the old server.",

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -26,8 +27,25 @@ def was_sent(world: World, kind: type) -> bool:
     return any(isinstance(message, kind) for *_, message in world.in_flight)
 
 
-def _has_move_started(world: World) -> bool:
-    return was_sent(world, sharding.Give) or was_sent(world, sharding.Take)
+@dataclass(frozen=True)
+class _TrackedServer(sharding.Server):  # type: ignore[misc]
+    """An old server that records that it has ignored a write, so that the board can show what that costs Ann."""
+
+    has_ignored_save: bool = False
+
+    def on_write(self, client: str, word: str) -> Any:
+        if self.copy.state == sharding.SERVES or self.copy.text:
+            return super().on_write(client, word)
+        return replace(self, has_ignored_save=True), ()
+
+
+def _is_past_nine(world: World) -> bool:
+    return getattr(world.nodes["s1"], "has_ignored_save", False)
+
+
+def _is_too_late(world: World) -> bool:
+    """Return whether the deadline has passed, and no server has the essay."""
+    return _is_past_nine(world) and not disks_with_essay(world)
 
 
 def _has_heard(world: World) -> bool:
@@ -81,15 +99,25 @@ class Essay(Story):
     can_ann_retry = True
     """Whether Ann's card has a button while she waits."""
     top: Sequence[str] = ("client", "directory")
-    names: ClassVar = {"client": "Ann", "directory": "Directory", "s1": "Old server", "s2": "New server"}
-    timers: ClassVar = {"again": "Ask the directory", "move": "Move the file"}
-    normal_timers = (("directory", "move"),)
+    names: ClassVar = {"client": "Ann", "directory": "Technician", "s1": "Old server", "s2": "New server"}
+    symbols: ClassVar = {"directory": "person"}
+    timers: ClassVar = {"again": "Ask where it went", "move": "Move the file"}
+    normal_moves: Sequence[str] = (
+        "deliver client>s1 Write(word x)",
+        "deliver s1>client Answer(text (client, x))",
+        "timer directory move",
+        "deliver directory>s1 Give(move 1, target s2)",
+        "deliver s1>s2 Take(move 1, text (client, x))",
+        "deliver s2>directory Taken(move 1)",
+    )
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Return a button's label, which says whether the move is starting or being retried."""
-        if (timer == "move" and world.saved[name]) or (name == "client" and _has_heard(world)):
-            return ""
-        return "Time out: retry" if timer == "move" and was_sent(world, sharding.Give) else self.timer(name, timer)
+        """Return a button's label. Ann has no reason to ask for the file's address until the file has left."""
+        if name == "client":
+            return self.timer(name, timer) if was_sent(world, sharding.Take) and not _has_heard(world) else ""
+        if timer == "move" and was_sent(world, sharding.Give):
+            return "" if world.saved[name] else "Ask again"
+        return self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         """Return which server Ann uses, how far the move has got, or what a server may do with the file."""
@@ -99,9 +127,9 @@ class Essay(Story):
         if name == "client":
             return Label("uses old server" if node.place == "s1" else "uses new server", self.mood(world))
         if name == "directory" and node.moved:
-            return Label("points to new server")
+            return Label("move complete", "good")
         if name == "directory":
-            return Label("moving the file" if _has_move_started(world) else "points to old server")
+            return Label("moving the file" if was_sent(world, sharding.Give) else "ready to start")
         idle = "retired" if name == "s1" else "expects the file"
         texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: idle}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
@@ -114,7 +142,9 @@ class Essay(Story):
         """Show Ann's screen whenever she has no button."""
         if name != "client":
             return ""
-        return "“Saved”" if _has_heard(world) else "" if self.can_ann_retry else "Saving…"
+        if _has_heard(world):
+            return "“Saved”"
+        return "" if self.can_ann_retry and was_sent(world, sharding.Take) else "Saving…"
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide Ann's read, which no win or medal needs."""
@@ -184,7 +214,7 @@ class Essay(Story):
             case sharding.Answer():
                 return "Her screen says “Saved”, so she throws away her notes and goes to bed."
             case sharding.Give() if node.copy.state == sharding.NONE:
-                return "It takes the file off its disk and sends it, with touching faith in the network."
+                return "It packs the file into an envelope, and its disk is free again. Very tidy."
             case sharding.Give():
                 return "It sends the file, and keeps a frozen copy that accepts no more changes."
             case sharding.Take() if step.before.saved[step.name]:
@@ -192,13 +222,13 @@ class Essay(Story):
             case sharding.Take():
                 return "With the file on its disk, it is in charge from now on."
             case sharding.Taken():
-                return "It records the new address, and tells the old server to delete its copy."
+                return "The move is complete, so the old server is told to delete its copy."
             case sharding.Drop():
                 return "It wipes its disk, so everything now depends on the new server."
             case sharding.Where() if not node.moved:
-                return "It answers with the old address, which may soon be stale."
+                return "There’s been no word from the new server, so the answer is the old address."
             case sharding.Where():
-                return "The move is complete, so it answers with the new address."
+                return "The move is complete, so the answer is the new address."
             case sharding.At() if _is_misdirected(step):
                 return "The address is stale, but Ann can’t tell. Back she goes to the old server."
             case sharding.At():
@@ -206,28 +236,25 @@ class Essay(Story):
             case "move" if node.moved:
                 return "The file has already moved, so there is nothing left to do."
             case "move":
-                return "It tells the old server to send the file, whatever Ann may be doing."
+                return "The order to send the file is on its way to the old server."
             case "again":
-                return "Ann has had no answer, so she asks the directory where the file is."
+                return "Ann has had no answer, so she asks which server has her file."
         return ""
 
     def stake(self, world: World) -> Stake:
         """Return what Ann believes and where her essay really is."""
         holders = disks_with_essay(world)
-        figures = [("Ann sees", "“Saved”" if _has_heard(world) else "saving…"), ("Essay on", _PLACES[holders])]
-        pages = [Token("page")] * len(holders) or [Token("page", is_missing=True)]
+        place = _PLACES[holders] if holders or _has_heard(world) else "her laptop"
         note, tone = (self.cause, "bad") if self.harm(world) else self.outlook(world)
-        return Stake(note, tone, figures, pages)
+        return Stake(note, tone, [("Ann sees", "“Saved”" if _has_heard(world) else "saving…"), ("Essay on", place)])
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Say why the essay doesn't count as lost yet, in one line of a phone's screen, and return a tone to match."""
         holders = disks_with_essay(world)
         if not holders and was_sent(world, sharding.Answer):  # the player may have lost that reply
-            return "No disk has it, but Ann hasn’t seen “Saved” yet.", "wait"
+            return "Neither server has it, but Ann hasn’t seen “Saved”.", "wait"
         if not holders:
-            return "Ann hasn’t been promised anything yet.", "wait"
-        if holders == ("s1",) and was_sent(world, sharding.Give):
-            return "The only copy is on a server that must give it up.", "wait"
+            return "Three thousand words, due tomorrow.", "calm"
         if holders == ("s2",) and _old_copy_state(world) == sharding.NONE:
             return "The essay now lives only on the new disk.", "good"
         return "Two disks have the essay, for now." if holders[1:] else "The essay is safe on one disk.", "good"
@@ -251,7 +278,7 @@ class TrustedSave(Essay):
     def explain(self, step: Happening) -> str:
         """Explain a step without mentioning the hidden messages."""
         if isinstance(step.subject, sharding.Taken) and step.name == "directory" and not step.is_ignored:
-            return "It records the file’s new address."
+            return "The move is complete. Anyone who asks will now get the new address."
         return super().explain(step)
 
 
@@ -259,22 +286,12 @@ class _EagerMove(TrustedSave):
     title = "A file moves"
     plays_on = True
     story = (
-        "Ann is saving her essay into a blank file. Meanwhile a directory, which tracks where files live, is moving "
-        "that file to a new server. "
-        "Ann sees “Saved” only after a server has written her essay to its disk. "
-        "The old server takes the file off its disk, then sends it to the new server."
+        "Ann is saving her essay. Tonight, a technician is moving her file to a new server. "
+        "Ann sees “Saved” only after a server has written her essay to its disk."
     )
-    boast = "“Saved” means it’s on disk. And my moves never leave clutter behind."
+    boast = "“Saved” means it’s on disk, and my disks never fail. Good luck."
     last_word = "The essay was perfectly safe until I put the only copy in the post."
     scenery = "study"
-    normal_moves = (
-        "deliver client>s1 Write(word x)",
-        "deliver s1>client Answer(text (client, x))",
-        "timer directory move",
-        "deliver directory>s1 Give(move 1, target s2)",
-        "deliver s1>s2 Take(move 1, text (client, x))",
-        "deliver s2>directory Taken(move 1)",
-    )
     experiments = (
         Experiment(
             "In the post",
@@ -302,13 +319,12 @@ class _EagerMove(TrustedSave):
     )
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Hide Ann's button until the file has left, because she has no reason to ask for its address before that."""
-        return "" if name == "client" and not was_sent(world, sharding.Take) else super().action(name, timer, world)
+        """Hide the technician's button once the file has left, because the old server has nothing more to send."""
+        return "" if name == "directory" and was_sent(world, sharding.Take) else super().action(name, timer, world)
 
     def figure(self, name: str, world: World) -> str:
-        """Show Ann's screen while her button is hidden."""
-        is_waiting = name == "client" and not was_sent(world, sharding.Take)
-        return super().figure(name, world) or ("Saving…" if is_waiting else "")
+        """Show what the technician does instead."""
+        return "Tea break" if name == "directory" and was_sent(world, sharding.Take) else super().figure(name, world)
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Say so if the move can no longer put the essay at risk."""
@@ -320,20 +336,40 @@ class _EagerMove(TrustedSave):
 class CarefulMove(Essay):
     """A game in which the old server keeps its copy until it is told to delete it."""
 
-    def stake(self, world: World) -> Stake:
-        """Show the essay on Ann's laptop until a server has it, or until she believes that one does."""
-        stake = super().stake(world)
-        if disks_with_essay(world) or _has_heard(world):
-            return stake
-        return stake._replace(figures=[stake.figures[0], ("Essay on", "her laptop")], tokens=[Token("page")])
+    top = _SERVERS
+    names: ClassVar = {**Essay.names, "directory": "Librarian"}
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Take away the librarian's button once the move has been ordered."""
+        return "" if name == "directory" and was_sent(world, sharding.Give) else super().action(name, timer, world)
+
+    def status(self, name: str, world: World) -> Label:
+        """Introduce the librarian's figure."""
+        return Label("tells everybody") if name == "directory" else super().status(name, world)
+
+    def figure(self, name: str, world: World) -> str:
+        """Show the address that the librarian gives out."""
+        if name == "directory":
+            return "“Use new server”" if world.saved[name] else "“Use old server”"
+        return super().figure(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Put a padlock on a frozen copy."""
+        entries = super().entries(name, world)
+        if entries and name == "s1" and _old_copy_state(world) == sharding.STOPPED:
+            return [entry._replace(symbol="lock") for entry in entries]
+        return entries
 
 
 class _SlowMove(CarefulMove):
     title = "A file moves slowly"
     story = (
-        "Ann is saving her essay into a blank file, just as the file moves to a new server. A directory tells her "
-        "which server to use. The old server freezes its copy while the file moves."
+        "Ann’s essay is due at nine. She presses Save at 8:59, just as the librarian moves her file to a new server. "
+        "To be safe, the old server keeps a frozen copy until the move is complete."
     )
+    prelude = ("timer directory move",)
+    opening = "Ann has pressed Save. The move is about to start."
+    normal_moves = (*Essay.normal_moves, "deliver directory>s1 Drop")
     experiments = (
         Experiment(
             "Cold shoulder",
@@ -356,20 +392,20 @@ class _SlowMove(CarefulMove):
     )
     guarantees = (
         Guarantee(
-            "Ann can save at any moment.",
-            lambda step: isinstance(step.subject, sharding.Write) and step.is_ignored,
-            hint="Delay “Save essay” for a while. What happens to the old server once it has sent the file?",
-            headline="Nobody will take it",
+            "Any save that arrives by nine is accepted.",
+            lambda step: _is_too_late(step.after) and not _is_too_late(step.before),
+            hint="A lost save doesn’t count, because it never arrives. Is there a bad moment for one to arrive?",
+            headline="Ann misses her deadline",
             why=(
-                "A frozen server ignores saves, because the move would leave them behind. Until the file arrives, no "
-                "server can take Ann’s essay. That’s downtime, and it’s the price of this safe move."
+                "Ann’s save arrived on time, but the old server had already sent the file. It ignores saves from then "
+                "on, because the move would leave them behind. That’s downtime, and it’s the price of this safe move."
             ),
             last_word="It isn’t an outage. It’s a brief, unscheduled period of reflection.",
         ),
         Guarantee(
-            "Ann is never directed to the wrong server.",
+            "Ann is never sent to the wrong server.",
             _brings_stale_address,
-            hint="Have Ann ask the directory, but hold on to its answer. What could change before you deliver it?",
+            hint="Once the file has left, Ann can ask where it went. Will the answer still be true when it arrives?",
             headline="Sent to the wrong door",
             why=(
                 "“Use old server” reached Ann after the new server had taken charge. An answer that has gone out of "
@@ -384,16 +420,48 @@ class _SlowMove(CarefulMove):
         "The old server keeps its copy until the file is on the new server’s disk. That copy is frozen, so Ann "
         "can’t save anything that would be left behind, and the new server ignores a duplicate of the file."
     )
-    boast = "No data loss, no downtime, no wrong turns. I’ve already told Marketing."
+    boast = "Ann won’t even notice the move. I’ve already told Marketing."
     last_word = "Freeze, copy, confirm, wipe. Dull, isn’t it? I’m very proud."
     scenery = "library"
     triumph = "The essay survives"
+
+    def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Replace the old server with one that records that it has ignored a save."""
+        old = nodes["s1"]
+        return {**nodes, "s1": _TrackedServer(old.copy)} if type(old) is sharding.Server else nodes
+
+    def status(self, name: str, world: World) -> Label:
+        """Show Ann's distress once she has missed her deadline."""
+        return (
+            Label("essay overdue", "bad") if name == "client" and _is_too_late(world) else super().status(name, world)
+        )
+
+    def figure(self, name: str, world: World) -> str:
+        """Show Ann's screen even while she has a button."""
+        if name == "client" and not _has_heard(world):
+            return "Too late!" if _is_too_late(world) else "Saving…"
+        return super().figure(name, world)
+
+    def stake(self, world: World) -> Stake:
+        """Show the time in place of Ann's screen, which is on her card."""
+        stake = super().stake(world)
+        return stake._replace(figures=[("Time", "9:00" if _is_past_nine(world) else "8:59"), stake.figures[1]])
+
+    def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
+        """Finish the move, and then let Ann retry until she sees “Saved”."""
+        if not world.saved["directory"]:
+            return "directory", "move"
+        return None if _has_heard(world) else ("client", "again")
 
     def explain(self, step: Happening) -> str:
         """Describe a near miss."""
         match step.subject:
             case sharding.Write() if _is_save_at_old_server(step, sharding.STOPPED):
                 return "Its copy is frozen, so it ignores the save. It doesn’t even send Ann an error."
+            case sharding.Write() if _is_save_at_old_server(step, sharding.NONE):
+                return "It no longer has the file, so it ignores the save."
+            case sharding.Write() if _is_too_late(step.before) and not step.is_ignored:
+                return "Better late than never: the essay is on its disk, so it tells Ann that her work is safe."
             case sharding.At() if _brings_stale_address(step):
                 return "The new server is in charge now, but Ann can’t tell. She sends her essay to the old one."
             case sharding.At(server="s1") if not step.before.saved["s2"]:
@@ -405,24 +473,14 @@ class _SlowMove(CarefulMove):
         return super().explain(step)
 
     def outlook(self, world: World) -> tuple[str, str]:
-        """Name the next danger at each stage of the move."""
-        holders, state = disks_with_essay(world), _old_copy_state(world)
-        client: Any = world.nodes["client"]
-        was_blank = any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight)
-        if holders == ("s1",) and not was_sent(world, sharding.Give):
-            return "The essay is saved, but the move is still to come.", "wait"
-        if holders == ("s1",) and state == sharding.STOPPED:
-            return "The old disk still has a copy, for now.", "wait"
-        if holders[1:]:
-            return "Two disks have it, but one is due to be wiped.", "wait"
-        if was_blank and not holders and world.saved["s2"]:
-            return "The file has arrived, but the essay hasn’t.", "wait"
-        if was_blank and not holders:
-            return "Neither server is in charge of the file.", "wait"
+        """Say how the essay stands at each stage of the move."""
+        holders = disks_with_essay(world)
+        if _is_too_late(world):
+            return "Ann’s essay is late, but she can still save it.", "wait"
         if not holders:
             return "Ann’s essay is due at nine.", "wait"
-        if was_blank and client.found is None:
-            return "The essay is saved on the new disk.", "good"
+        if holders == _SERVERS:
+            return "Two disks have it, but one is due to be wiped.", "wait"
         return super().outlook(world)
 
 
