@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-from importlib import import_module
 from typing import Any
 
 from distlib.node import Node
-
-runs: Any = import_module("distlib.caching.fault_tolerance.runs")
 
 PAGE = "page 1"
 

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.scores import PAGE, game, runs
-from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.scores import FANS, Leased, Scores, site
+from distlib.browser._board.changes.scores import PAGE, game
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.scores import Leased
+from distlib.browser._board.displays.scores_nodes import runs, site
+from distlib.browser._board.displays.scores_story import FANS, Scores, scoreboard
 from distlib.node import CancelTimer, Message, Node, Send, World
 
 OLD, NEW = "1–1", "2–1"
@@ -175,13 +177,15 @@ class Banning(Scores):
             return Label("refuses both" if banned[1:] else f"refuses {banned[0]}")
         return super().status(name, world)
 
-    def figure(self, name: str, world: World) -> str:
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         nodes: Any = world.nodes
         if name == "cache":
-            return str(nodes[name].pages or "Empty")
-        if name in FANS and nodes[name].state == "served":
-            return str(nodes[name].score)
-        return "Red card" if name in nodes["cache"].banned else super().figure(name, world)
+            return scoreboard(nodes[name].pages)
+        if name in FANS and nodes[name].score == OLD and nodes[name].state == "served":
+            return [Entry(f"{OLD}. Yawn.", shade=1, symbol="bench")]
+        if name in nodes["cache"].banned and nodes[name].state == "waiting":
+            return [Entry("Red card", shade=1, symbol="ban")]
+        return super().entries(name, world)
 
     def message(self, message: Any) -> Label:
         match message:
@@ -194,11 +198,11 @@ class Banning(Scores):
     def outlook(self, world: World) -> str:
         nodes: Any = world.nodes
         if nodes["cache"].pages:
-            return "The cache has the score. Undo, or start over."
+            return "The scoreboard has the score. Undo, or start over."
         if any(isinstance(message, _Row | _Fill) for *_, message in world.in_flight):
-            return "A query got through in time. Undo, or start over."
+            return "A call got through in time. Undo, or start over."
         if unheard := sorted(nodes["cache"].banned - nodes["database"].banned):
-            return f"The database hasn’t heard about {FANS[unheard[0]]}’s ban yet."
+            return f"The reporter hasn’t heard about {FANS[unheard[0]]}’s ban yet."
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
@@ -206,19 +210,19 @@ class Banning(Scores):
         fan = FANS.get(step.name) or FANS.get(step.source or "")
         match step.subject:
             case "page 1":
-                return f"Red card! The cache blames {FANS[node.holder]} for your delay, and tells the database."
+                return f"Red card! The scoreboard blames {FANS[node.holder]} for your delay, and tells the reporter."
             case _Refusal():
                 return f"{fan} only wanted the football score, and is now a known troublemaker."
             case site.Wait():
                 return f"{fan} stares at the spinner, and asks again."
             case _Ban():
-                return f"From now on, it will refuse {FANS[step.subject.reader]}’s queries."
+                return f"From now on, the reporter will refuse {FANS[step.subject.reader]}’s calls."
             case site.Get() if node.pages:
-                return f"It answers with the score that it has stored: {node.pages}."
+                return f"It answers with the score that it has posted: {node.pages}."
             case site.Get() | site.Fetch() if step.source in node.banned:
                 return f"{fan} is banned, and there is no appeal."
             case site.Fetch():
-                return f"It sends {fan} the score."
+                return f"The reporter gives {fan} the score."
         return super().explain(step)
 
     def harm(self, world: World) -> str:
@@ -231,7 +235,7 @@ class Banning(Scores):
 class Live(Banning):
     """Shows a score that changes, and the leases' numbers."""
 
-    goal = "Get the old score stuck in the cache."
+    goal = "Get the old score stuck on the scoreboard."
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
@@ -252,22 +256,22 @@ class Live(Banning):
             case _Goal():
                 return Label("Goal!", "good", f"forget {OLD}")
             case _Grant():
-                return Label(f"Lease {message.lease}", detail="fetch the score", symbol="lock")
+                return Label(f"Lease {message.lease}", detail="call the reporter", symbol="lock")
             case _Fill():
-                return Label(f"Store {message.score}", detail=f"lease {message.lease}")
+                return Label(f"Post {message.score}", detail=f"lease {message.lease}")
             case _Hit():
                 return Label(f"It’s {message.score}")
         return super().message(message)
 
     def stake(self, world: World) -> Stake:
         if not _is_fresh(world):
-            return Stake(f"It’s {NEW}, but the cache will tell everyone {OLD}.", "bad")
+            return Stake(f"It’s {NEW}, but the scoreboard will tell everyone {OLD}.", "bad")
         return super().stake(world)
 
     def outlook(self, world: World) -> str:
         cache: Any = world.nodes["cache"]
         if cache.pages == OLD:
-            return f"The cache says {OLD}, but “Goal!” will erase that."
+            return f"The scoreboard says {OLD}, but “Goal!” will erase that."
         if not any(isinstance(message, _Fill) and message.score == OLD for *_, message in world.in_flight):
             return "The old score is gone. Undo, or start over."
         return f"It’s {NEW}, but Ann’s {OLD} is still in flight."
@@ -280,13 +284,13 @@ class Live(Banning):
             case _Goal() if old.pages:
                 return "It erases the old score, so that didn’t stick."
             case _Goal():
-                return f"Ann may have fetched the old score, so the cache cancels lease {old.lease}."
+                return f"Ann may have fetched the old score, so the scoreboard cancels lease {old.lease}."
             case _Fill() if step.is_ignored:
-                return f"{fan} doesn’t hold the lease, so the cache refuses the score."
+                return f"{fan} doesn’t hold the lease, so the scoreboard refuses the score."
             case _Fill(lease=lease) if lease != old.lease:
                 return f"This score is from lease {lease}, not lease {old.lease}. But the name is right, so in it goes!"
             case _Fill():
-                return f"{fan} holds the lease, so the cache stores {new.pages}."
+                return f"{fan} holds the lease, so the scoreboard posts {new.pages}."
             case site.Get() if new.lease > old.lease:
                 return f"It has no score, so it gives {fan} a new lease: number {new.lease}."
             case _Hit(score=score) if score == OLD:
@@ -324,7 +328,7 @@ _SHORTCUTS = (
         last_word="They weren’t slow, were they? You were.",
         rule="A fan whose lease expires is banned for life.",
         so_far="Both fans have asked for the score. You can only delay messages.",
-        hint="A ban works only once the database has heard of it. Can you get each ban there before the query?",
+        hint="A ban works only once the reporter has heard of it. Can you get each ban there before the call?",
         why=(
             "Neither fan did anything wrong: you merely delayed their messages. A timeout can’t tell a slow "
             "client from a slow network, so a client that misses a deadline must be allowed to retry."
@@ -337,11 +341,11 @@ _SHORTCUTS = (
         title="Just check the name",
         boast="A goal cancels the lease, so an old score can’t sneak in. I know my regulars.",
         last_word="Right fan, wrong lease. I never forget a face, only a number.",
-        rule="The cache stores a score only if it comes from the fan who holds the lease.",
+        rule="The scoreboard posts a score only if it comes from the fan who holds the lease.",
         so_far=f"Ann fetched {OLD} under lease 1. Then somebody scored!",
         hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
         why=(
-            "Ann’s old score was from lease 1, but she held lease 2 by the time it arrived, and the cache checked "
+            "Ann’s old score was from lease 1, but she held lease 2 by the time it arrived, and the scoreboard checked "
             "only her name. A cached value that is out of date is called stale."
         ),
         star=1,

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.scores import PAGE, game, runs
-from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.scores import Scores, site
+from distlib.browser._board.changes.scores import PAGE, game
+from distlib.browser._board.display import Entry, Happening, Label
+from distlib.browser._board.displays.scores_nodes import runs, site
+from distlib.browser._board.displays.scores_story import Scores
 from distlib.node import CancelTimer, Message, Send, World
 from distlib.runtimes.trace import Kind
 
@@ -109,7 +111,7 @@ def _can_be_filled(world: World) -> bool:
 ONE_LOSS: dict[str, Any] = {
     "messages": "multiset",
     "losses": 1,
-    "timers": {"cache": 2, "r2": 2},
+    "timers": {"cache": 2, "r2": 0},
     "eventually_possible": {},
     "always": {"the cache can be filled": _can_be_filled},
 }
@@ -119,7 +121,7 @@ ONE_LOSS: dict[str, Any] = {
 class Fetching(Scores):
     """Shows a cache that can fetch the score itself."""
 
-    timers: ClassVar = {**Scores.timers, "resend": "Retry query"}
+    timers: ClassVar = {**Scores.timers, "resend": "Call again"}
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -131,9 +133,7 @@ class Fetching(Scores):
         if isinstance(message, _WakeUp):
             return Label("Wake up!", "good", "the score is in")
         return (
-            Label("Got it", "calm", "your query", "check")
-            if isinstance(message, _Receipt)
-            else super().message(message)
+            Label("Got it", "calm", "your call", "check") if isinstance(message, _Receipt) else super().message(message)
         )
 
     def outlook(self, world: World) -> str:
@@ -145,16 +145,18 @@ class Fetching(Scores):
         match step.subject:
             case site.Get() if node.fetches and not node.pages:
                 return (
-                    "It has no score yet, so it says “Wait”." if node.holder else "It says “Wait”, and sends a query."
+                    "It has no score yet, so it says “Wait”."
+                    if node.holder
+                    else "It says “Wait”, and calls the reporter."
                 )
             case site.Fetch() if node.running:
-                return "It is already working on that query."
+                return "The reporter is already on that call."
             case site.Fetch():
-                return "It starts on the query, which keeps running until you finish it."
+                return "The reporter picks up, and answers when you tap “Give the score”."
             case "slice":
-                return "It sends the result, and considers the job done."
+                return "The reporter sends the answer, and considers the job done."
             case site.Row():
-                return "It stores the score, and sends Bob his wake-up call." if node.wakes else "It stores the score."
+                return "It posts the score, and sends Bob his wake-up call." if node.wakes else "It posts the score."
         return super().explain(step)
 
 
@@ -170,16 +172,16 @@ class Napping(Fetching):
             return Label("sleeps forever", "bad") if self.harm(world) else Label("napping")
         return super().status(name, world)
 
-    def figure(self, name: str, world: World) -> str:
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         bob: Any = world.nodes["r2"]
-        return "Zzz" if name == "r2" and bob.is_asleep else super().figure(name, world)
+        return [Entry("Zzz", shade=1, symbol="bed")] if name == "r2" and bob.is_asleep else super().entries(name, world)
 
     def outlook(self, world: World) -> str:
         nodes: Any = world.nodes
         if ("cache", "r2", _WakeUp()) in world.in_flight:
             return "Bob’s wake-up call is in flight."
         if nodes["cache"].owes_bob_a_call:
-            return "The cache owes Bob a wake-up call."
+            return "The scoreboard owes Bob a wake-up call."
         if ("cache", "r2", site.Wait()) in world.in_flight:
             return "Bob has had his only wake-up call."
         return "Bob is awake again. Undo, or start over." if nodes["cache"].pages else super().outlook(world)
@@ -188,11 +190,11 @@ class Napping(Fetching):
         old: Any = step.before.nodes[step.name]
         match step.subject:
             case site.Wait():
-                return "Bob settles down for a nap. The cache will wake him, won’t it?"
+                return "Bob settles down for a nap. The scoreboard will wake him, won’t it?"
             case _WakeUp() if old.is_asleep:
                 return "Bob wakes up, and asks for the score again."
             case _WakeUp():
-                return "Wake up? Bob isn’t asleep, so he ignores the call."
+                return "Wake up? Bob isn’t asleep, so he ignores it."
         return super().explain(step)
 
     def harm(self, world: World) -> str:
@@ -204,8 +206,8 @@ class Napping(Fetching):
 class Retrying(Fetching):
     """Shows a cache that retries its query until the database acknowledges it."""
 
-    goal = "Keep the cache empty forever."
-    when_stuck = "The cache is waiting for a result that will never come."
+    goal = "Keep the scoreboard blank forever."
+    when_stuck = "The scoreboard is waiting for an answer that will never come."
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -218,26 +220,26 @@ class Retrying(Fetching):
     def outlook(self, world: World) -> str:
         cache: Any = world.nodes["cache"]
         if cache.pages:
-            return "The cache has the score. Undo, or start over."
-        return "The cache trusts that the result is coming." if cache.is_acknowledged else super().outlook(world)
+            return "The scoreboard has the score. Undo, or start over."
+        return "The scoreboard trusts that the answer is coming." if cache.is_acknowledged else super().outlook(world)
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
         match step.subject:
             case site.Row() if step.kind is Kind.LOSE:
-                return "The database has no idea that its result is gone."
+                return "The reporter has no idea that the answer is gone."
             case site.Fetch() | _Receipt() if step.kind is Kind.LOSE:
                 return (
-                    "" if self.harm(step.after) else "The cache retries until it hears “Got it”, so that did no harm."
+                    ""
+                    if self.harm(step.after)
+                    else "The scoreboard retries until it hears “Got it”, so that did no harm."
                 )
-            case _ if step.kind is Kind.LOSE:
-                return "Bob can simply ask again."
             case site.Fetch() if not node.running:
-                return "It says “Got it” immediately, and starts on the query."
+                return "The reporter says “Got it” immediately, but has yet to give the score."
             case _Receipt():
-                return "The query has arrived, so the cache stops retrying."
+                return "The call has arrived, so the scoreboard stops retrying."
             case "resend":
-                return "The cache hasn’t heard “Got it”, so it sends its query again."
+                return "The scoreboard hasn’t heard “Got it”, so it calls again."
         return super().explain(step)
 
     def harm(self, world: World) -> str:
@@ -263,10 +265,10 @@ def _with_retries() -> dict[str, Any]:
 _PATCHES = (
     Change(
         title="Give Bob a wake-up call",
-        boast="No more tea breaks: the cache now fetches the score itself. Bob can relax.",
+        boast="No more pizza breaks: the scoreboard now makes the call itself. Bob can relax.",
         last_word="I did wake him. It’s hardly my fault that he wasn’t asleep yet.",
         star=1,
-        rule="Bob naps when he hears “Wait”, and the cache wakes him once it has the score.",
+        rule="Bob naps when he hears “Wait”, and the scoreboard wakes him once it has the score.",
         so_far="Bob has asked for the score. Every message will arrive, but you choose when.",
         hint="Bob gets exactly one wake-up call. When would it be of no use to him?",
         why=(
@@ -278,15 +280,15 @@ _PATCHES = (
     ),
     Change(
         title="Retry until “Got it”",
-        boast="No more naps. And go on, lose my query. I’ll just send another.",
+        boast="No more naps. And go on, lose my call. I’ll just make another.",
         last_word="I insured the outward journey. Nobody mentioned a return.",
         star=0,
-        rule="The cache retries its query until the database says “Got it”.",
-        so_far="The cache has sent its query. You may lose only one message.",
-        hint="A lost query is sent again. Which message is never sent again, once the cache has heard “Got it”?",
+        rule="The scoreboard retries its call until the reporter says “Got it”.",
+        so_far="The scoreboard has called the reporter. You may lose only one message.",
+        hint="A lost call is retried. Which message is never sent again, once the scoreboard has heard “Got it”?",
         why=(
-            "“Got it” is an acknowledgement: it proves that the query arrived, but not that the result will. You lost "
-            "the result, and the cache stopped asking."
+            "“Got it” is an acknowledgement: it proves that the call arrived, but not that the answer will. You lost "
+            "the answer, and the scoreboard stopped asking."
         ),
         display=Retrying(),
         arguments=_with_retries(),

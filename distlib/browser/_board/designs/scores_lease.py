@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from distlib.browser._board.changes.scores import runs
 from distlib.browser._board.changes.scores_lease import NEW, OLD, Cache, Live, Reader, after_a_goal
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Happening
-from distlib.browser._board.displays.scores import FANS, Scores, site
+from distlib.browser._board.displays.scores_nodes import runs, site
+from distlib.browser._board.displays.scores_story import FANS, Scores
 from distlib.node import World
 
 
@@ -34,7 +34,7 @@ class _Designed(Live):
     triumph = "Bob gets to cheer"
 
     def explain(self, step: Happening) -> str:
-        return "Ann leaves for tea." if step.subject == "patience" else super().explain(step)
+        return "Ann leaves for pizza." if step.subject == "patience" else super().explain(step)
 
     def outlook(self, world: World) -> str:
         return Scores.outlook(self, world)
@@ -46,7 +46,7 @@ class _Abandoned(_Designed):
     when_stuck = "Ann has left with a lease that never expires."
 
     def harm(self, world: World) -> str:
-        return "An endless tea break" if ("cache", "r2", site.Wait()) in world.in_flight else ""
+        return "An endless pizza break" if ("cache", "r2", site.Wait()) in world.in_flight else ""
 
 
 class _SentOff(_Designed):
@@ -58,28 +58,28 @@ class _SentOff(_Designed):
 
 
 _SO_FAR = f"Ann fetched {OLD} under lease 1, and the engineer is holding it back. Then somebody scored!"
-_CANCELLATION = Move("deliver database>cache", "The cache hears of the goal, and cancels lease 1.")
+_CANCELLATION = Move("deliver database>cache", "The scoreboard hears of the goal, and cancels lease 1.")
 _RELOAD = (Move("timer r1 come", "Ann reloads the page."), Move("deliver r1>cache Get", "Ann gets lease 2."))
-_ANN_LEAVES = Move("timer r1 patience", "The engineer keeps Ann waiting until she leaves for tea.")
+_ANN_LEAVES = Move("timer r1 patience", "The engineer keeps Ann waiting until she leaves for pizza.")
 
 _ENDINGS: dict[str, dict[str, Any]] = {
     "nothing": {
         "script": (
             _CANCELLATION,
-            Move("deliver r1>cache _Fill", f"The engineer releases Ann’s {OLD}, and the cache stores it."),
+            Move("deliver r1>cache _Fill", f"The engineer releases Ann’s {OLD}, and the scoreboard posts it."),
         ),
         "why": "Ann’s score arrived last, but it was fetched before the goal. The latest to arrive isn’t the newest.",
         "last_word": "Hot off the network! I only kept it in a drawer for a bit.",
     },
     "name": {
         "script": (_CANCELLATION, *_RELOAD, Move("deliver r1>cache _Fill")),
-        "why": "Ann held both leases, so her name couldn’t tell the cache which lease the score came from.",
+        "why": "Ann held both leases, so her name couldn’t tell the scoreboard which lease the score came from.",
         "last_word": "That was my design. I could have told you.",
     },
     "wait": {
         "display": _Abandoned(),
         "script": (_CANCELLATION, *_RELOAD, _ANN_LEAVES),
-        "why": "Ann left, and the cache kept waiting for her. A lease that never expires is just a lock.",
+        "why": "Ann left, and the scoreboard kept waiting for her. A lease that never expires is just a lock.",
         "last_word": "You’ve reinvented the lock. I have the patent.",
     },
     "ban": {
@@ -100,7 +100,9 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_CANCELLATION.key),
             Move("timer r2 come"),
             *_RELOAD,
-            Move("deliver r1>cache _Fill", "Your old trick! But this score says lease 1, so the cache refuses it."),
+            Move(
+                "deliver r1>cache _Fill", "Your old trick! But this score says lease 1, so the scoreboard refuses it."
+            ),
             _ANN_LEAVES,
             Move("timer cache", "Lease 2 expires, so Bob needn’t wait for her."),
             Move("deliver r2>cache Get", "Bob gets lease 3."),
@@ -110,7 +112,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "Expiry stops a missing fan from blocking the rest, and the lease’s number shuts out old scores. Such a "
-            "number is called a fencing token. The catch: a slow fan can still cost the database an extra query."
+            "number is called a fencing token. The catch: a slow fan can still cost the reporter an extra call."
         ),
         "last_word": "Checking tickets at the door. At a football ground! Who’d have thought?",
     },
@@ -141,9 +143,9 @@ BLUEPRINTS = {
             ),
             Decision(
                 "checks",
-                "Which score does the cache store?",
+                "Which score does the scoreboard post?",
                 (
-                    Option("nothing", "Store the latest to arrive", "Each score replaces the one before it.", "bolt"),
+                    Option("nothing", "Post the latest to arrive", "Each score replaces the one before it.", "bolt"),
                     Option("name", "Check the fan’s name", "The sender must hold the current lease.", "person"),
                     Option("number", "Check the lease number", "The score must come from the current lease.", "ticket"),
                 ),

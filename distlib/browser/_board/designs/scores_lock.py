@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from distlib.browser._board.changes.scores import game, runs
+from distlib.browser._board.changes.scores import game
 from distlib.browser._board.changes.scores_lock import (
     ONE_LOSS,
     AcknowledgingDatabase,
@@ -18,7 +18,7 @@ from distlib.browser._board.changes.scores_lock import (
 )
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.displays.scores import Fan, site
+from distlib.browser._board.displays.scores_nodes import Fan, runs, site
 from distlib.node import World
 
 
@@ -47,7 +47,7 @@ class _Abandoned(Fetching):
 class _Served(Fetching):
     """Shows the design that gets Bob the score."""
 
-    triumph = "One query feeds the crowd"
+    triumph = "One call feeds the crowd"
 
 
 _ANN_ASKS = (Move("deliver r1>cache Get"), Move("deliver cache>r1 Wait"))
@@ -56,63 +56,63 @@ _BOB_ASKS = (Move("deliver r2>cache Get"), Move("deliver cache>r2 Wait"))
 _ENDINGS: dict[str, dict[str, Any]] = {
     "fan": {
         "display": _Abandoned(),
-        "so_far": "Both fans have asked the empty cache for the score.",
+        "so_far": "Both fans have asked the blank scoreboard for the score.",
         "script": (
             Move("deliver r1>cache Get", "Ann is first, so she gets the lock."),
-            Move("timer r1 patience", "The engineer holds back the news until Ann leaves for tea."),
+            Move("timer r1 patience", "The engineer holds back the news until Ann leaves for pizza."),
         ),
-        "why": "Ann left before she had sent a query, so there was nothing to retry. She still has the lock.",
-        "last_word": "I learned that one from you. I even made her the tea.",
+        "why": "Ann left before she had made a call, so there was nothing to retry. She still has the lock.",
+        "last_word": "I learned that one from you. I even ordered her the pizza.",
     },
     "nap": {
         "display": Napping(),
-        "so_far": "The cache has sent its query for Ann. Bob’s request is in flight.",
+        "so_far": "The scoreboard has called the reporter for Ann. Bob’s request is in flight.",
         "script": (
             *_ANN_ASKS,
             Move("deliver cache>database Fetch"),
-            Move("deliver r2>cache Get", "The cache tells Bob to wait, and the engineer holds that back."),
+            Move("deliver r2>cache Get", "The scoreboard tells Bob to wait, and the engineer holds that back."),
             Move("timer database slice"),
             Move("deliver database>cache Row"),
             Move("deliver cache>r2 _WakeUp"),
         ),
-        "why": "The wake-up call overtook “Wait”, so Bob fell asleep after his only call.",
+        "why": "“Wake up!” overtook “Wait”, so Bob fell asleep after his only wake-up call.",
         "last_word": "Shh. He looks so peaceful.",
     },
     "receipt": {
         "display": Retrying(),
-        "so_far": "Both fans are waiting, and the cache has sent its query.",
+        "so_far": "Both fans are waiting, and the scoreboard has called the reporter.",
         "script": (
             *_ANN_ASKS,
             *_BOB_ASKS,
-            Move("deliver cache>database Fetch", "The query arrives safely, and the database says “Got it”."),
+            Move("deliver cache>database Fetch", "The call arrives safely, and the reporter says “Got it”."),
             Move("deliver database>cache"),
             Move("timer database slice"),
-            Move("lose database>cache Row", "The engineer drops the result instead of the query."),
+            Move("lose database>cache Row", "The engineer drops the answer instead of the call."),
         ),
-        "why": "“Got it” proved that the query had arrived, so the cache stopped asking. Then the result was lost.",
+        "why": "“Got it” proved that the call had arrived, so the retries stopped. Then the answer was lost.",
         "last_word": "You guarded the way there, so I waited on the way back.",
     },
     "none": {
         "display": _Served(),
-        "so_far": "Both fans are waiting. The cache has queried the database, and the result is in flight.",
+        "so_far": "Both fans are waiting. The scoreboard has called the reporter, and the answer is in flight.",
         "script": (
             *_ANN_ASKS,
             *_BOB_ASKS,
             Move("deliver cache>database Fetch"),
             Move("timer database slice"),
-            Move("timer r1 patience", "Your old trick: Ann leaves for tea. This time, nothing depends on her."),
-            Move("lose database>cache Row", "The engineer gets desperate and drops the result."),
-            Move("timer cache resend", "The cache still has no score, so it retries."),
-            Move("deliver cache>database Fetch", "The database runs the query again."),
-            Move("timer database slice", "The database answers again."),
+            Move("timer r1 patience", "Your old trick: Ann leaves for pizza. This time, nothing depends on her."),
+            Move("lose database>cache Row", "The engineer gets desperate and drops the answer."),
+            Move("timer cache resend", "The scoreboard still has no score, so it retries."),
+            Move("deliver cache>database Fetch", "The reporter picks up again."),
+            Move("timer database slice", "The reporter answers again."),
             Move("deliver database>cache Row"),
             Move("timer r2 again", "Bob needs no wake-up call, because he keeps asking."),
             Move("deliver r2>cache Get"),
-            Move("deliver cache>r2 Hit", "2–1! Bob has the score, and Ann has her tea."),
+            Move("deliver cache>r2 Hit", "2–1! Bob has the score, and Ann has her pizza."),
         ),
         "why": (
-            "The cache never goes for tea, and both the cache and Bob retry until they have the score. Sharing one "
-            "query among all the fans is called request coalescing."
+            "The scoreboard never goes out for pizza. Both it and Bob retry until they have the score. Sharing one "
+            "call among all the fans is called request coalescing."
         ),
         "last_word": "Keep asking until you get an answer. My five-year-old does that.",
     },
@@ -147,28 +147,28 @@ BLUEPRINTS = {
                 "Who fetches the score?",
                 (
                     Option("fan", "The first fan fetches", "That fan gets the lock, and the others wait.", "person"),
-                    Option("cache", "The cache fetches", "It sends the query itself, and every fan waits.", "bolt"),
+                    Option("cache", "The scoreboard fetches", "It makes the call itself, and every fan waits.", "bolt"),
                 ),
             ),
             Decision(
                 "until",
-                "How long is the query retried?",
+                "How long is the call retried?",
                 (
                     Option(
                         "result",
-                        "Retry until the result arrives",
-                        "Even if the database already has the query.",
+                        "Retry until the answer arrives",
+                        "Even if the reporter has already picked up.",
                         "send",
                     ),
-                    Option("receipt", "Retry until “Got it”", "There’s no need to nag a busy database.", "check"),
+                    Option("receipt", "Retry until “Got it”", "There’s no need to nag a busy reporter.", "check"),
                 ),
             ),
             Decision(
                 "waiting",
                 "What does Bob do when told to wait?",
                 (
-                    Option("nap", "Bob naps", "The cache calls him when the score is in.", "bed"),
-                    Option("ask", "Bob keeps asking", "He pesters the cache until it has the score.", "timer"),
+                    Option("nap", "Bob naps", "The scoreboard wakes him when the score is in.", "bed"),
+                    Option("ask", "Bob keeps asking", "He pesters the scoreboard until it has the score.", "timer"),
                 ),
             ),
         ),

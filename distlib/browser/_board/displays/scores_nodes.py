@@ -1,0 +1,86 @@
+"""The nodes of the football score puzzles, with ghost fields that record more for the board."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from importlib import import_module
+from typing import Any
+
+from distlib.node import Send
+
+site: Any = import_module("distlib.caching.fault_tolerance.protocol")
+runs: Any = import_module("distlib.caching.fault_tolerance.runs")
+_chapter: Any = import_module("distlib.caching.fault_tolerance")
+
+
+@dataclass(frozen=True)
+class _TrackedLease(site.LeasingCache):  # type: ignore[misc]
+    """A leasing cache for one page, with a ghost field: the board shows `holder`, but no handler depends on it."""
+
+    holder: str = ""
+
+    def on_get(self, reader: str, page: str) -> Any:
+        return self._track(reader, *super().on_get(reader, page))
+
+    def on_fill(self, reader: str, page: str) -> Any:
+        return self._track("", *super().on_fill(reader, page))
+
+    def on_timer(self, page: str) -> Any:
+        return self._track("", *super().on_timer(page))
+
+    def _track(self, holder: str, node: Any, effects: Any) -> Any:
+        """Return a handler's result, with a new holder if the handler has granted or released the lease."""
+        return node if node.leases == self.leases else replace(node, holder=holder), effects
+
+
+class _TrackedLock(_TrackedLease, _chapter.LockingCache):  # type: ignore[misc]
+    """A cache whose lock never expires, with the same ghost field."""
+
+
+@dataclass(frozen=True)
+class Fan(site.Reader):  # type: ignore[misc]
+    """A reader that omits the cancellation if it has sent no query. The database would ignore it anyway."""
+
+    has_queried: bool = False
+
+    def on_miss(self, cache: str) -> Any:
+        """Query the database, and remember having done so."""
+        node, effects = super().on_miss(cache)
+        return replace(node, has_queried=True), effects
+
+    def leave(self) -> Any:
+        """Stop waiting, and cancel the query if there is one."""
+        node, effects = super().leave()
+        return node, tuple(each for each in effects if self.has_queried or each != Send("database", site.Cancel()))
+
+
+@dataclass(frozen=True)
+class Cancel(site.Cancel):  # type: ignore[misc]
+    """A hidden cancellation with no query to cancel. It has its base class's name, because links hash the name."""
+
+
+class _TrackedReader(Fan):
+    """A reader that always sends a cancellation, as the chapter's does, but marks one that has nothing to cancel."""
+
+    def leave(self) -> Any:
+        node, effects = super().leave()
+        return node, effects if self.has_queried else (*effects, Send("database", Cancel()))
+
+
+@dataclass(frozen=True)
+class _TrackedBob(runs.StubbornReader):  # type: ignore[misc]
+    """A reader that remembers being told to wait. Being told again changes nothing, because its timer is always set."""
+
+    has_heard_wait: bool = False
+
+    def on_wait(self, cache: str) -> Any:
+        return (self, ()) if self.has_heard_wait else (replace(self, has_heard_wait=True), super().on_wait(cache)[1])
+
+
+WITH_LEASE: dict[type, Any] = {site.LeasingCache: _TrackedLease, site.Reader: _TrackedReader}
+WITH_LOCK: dict[type, Any] = {
+    _chapter.LockingCache: _TrackedLock,
+    site.Reader: _TrackedReader,
+    runs.StubbornReader: _TrackedBob,
+}
+"""The class that stands in for each of the chapter's, in each puzzle."""
