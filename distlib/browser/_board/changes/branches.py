@@ -1,4 +1,4 @@
-"""Two shortcuts that break the Chandy-Lamport snapshot of the bank's branches."""
+"""Two shortcuts that break the Chandy-Lamport snapshot of the three shops."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ checkpointing: Any = import_module("distlib.fault_tolerance.checkpointing")
 
 @dataclass(frozen=True)
 class _ImpatientBranch(snapshot.Branch):  # type: ignore[misc]
-    """A branch that stops recording the channel from York when a timeout expires."""
+    """A branch that stops recording the channel from Bob when a timeout expires."""
 
     awaiting_marker: frozenset[str] = frozenset()
 
@@ -52,13 +52,13 @@ def _adds_up(world: World) -> bool:
 
 
 def _surplus(world: World) -> int:
-    """Return how much more than their $200 Leeds and York have reported."""
-    leeds, york, _ = world.of(snapshot.Branch)
-    return reported(leeds) + reported(york) - 2 * OPENING
+    """Return how much more than their $200 Ann and Bob have reported."""
+    ann, bob, _ = world.of(snapshot.Branch)
+    return reported(ann) + reported(bob) - 2 * OPENING
 
 
 class _Reordered(Branches):
-    """Shows branches whose links may reorder messages. Only Leeds makes a payment."""
+    """Shows branches whose links may reorder messages. Only Ann makes a payment."""
 
     goal = "Get the same $10 counted twice."
 
@@ -66,50 +66,41 @@ class _Reordered(Branches):
         return Label("reports the $10", "bad") if name != "c" and _surplus(world) > 0 else super().status(name, world)
 
     def harm(self, world: World) -> str:
-        return "" if _is_within_total(world) else "One banknote, two towns"
+        return "" if _is_within_total(world) else "One banknote, two shops"
 
     def mistake(self, world: World) -> str:
         if self.harm(world):
-            return "Leeds and York both reported the same $10."
+            return "Ann and Bob both reported the same $10."
         if _surplus(world) > 0:
-            return "The $10 is in two reports! Now get Hull to count."
+            return "The $10 is in two reports! Now get Cat to count."
         is_missed = _surplus(world) < 0 and "b" not in uncounted(world) and not is_open("b", world)
         return "That hid the $10. Can you get it counted twice instead?" if is_missed else ""
 
-    def suspense(self, world: World) -> str:
-        return ""
-
     def explain(self, step: Happening) -> str:
         if delivers_counted_payment(step) and ("b" in uncounted(step.before) or is_open("b", step.before)):
-            return "The $10 overtook the marker! York can’t tell that Leeds has already counted it."
+            return "The $10 overtook the note! Bob can’t tell that Ann has already counted it."
         if step.subject == "look":
-            return f"Leeds counts ${reported(step.after.nodes['a'])} and hands its markers to two couriers."
+            return f"Ann counts ${reported(step.after.nodes['a'])} and hands her notes to two couriers."
         return super().explain(step)
 
 
 class _Impatient(Branches):
-    """Shows a branch that may close its report before its payer's marker arrives. Only York makes a payment."""
+    """Shows a branch that may close its report before its payer's marker arrives. Only Bob makes a payment."""
 
-    goal = "Make $20 vanish from the audit."
+    goal = "Make $20 vanish from the reports."
     timers: ClassVar = {**Branches.timers, "patience": "Time out"}
-
-    def status(self, name: str, world: World) -> Label:
-        return Label("missed the $20", "bad") if name != "a" and self.harm(world) else super().status(name, world)
 
     def harm(self, world: World) -> str:
         return "" if _adds_up(world) else "$20 fell off the van"
 
     def mistake(self, world: World) -> str:
-        return "The audit is over, and the $20 is in no report." if self.harm(world) else ""
-
-    def suspense(self, world: World) -> str:
-        return "The $20 is in the mail, and York didn’t count it." if super().suspense(world) else ""
+        return "The count is over, and the $20 is in no report." if self.harm(world) else ""
 
     def explain(self, step: Happening) -> str:
         if step.subject == "patience":
-            return "Hull assumes that no more money is coming from York, and closes its report."
+            return "Cat assumes that no more money is coming from Bob, and closes her report."
         if self.harm(step.before):
-            return "Too late! The $20 goes into Hull’s till, but its report is closed."
+            return "Too late! The $20 goes into Cat’s till, but her report is closed."
         return super().explain(step)
 
     def brings_bad_news(self, target: str, message: Any) -> bool:
@@ -121,7 +112,7 @@ def _bank_with_one_payer(payer: str) -> dict[str, Any]:
 
 
 def _impatient_audit() -> dict[str, Any]:
-    """Return a game in which Leeds has counted, and Hull may time out."""
+    """Return a game in which Ann has counted, and Cat may time out."""
     nodes = {**_bank_with_one_payer("b"), "c": checkpointing.bank(_ImpatientBranch)["c"]}
     return {"nodes": nodes, "start": {"a": nodes["a"].record_state()}}
 
@@ -133,12 +124,11 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=1,
             rule="Every envelope gets its own courier, so the mail can arrive in any order.",
             why=(
-                "Leeds counted the $10 and then mailed it. The money overtook the marker, so "
-                "York reported it too. A marker "
-                "separates counted money from uncounted money only if the route is FIFO."
+                "Ann counted the $10 and then mailed it. The money overtook her note, so Bob reported it too. "
+                "A marker works only if mail on the same route stays in order: first in, first out (FIFO)."
             ),
-            hint="Leeds has to count the $10 before mailing it. What must reach York first?",
-            boast="No more queueing! The audit will be over by lunchtime.",
+            hint="Ann has to count the $10 before mailing it. What must reach Bob first?",
+            boast="No more queueing! The count will be over by lunchtime.",
             last_word="It was over by lunchtime, and we made a profit. What more do you want?",
             display=_Reordered(),
             arguments={
@@ -150,16 +140,16 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Don’t wait all day",
             star=2,
-            rule="The mail is FIFO again, but Hull may time out and close its report without York’s marker.",
+            rule="The mail stays in order again, but Cat may time out and close her report without Bob’s note.",
             why=(
-                "York mailed the $20 before counting, and Hull closed its report before the money arrived. A timeout "
-                "can’t tell an empty route from a slow one. Only the marker can."
+                "Bob mailed the $20 before counting, and Cat closed her report before the money arrived. A timeout "
+                "can’t tell an empty route from a slow one. Only Bob’s marker can."
             ),
-            hint="The $20 must leave York before York counts. When must it reach Hull?",
+            hint="The $20 must leave Bob before Bob counts. When must it reach Cat?",
             boast="If it isn’t here by five o’clock, it isn’t coming.",
             last_word="It came at one minute past five, didn’t it?",
             display=_Impatient(),
-            so_far="Leeds has counted its $100 and mailed its markers.",
+            so_far="Ann has counted her $100 and sent out two notes.",
             arguments={**_impatient_audit(), "always": {"adds up": _adds_up}},
         ),
     )

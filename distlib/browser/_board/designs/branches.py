@@ -49,7 +49,7 @@ def _tills_add_up(world: World) -> bool:
 
 
 def _is_deadlocked(world: World) -> bool:
-    """Return whether York and Hull have each heard from Leeds, and will send no marker until the other has."""
+    """Return whether Bob and Cat have each heard from Ann, and will send no marker until the other has."""
     _, *payees = world.of(_TillBranch)
     return all(each.send == "counted" and each.count == "both" and each.heard == {"a"} for each in payees)
 
@@ -64,9 +64,7 @@ class _Tills(Branches):
         if node.recorded is not None or name == "a" or node.count == "first":
             return super().status(name, world)
         awaited = node.missing_markers() if node.count == "both" else {node.payer}
-        return Label(
-            "awaits both markers" if len(awaited) > 1 else f"awaits {self.name(min(awaited))}’s marker", "wait"
-        )
+        return Label("needs both notes" if len(awaited) > 1 else f"needs {self.name(min(awaited))}’s note", "wait")
 
     def explain(self, step: Happening) -> str:
         return ""  # every step that is shown has a scripted note
@@ -76,59 +74,57 @@ class _Tills(Branches):
 
     def mistake(self, world: World) -> str:
         if self.harm(world):
-            return f"The audit is over, and ${TOTAL - snapshot.adds_up(world)} is in no report."
-        return "York is waiting for Hull, and Hull is waiting for York." if _is_deadlocked(world) else ""
+            return f"The count is over, and ${TOTAL - snapshot.adds_up(world)} is in no report."
+        return "Bob is waiting for Cat, and Cat is waiting for Bob." if _is_deadlocked(world) else ""
 
     def suspense(self, world: World) -> str:
         return ""
 
 
 _PAY_AND_START = (Move("timer a b"), Move("timer a look"))
-_PAID = "Leeds has paid York $10 and counted the $90 that is left. Its markers are in the mail."
-_STARTED = "Leeds has counted its $100, and its markers are in the mail."
-_HULL_PASSES_IT_ON = Move("deliver a>c Marker", "Hull doesn’t count yet, but it passes the marker on immediately.")
-_YORK_PASSES_IT_ON = Move("deliver c>b Marker", "York still needs Leeds’s marker, but it passes Hull’s on.")
+_PAID = "Ann has mailed Bob $10, counted the $90 that is left and sent out two notes."
+_STARTED = "Ann has counted her $100 and sent out two notes."
 
 _ENDINGS: dict[str, dict[str, Any]] = {
     "hasty": {
         "so_far": _PAID,
         "script": (
             *_PAY_AND_START,
-            Move("deliver a>c Marker", "The engineer delays the $10. Hull counts $100 and passes the marker on."),
-            Move("deliver c>b Marker", "Your old trick! York counts $100 while the $10 is still in the mail."),
+            Move("deliver a>c Marker", "The engineer delays the $10. Cat counts $100 and passes the note on."),
+            Move("deliver c>b Marker", "Your old trick! Bob counts $100 while the $10 is still in the mail."),
         ),
         "why": (
-            "Hull’s marker said nothing about the mail from Leeds, so York counted before the $10 arrived. The old "
-            "audit would have added that money later, but this one counts only tills."
+            "Cat’s note said nothing about the mail from Ann, so Bob counted before the $10 arrived. "
+            "This time, he can’t add it later."
         ),
-        "last_word": "Via Hull. I learned that from you.",
+        "last_word": "Via Cat. I learned that from you.",
     },
     "early": {
         "so_far": _STARTED,
         "script": (
             Move("timer a look"),
-            _HULL_PASSES_IT_ON,
-            _YORK_PASSES_IT_ON,
-            Move("deliver b>c Marker", "Hull has York’s marker, so it expects no more money and counts $100."),
-            Move("timer b c", "York still hasn’t counted, and now $20 leaves its till."),
-            Move("deliver a>b Marker", "York counts $80. Neither York nor Hull has counted the $20."),
+            Move("deliver a>c Marker", "Cat doesn’t count yet, but she passes the note on immediately."),
+            Move("deliver c>b Marker", "Bob still needs Ann’s note, but he passes Cat’s on."),
+            Move("deliver b>c Marker", "Cat has Bob’s note, so she expects no more money and counts $100."),
+            Move("timer b c", "Bob still hasn’t counted, and now $20 leaves his till."),
+            Move("deliver a>b Marker", "Bob counts $80. Neither Bob nor Cat has counted the $20."),
         ),
         "why": (
-            "A marker promises that its sender has counted any money behind it. York’s marker left before York "
-            "had counted, so the $20 slipped out between the marker and the count."
+            "Cat took Bob’s note to mean that he had counted, but he hadn’t. "
+            "The $20 left his till before his count, and will reach hers too late."
         ),
-        "last_word": "“Count now!” said York, and went to lunch.",
+        "last_word": "“Count!” said Bob, and went to lunch.",
     },
     "deadlock": {
         "so_far": _STARTED,
         "script": (
             Move("timer a look"),
-            Move("deliver a>b Marker", "York won’t count, or send a marker, until Hull’s marker arrives."),
-            Move("deliver a>c Marker", "Hull won’t count, or send a marker, until York’s marker arrives."),
+            Move("deliver a>b Marker", "Bob won’t count, or send a note, until Cat’s note arrives."),
+            Move("deliver a>c Marker", "Cat won’t count, or send a note, until Bob’s note arrives."),
         ),
         "why": (
-            "York and Hull each need the other’s marker before they can send their own, which is a deadlock. Does "
-            "York really need to hear from a branch that never pays it?"
+            "Bob and Cat are each waiting for the other’s note, which is a deadlock. "
+            "Does Bob really need to hear from somebody who never pays him?"
         ),
         "last_word": "“After you.” “No, after you.” I didn’t even have to cheat.",
     },
@@ -136,16 +132,16 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "so_far": _PAID,
         "script": (
             *_PAY_AND_START,
-            Move("deliver a>c Marker", "The engineer tries your old trick, but Hull waits for York’s marker."),
-            Move("deliver a>b Money", "Leeds’s marker is behind the $10, so the money has to reach York first."),
-            Move("timer b c", "The engineer slips $20 out of York’s till just before the count."),
-            Move("deliver a>b Marker", "York counts $90, and its marker joins the queue behind the $20."),
+            Move("deliver a>c Marker", "The engineer tries your old trick, but Cat waits for Bob’s note."),
+            Move("deliver a>b Money", "Ann’s note is behind the $10, so the money has to reach Bob first."),
+            Move("timer b c", "The engineer slips $20 out of Bob’s till just before the count."),
+            Move("deliver a>b Marker", "Bob counts $90, and his note joins the queue behind the $20."),
             Move("deliver b>c Money", "Again, the money has to arrive first."),
-            Move("deliver b>c Marker", "Hull counts $120. Every dollar was in a till when it was counted."),
+            Move("deliver b>c Marker", "Cat counts $120. Every dollar was in a till when it was counted."),
         ),
         "why": (
-            "Each marker pushes the money ahead of it into a till, so there is no mail to count. Apache Flink calls "
-            "this an aligned checkpoint. It can take longer, and deadlocks if payment routes form a cycle."
+            "The payer’s note can’t overtake the cash. If you wait for that note, the cash is already in your till "
+            "when you count. Engineers call this an aligned checkpoint."
         ),
         "last_word": "Every dollar in a till, just as I guaranteed. Eventually. With help.",
     },
@@ -172,37 +168,34 @@ def _draft(count: str, send: str) -> Draft:
 
 BLUEPRINTS = {
     "money in flight": Blueprint(
-        goal="Finish the audit with all $300 counted in tills.",
+        goal="Finish the count with all $300 counted in tills.",
         premise=(
-            "A branch now reports only its till, and never adds late money. "
-            "As before, Leeds pays York and York pays Hull."
+            "Everybody now reports only their till, and never adds late cash. As before, Ann pays Bob and Bob pays Cat."
         ),
         decisions=(
             Decision(
                 "count",
-                "When do York and Hull count?",
+                "When do Bob and Cat count?",
                 (
-                    Option("first", "Count at the first marker", "Any branch’s marker starts the count.", "bolt"),
-                    Option("payer", "Count at the payer’s marker", "York waits for Leeds, and Hull for York.", "bank"),
-                    Option(
-                        "both", "Count after both markers", "Each waits to hear from both other branches.", "shield"
-                    ),
+                    Option("first", "Count at the first note", "Anybody’s note starts the count.", "bolt"),
+                    Option("payer", "Count at the payer’s note", "Bob waits for Ann, and Cat for Bob.", "timer"),
+                    Option("both", "Count after both notes", "Each waits to hear from both of the others.", "shield"),
                 ),
             ),
             Decision(
                 "send",
-                "When do they pass the marker on?",
+                "When do they pass the note on?",
                 (
                     Option(
                         "heard",
-                        "Pass the marker on immediately",
-                        "The news spreads even while a branch waits to count.",
+                        "Pass the note on immediately",
+                        "The news spreads even while they wait to count.",
                         "send",
                     ),
                     Option(
                         "counted",
-                        "Count, then pass the marker on",
-                        "A branch keeps the others waiting until it has counted.",
+                        "Count, then pass the note on",
+                        "They keep the others waiting until they have counted.",
                         "check",
                     ),
                 ),
@@ -210,6 +203,6 @@ BLUEPRINTS = {
         ),
         draft=_draft,
         is_done=is_finished,
-        standstill="The audit never ends",
+        standstill="The count never ends",
     )
 }

@@ -1,4 +1,4 @@
-"""The puzzle about the Chandy-Lamport snapshot, told as an audit of three bank branches."""
+"""The puzzle about the Chandy-Lamport snapshot, told as a hunt for a thief in three shops."""
 
 from __future__ import annotations
 
@@ -62,15 +62,32 @@ def is_finished(world: World) -> bool:
     return not uncounted(world) and not any(is_open(name, world) for name in PAYERS)
 
 
-def _ahead_of_markers(world: World) -> list[_Payment]:
-    """Return the payments in flight whose payer has counted without them."""
-    counted = (each for each in _payments(world) if each.payer not in uncounted(world))
+def _hidden(world: World) -> list[_Payment]:
+    """Return the payments in flight whose payer and payee have both counted without them."""
+    counted = (each for each in _payments(world) if not {each.payer, each.payee} & {*uncounted(world)})
     return [each for each in counted if not has_counted_payment(world.nodes[each.payer])]
 
 
-def _hidden(world: World) -> list[_Payment]:
-    """Return the payments in flight whose payer and payee have both counted without them."""
-    return [each for each in _ahead_of_markers(world) if each.payee not in uncounted(world)]
+def _shortfall(world: World) -> int:
+    """Return how much money the reports lack once every till has been counted."""
+    return 0 if uncounted(world) else TOTAL - int(snapshot.adds_up(world))
+
+
+def _is_cleared(world: World) -> bool:
+    """Return whether every marker has arrived and the reports add up. In round 1, only the recovery gets this far."""
+    return snapshot.complete(world) and not _shortfall(world)
+
+
+def _accusations(world: World) -> dict[str, str]:
+    """Return the evidence against each payee who seems to have stolen a payment."""
+    if uncounted(world) or _is_cleared(world):
+        return {}
+    branches: Mapping[str, Any] = world.nodes
+    extra = {name: each.balance - reported(each) for name, each in branches.items()}
+    missing = {payee: f"${amount} is missing. What if it arrives now?" for _, payee, amount in _hidden(world)}
+    return missing | {
+        name: f"That extra ${amount} looks stolen. Is it?" for name, amount in extra.items() if amount > 0
+    }
 
 
 def _delivers_hidden_payment(step: Happening) -> bool:
@@ -83,7 +100,7 @@ def delivers_counted_payment(step: Happening) -> bool:
 
 
 def _are_both_payments_hidden(world: World) -> bool:
-    return not uncounted(world) and snapshot.adds_up(world) == TOTAL - _BOTH_PAYMENTS
+    return _shortfall(world) == _BOTH_PAYMENTS
 
 
 def _are_both_payments_in_tills(world: World) -> bool:
@@ -95,103 +112,110 @@ class Branches(Story):
 
     title = "Money in flight"
     story = (
-        "Three bank branches are auditing their $300, but $10 is still in the mail from Leeds to York. "
-        "When a “Count now!” marker arrives, a branch counts its till and passes the marker on."
+        "Ann, Bob and Cat run three shops and mail each other cash. They should have $300 in all, but Ann suspects a "
+        "thief. Whoever gets a “Count!” note counts their till and passes the note on. Their report stays open for "
+        "cash that arrives late."
     )
+    key_sentence = 2
     goal = "Fool the audit: get a final report that isn’t $300."
     prelude = ("timer a b", "timer a look")
-    opening = (
-        "Leeds mailed $10, counted its till and mailed two markers. Each route (channel) is first in, first out (FIFO)."
-    )
-    normal = "The branches keep paying each other, and the audit still finds all $300."
+    opening = "Ann mailed Bob $10, counted her till and sent out two notes. Mail on the same route stays in order."
+    normal = "The shops keep paying each other, and Ann still finds all $300."
     experiments = (
         Experiment(
             "Nothing to declare",
             "Get both payments counted in the tills that they were sent to.",
-            "All the money arrived in time, so no branch had anything to add.",
+            "All the money arrived in time, so nobody had anything to add.",
             lambda step: _are_both_payments_in_tills(step.after) and not _are_both_payments_in_tills(step.before),
         ),
         Experiment(
             "Hide and seek",
-            "Make both York and Hull miss the $20. Then deliver it.",
+            "Make both Bob and Cat miss the $20. Then deliver it.",
             "Found you! Late money still gets reported.",
             lambda step: step.name == "c" and _delivers_hidden_payment(step),
         ),
         Experiment(
             "The $30 heist",
             "Hide both payments from the tills at the same time.",
-            "Hull’s marker reached York before the $10 did, so all three tills missed the money.",
+            "Cat’s note reached Bob before the $10 did, so all three tills missed the money.",
             lambda step: _are_both_payments_hidden(step.after) and not _are_both_payments_hidden(step.before),
         ),
     )
     guarantees = (
         Guarantee(
-            "The $10 can’t arrive after York has counted.",
-            lambda step: step.name == "b" and _delivers_hidden_payment(step),
-            hint="Leeds’s marker can’t overtake the $10. Who else could send York a marker?",
-            headline="The $10 missed the count",
+            "Count all three tills, and you’ll find $300.",
+            lambda step: _shortfall(step.after) > _shortfall(step.before),
+            hint="Ann’s note to Bob is stuck behind the $10. Who else could tell Bob to count?",
+            headline="Stop, thief!",
             why=(
-                "The marker took a shortcut through Hull. Luckily, York’s report was still open: a branch adds late "
-                "money until the payer’s own marker arrives."
+                "Nobody stole it: the money is still in the mail! That’s why a report stays open for late cash, "
+                "until the payer’s own note arrives and closes it."
             ),
-            last_word="Via Hull? Nothing has ever been quicker via Hull.",
+            last_word="Put the phone down, Ann. We don’t need the police.",
         ),
         Guarantee(
-            "If York pays Hull, Hull reports the money.",
+            "Cat reports every dollar that she gets.",
             lambda step: step.name == "c" and delivers_counted_payment(step),
-            hint="York’s marker closes Hull’s report. How can you get the $20 to travel behind that marker?",
-            headline="Hull’s secret $20",
+            hint="Bob’s note closes Cat’s report. How can you get the $20 to travel behind that note?",
+            headline="Cat is caught red-handed",
             why=(
-                "York counted the $20 and then mailed it, behind its marker. Hull is right to leave it out, because "
-                "otherwise the audit would count it twice."
+                "Cat has $120 and reports only $100, because Bob counted that $20 before he mailed it. "
+                "Will the final total clear her name?"
             ),
-            last_word="It isn’t a slush fund. It’s in York’s report. Please stop shouting.",
+            last_word="I’m sure there’s an innocent explanation. Fairly sure.",
         ),
-        Guarantee("The finished audit always finds $300."),
+        Guarantee("The final reports always add up to $300."),
     )
-    hint = "Money travels either ahead of its payer’s marker or behind it. Who reports it in each case?"
+    hint = "Cash travels either ahead of its payer’s note or behind it. Who reports it in each case?"
     why = (
-        "On a FIFO route, the recipient reports money that travels ahead of a marker, "
-        "and the payer has already reported the money behind it. This is a Chandy–Lamport snapshot."
+        "Cash ahead of the note goes in the receiver’s report, and cash behind it is already in the sender’s. "
+        "This is a Chandy–Lamport snapshot, and the note is its marker."
     )
-    triumph = "Every dollar counted once"
-    boast = "I can audit a bank without even closing it."
-    last_word = "Do come and rob us again. It keeps the auditors sharp."
+    triumph = "Nobody stole a cent"
+    boast = "I can count every dollar without closing a single shop."
+    last_word = "Well, Ann? Is there something you’d like to say?"
     scenery = "countryside"
-    top = ("a", "c")
-    names: ClassVar = {"a": "Leeds", "b": "York", "c": "Hull"}
-    symbols: ClassVar = dict.fromkeys(names, "bank")
+    top = ("a",)
+    names: ClassVar = {"a": "Ann", "b": "Bob", "c": "Cat"}
+    symbols: ClassVar = dict.fromkeys(names, "person")
     timers: ClassVar[Mapping[Hashable, str]] = {
-        "look": "Start audit",
-        ("b", 10): "Pay York $10",
-        ("c", 20): "Pay Hull $20",
+        "look": "Start counting",
+        ("b", 10): "Pay Bob $10",
+        ("c", 20): "Pay Cat $20",
     }
     normal_moves = (
         "timer a b",
         "timer b c",
         "timer a look",
-        "deliver a>b Money",
-        "deliver a>b Marker",
         "deliver a>c Marker",
         "deliver b>c Money",
+        "deliver a>b Money",
+        "deliver a>b Marker",
         "deliver b>c Marker",
     )
 
     def status(self, name: str, world: World) -> Label:
-        """Return whether a branch's report can still change."""
+        """Return who is under suspicion, or else whether a report can still change."""
+        accused = _accusations(world)
+        if _is_cleared(world):
+            return Label("owes two apologies" if name == "a" else "innocent!", "good")
+        if name in accused:
+            return Label("accused of theft", "bad")
+        if name == "a":
+            return Label("calling the police", "bad") if accused else Label("suspects a thief")
         if name in uncounted(world):
-            return Label("awaits any marker" if name != "a" else "counts first")
-        if is_open(name, world):
-            return Label(f"open until {self.name(PAYERS[name])}’s marker", "wait")
-        return Label("report closed", "good")
+            return Label("hasn’t counted")
+        return Label("report open", "wait") if is_open(name, world) else Label("report closed", "good")
 
     def figure(self, name: str, world: World) -> str:
-        """Return the money in a branch's till."""
+        """Return the money in a branch's till. Ann's report replaces hers, which keeps her card small."""
         node: Any = world.nodes[name]
-        return f"Till: ${node.balance}"
+        return f"Reports ${node.recorded}" if name == "a" and node.recorded else f"${node.balance}"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a picture of a branch's report, which is faint until it is closed."""
+        """Return a picture of a payee's report, which is faint until it is closed."""
+        if name == "a":
+            return None
         node: Any = world.nodes[name]
         shade = [*self.names].index(name)
         if node.recorded is None:
@@ -203,10 +227,10 @@ class Branches(Story):
         """Return the label of a payment or a marker."""
         if isinstance(message, snapshot.Money):
             return Label(f"${message.amount}", "good")
-        return Label("Marker", symbol="lens")
+        return Label("Count!", symbol="lens")
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the markers that return to Leeds, whose report is closed by then."""
+        """Hide the markers that return to Ann, whose report is closed by then."""
         return target == "a"
 
     def explain(self, step: Happening) -> str:
@@ -217,19 +241,19 @@ class Branches(Story):
             case snapshot.Money(amount=amount) if node.recorded is None:
                 return f"The ${amount} reaches the till in time for {branch}’s count."
             case snapshot.Money(amount=amount) if is_open(step.name, step.before):
-                return f"The ${amount} is late, but {branch}’s report is still open, so {branch} adds it."
+                return f"The ${amount} is late, but the report is still open, so {branch} adds it."
             case snapshot.Money(amount=amount):
                 return f"{branch}’s report is closed, so the ${amount} goes only into the till."
             case snapshot.Marker() | "look" if node.recorded is None:
                 return self.explain_count(step)
             case snapshot.Marker() if is_open(step.name, step.before) and not is_open(step.name, step.after):
-                return f"Any money that {sender} mailed before counting should be here, so {branch} closes its report."
+                return f"{sender}’s earlier mail should all be here, so {branch} closes the report."
             case snapshot.Marker():
-                return f"{branch} has already counted, so this marker changes nothing."
+                return f"{branch} has already counted, so this note changes nothing."
             case (_, amount) if node.recorded is None:
                 return f"The ${amount} leaves the till before {branch} has counted it."
             case (_, amount):
-                return f"{branch} has already counted this ${amount}, and mails it after the marker."
+                return f"{branch} has already counted this ${amount}, and mails it after the note."
         return ""
 
     def explain_count(self, step: Happening) -> str:
@@ -237,21 +261,22 @@ class Branches(Story):
         node: Any = step.after.nodes[step.name]
         counts = f"{self.name(step.name)} counts ${node.recorded}"
         if step.subject == "look":
-            return f"{counts} and mails two markers."
+            return f"{counts} and sends out two notes."
         if is_open(step.name, step.after):
             payer = self.name(PAYERS[step.name])
-            return f"{counts} and passes the marker on. Its report stays open, in case money from {payer} is late."
-        return f"{counts}, closes its report and passes the marker on."
+            return f"{counts} and passes the note on. The report stays open for late cash until {payer}’s note comes."
+        sender = self.name(str(step.source))
+        return f"{counts} and passes the note on. {sender}’s earlier mail should all be here, so the report closes."
 
     def stake(self, world: World) -> Stake:
         """Return how much of the money the audit has found."""
         in_flight = sum(each.amount for each in _payments(world))
-        figures = [("Reported", f"${snapshot.adds_up(world)} of ${TOTAL}"), ("In the mail", f"${in_flight}")]
+        figures = [("Found", f"${snapshot.adds_up(world)} of ${TOTAL}"), ("In the mail", f"${in_flight}")]
         if len(uncounted(world)) == len(self.names):
-            return Stake("The audit hasn’t started yet.", "good", figures)
-        if is_finished(world) and snapshot.adds_up(world) == TOTAL:
-            leeds, york, hull = map(reported, world.of(snapshot.Branch))
-            return Stake(f"The audit is right: ${leeds} + ${york} + ${hull} = $300.", "good", figures)
+            return Stake("Nobody has counted yet.", "good", figures)
+        if is_finished(world) and not _shortfall(world) and not _accusations(world):
+            ann, bob, cat = map(reported, world.of(snapshot.Branch))
+            return Stake(f"It’s all there: ${ann} + ${bob} + ${cat} = $300.", "good", figures)
         note = self.mistake(world) or self.suspense(world) or self._still_to_do(world)
         return Stake(note, "bad" if self.harm(world) else "wait", figures)
 
@@ -260,18 +285,14 @@ class Branches(Story):
         return ""
 
     def suspense(self, world: World) -> str:
-        """Describe the payment in flight that is closest to being missed, if there is one."""
-        for payer, payee, amount in _hidden(world):
-            return f"{self.name(payer)} and {self.name(payee)} both missed the ${amount}. What if it arrives now?"
-        for payer, payee, amount in _ahead_of_markers(world):
-            return f"{self.name(payer)}’s marker to {self.name(payee)} can’t overtake the ${amount}."
-        return ""
+        """Describe a payment that looks stolen, if there is one."""
+        return next(iter(_accusations(world).values()), "")
 
     def _still_to_do(self, world: World) -> str:
         if waiting := uncounted(world):
             return f"Still to count: {' and '.join(map(self.name, waiting))}."
         name = next(name for name in PAYERS if is_open(name, world))
-        return f"{self.name(name)} is still waiting for {self.name(PAYERS[name])}’s marker."
+        return f"{self.name(name)} is still waiting for {self.name(PAYERS[name])}’s note."
 
 
 DISPLAYS: dict[str, Display] = {"money in flight": Branches()}
