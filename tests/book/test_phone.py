@@ -138,7 +138,7 @@ def test_a_puzzle_that_is_won_on_a_phone_is_remembered_and_leads_to_the_next(pho
     phone.goto("/book/puzzles.html")
     board = enter(phone, "one-yes")
     press(board, "deliver coordinator>p1", "deliver p1")
-    press(board, "deliver coordinator>p1", "deliver coordinator>p2 Decision")
+    press(board, "timer p1", "deliver p1>p2", "deliver coordinator>p1")
     skip_to_the_blueprint(board)
     board.get_by_role("button", name="Next puzzle").click()
     expect(phone.locator("[data-boards=a-shop-and-its-warehouse] [data-do=enter]")).to_be_in_viewport()
@@ -161,7 +161,7 @@ def test_a_shared_run_opens_full_screen(phone):
     board = enter(phone, "one-yes")
     win_by_keyboard(board)
     replay_to_the_end(board, copied_link(board))
-    expect(phone.locator("dialog:modal .db-verdict")).to_have_text("$40 vanished")
+    expect(phone.locator("dialog:modal .db-verdict")).to_have_text("Lola in custard")
 
 
 def test_the_cover_takes_over_the_screen_only_when_the_player_takes_a_turn(phone):

@@ -112,11 +112,11 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
     board.scroll_into_view_if_needed()
     press(board, "deliver coordinator>p1", "deliver p1")  # no to-do list gets in the way
     press(board, "deliver coordinator>p2 Prepare", "deliver coordinator>p2 Decision", "deliver coordinator>p1")
-    expect(board.locator(".db-amounts")).to_contain_text("$140")  # the flaw did no harm, so the game isn't won
+    expect(board.locator(".db-stake")).to_contain_text("A perfect catch")  # the flaw did no harm, so the game isn't won
     expect(board.locator(".db-verdict")).to_have_count(0)
-    press(board, "undo", "undo", "undo", "deliver coordinator>p2 Decision", "deliver coordinator>p1")
+    press(board, "undo", "undo", "undo", "timer p1", "deliver p1>p2", "deliver coordinator>p1")
     expect(board.locator(".db-facts")).to_have_text(SHORTEST)
-    expect(board.locator(".db-verdict")).to_have_text("$40 vanished")
+    expect(board.locator(".db-verdict")).to_have_text("Lola in custard")
 
 
 def test_the_stake_counts_a_payment_as_soon_as_the_to_do_list_has_saved_it(page):
@@ -144,8 +144,7 @@ def test_the_board_announces_the_flaw_and_the_diagram_marks_it(page):
     press(board, "deliver coordinator>p1", "deliver p1")
     expect(board.locator(".db-remark")).to_contain_text("You’ve found a crack")
     assert not board.locator("[data-do=declare]:not([aria-disabled])").count()
-    press(board, "deliver coordinator>p2 Decision")
-    press(board, "deliver coordinator>p1")
+    press(board, "timer p1", "deliver p1>p2", "deliver coordinator>p1")
     expect(board.locator(".db-bubble")).to_be_visible()
     press(board, "replay")
     board.get_by_role("slider").fill("2")
@@ -271,7 +270,7 @@ def test_the_essay_is_gone_only_once_the_player_has_lost_its_envelope(page: Page
 @pytest.mark.parametrize(
     ("name", "run", "harm"),
     [
-        ("one-yes", "Pj0ed6pOx", "$40 vanished"),
+        ("one-yes", "Pj0ed6pOx", "Lola in custard"),
         ("a-file-moves", "iF_sykTY05mL", "Ann’s essay is gone"),
         ("a-page-for-two", "TOnS7MiVD", "Bob is locked out"),
         ("vote-then-save", "Pj0ed6pOxgXVPeU", "$40 vanished"),
@@ -302,7 +301,7 @@ def test_a_retry_runs_without_a_to_do_list(page: Page) -> None:
     board = page.locator("[data-boards=one-yes]")
     board.scroll_into_view_if_needed()
     press(board, "deliver coordinator>p1", "timer p1")
-    board.locator(".db-said", has_text="Ask Bob’s bank").wait_for()
+    board.locator(".db-said", has_text="Nag Hugo").wait_for()
     assert not board.locator(".db-todo").is_visible()
 
 

@@ -220,7 +220,7 @@ def test_the_photo_button_says_what_it_will_do_next():
 def test_a_crash_during_start_up_is_told_in_the_words_of_the_story():
     boots = [move["outcomes"][0] for move in tour("one yes").board.scene("")["moves"] if move["kind"] == "other"]
     missed = {boot["missed"]["node"]: boot["missed"]["effect"] for boot in boots}
-    assert missed["customer"]["envelope"]["text"] == "Pay Bob"
+    assert missed["customer"]["envelope"]["text"] == "Start the show"
     assert not any(boot["label"] for boot in boots)
 
 

@@ -1,41 +1,33 @@
-"""The two hotfixes for the coordinator that commits after a single yes."""
+"""The two hotfixes for the ringmaster who commits after a single yes."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.payments import (
-    AMOUNTS,
-    PURCHASE,
-    Shopping,
-    ShoppingBank,
-    adds_up,
-    has_shopped,
-    is_yes,
-)
-from distlib.browser._board.display import Happening, Label
+from distlib.browser._board.changes.payments import AMOUNTS, adds_up, is_yes
+from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
-from distlib.browser._board.displays.payments import Payment
-from distlib.node import Map, Message, Save, Send, World
+from distlib.browser._board.displays.circus import HUGO, LOLA, RINGMASTER, Circus
+from distlib.node import Map, Message, Save, Send, SetTimer, World
 from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
 
-_ALICE_IS_BROKE = 10
-"""Alice's balance, in dollars, in the game in which her bank refuses."""
+_SOMERSAULT = "somersault"
+"""The name of the timer with which Lola does something that can't be undone."""
 
 
-def _after_refusal(coordinator: Any, bank: Any, refuser: str) -> dict[str, Any]:
-    """Return a game in which one bank's no is in flight, and so is the other bank's `Prepare`."""
-    nodes = chapter.banks(2, coordinator=coordinator, bank=bank)
+def _after_refusal(coordinator: Any, acrobat: Any, refuser: str) -> dict[str, Any]:
+    """Return a game in which one acrobat's no is in flight, and so is the other acrobat's `Prepare`."""
+    nodes = chapter.banks(2, coordinator=coordinator, bank=acrobat)
     del nodes["customer"]
-    counting, (*requests, _) = nodes["coordinator"].on_begin("customer", TRANSFER, AMOUNTS)
+    counting, (*requests, _) = nodes[RINGMASTER].on_begin("customer", TRANSFER, AMOUNTS)
     unread = [request for request in requests if request.target != refuser]
     log = Map({TRANSFER: tpc.Entry(tpc.ABORTED, 0)})
-    refusal = replace(nodes[refuser], log=log), (Save(log), Send("coordinator", tpc.Vote(TRANSFER, "no")))
-    return {"nodes": nodes, "start": {"coordinator": (counting, (Save(Map()), *unread)), refuser: refusal}}
+    refusal = replace(nodes[refuser], log=log), (Save(log), Send(RINGMASTER, tpc.Vote(TRANSFER, "no")))
+    return {"nodes": nodes, "start": {RINGMASTER: (counting, (Save(Map()), *unread)), refuser: refusal}}
 
 
 @dataclass(frozen=True)
@@ -46,8 +38,8 @@ class _NumberedYes(tpc.Vote):  # type: ignore[misc]
 
 
 @dataclass(frozen=True)
-class _NumberingBank(tpc.Bank):  # type: ignore[misc]
-    """A bank that numbers its yes votes. The numbers stop at two, which keeps the game finite."""
+class _NumberingAcrobat(tpc.Bank):  # type: ignore[misc]
+    """A participant that numbers its yes votes. The numbers stop at two, which keeps the game finite."""
 
     sent: int = 0  # in memory; supports only one transfer
 
@@ -62,7 +54,7 @@ class _NumberingBank(tpc.Bank):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class _CountingCoordinator(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator that commits once it has received as many distinct yes votes as there are banks."""
+    """A coordinator that commits once it has received as many distinct yes votes as there are participants."""
 
     counted: frozenset[tuple[str, int]] = frozenset()  # in memory; supports only one transfer
 
@@ -75,48 +67,39 @@ class _CountingCoordinator(tpc.Coordinator):  # type: ignore[misc]
         return node.decide(message.transfer, tpc.COMMITTED) if len(node.counted) == len(self.banks) else (node, ())
 
 
-class _Counting(Payment):
-    goal = "Make Alice’s $40 vanish."
-    verdict = "{idle} said no, but {moved} said yes twice."
-    coordinator_timer = ""
+class _Counting(Circus):
+    goal = "It’s Hugo’s turn for the custard."
+    can_nag = False
 
-    def status(self, name: str, world: World) -> Label:
-        return Label("account frozen", "bad") if name == "p2" else super().status(name, world)
+    def tally(self, ringmaster: Any) -> str:
+        return f"has counted {len(ringmaster.counted)} of 2"
 
     def message(self, message: Any) -> Label:
-        return Label(f"Yes #{message.number}") if isinstance(message, _NumberedYes) else super().message(message)
-
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        if name == "coordinator" and node.missing:
-            return [("", f"yes votes: {len(node.counted)} of 2")]
-        return super().memory(name, node, changing)
+        if isinstance(message, _NumberedYes):
+            return Label(f"Ready! #{message.number}", symbol="thumb")
+        return super().message(message)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        match step.subject:
-            case tpc.Prepare() if before == tpc.IN_DOUBT:
-                return "Asked again, it politely answers again."
-            case tpc.Decision() if step.name == "p2":
-                return "Bob’s account is frozen, so nothing can go in, whatever the coordinator says."
-            case tpc.Vote(answer="no") if not step.is_ignored:
-                return "Even an optimist takes no for an answer. It aborts, and Alice’s money is safe."
-            case _ if not is_yes(step) or before:
-                return ""
-            case _ if step.is_ignored:
-                return "It has seen this number before, so the duplicate doesn’t count. Nice try!"
-            case _ if after:
-                return "Two votes, two numbers, so it commits. It never checks who voted!"
-        return "That’s one yes, and it needs another. You can resend any message that has arrived."
+        if isinstance(step.subject, tpc.Prepare) and before == tpc.IN_DOUBT:
+            return "Asked again, Hugo politely answers again."
+        if not is_yes(step) or before:
+            return ""
+        if step.is_ignored:
+            return "He has heard this number before, so the duplicate doesn’t count. Nice try!"
+        if after:
+            return "Two calls, two numbers, so he shouts “Go!” He never checks who called!"
+        return "That’s one “Ready!”, and he needs another. You can resend any message that has arrived."
 
-    def warning(self, world: World) -> str:
-        return {
-            "": "Bob’s bank has said no, but the coordinator hasn’t heard.",
-            tpc.COMMITTED: "Committed, although Bob’s bank said no!",
-        }.get(state_of("coordinator", world), "")
+    def verdict(self, world: World) -> str:
+        return "Lola had quit, but Hugo was ready enough for two."
+
+    def harm(self, world: World) -> str:
+        return "A duet for one" if self.victim(world) else ""
 
 
 @dataclass(frozen=True)
 class _Undo(Message):
-    """The coordinator's order to reverse a transfer that it has committed."""
+    """The coordinator's order to reverse a commit."""
 
     transfer: str
 
@@ -133,120 +116,132 @@ class _UndoingCoordinator(mistakes.EagerCoordinator):  # type: ignore[misc]
 
 
 @dataclass(frozen=True)
-class _UndoingBank(ShoppingBank):
-    """A bank that reverses a transfer on request, if the money is still in the account."""
+class _RopedAcrobat(tpc.Bank):  # type: ignore[misc]
+    """A participant that reverses a commit on request, unless it has already acted on that commit."""
 
-    price = 3
-    log: Map = Map()  # on disk: the transfer and the purchase
+    log: Map = Map()  # on disk: the state of the act
+    has_unclipped: bool = False
     has_failed_to_undo: bool = False
+
+    def on_timer(self, name: str) -> Any:
+        if self.log[TRANSFER].state == tpc.COMMITTED:
+            return replace(self, has_unclipped=True), ()
+        return self, (SetTimer(_SOMERSAULT, self.timeout),)
 
     def on_message(self, source: str, message: Any) -> Any:
         if not isinstance(message, _Undo):
             return super().on_message(source, message)
-        entry = self.log[message.transfer]
-        if entry.state != tpc.COMMITTED:
-            return self.settle(message.transfer, tpc.ABORTED)
-        if not self.can_pay(entry.amount):
+        if self.has_unclipped:
             return replace(self, has_failed_to_undo=True), ()
-        log = self.log | {message.transfer: entry._replace(state=tpc.ABORTED)}
+        log = self.log | {message.transfer: self.log[message.transfer]._replace(state=tpc.ABORTED)}
         return replace(self, log=log), (Save(log),)
 
 
 def _yes_and_no() -> dict[str, Any]:
-    """Return a game in which Alice's no and Bob's yes are both in flight, and Bob can go shopping."""
-    game = _after_refusal(_UndoingCoordinator, _UndoingBank, "p1")
-    counting, (save, request) = game["start"]["coordinator"]
-    bank, (*effects, _) = game["nodes"]["p2"].on_message("coordinator", request.message)
-    game["start"] |= {"coordinator": (counting, (save,)), "p2": (bank, (*effects, *bank.open_shop()))}
+    """Return a game in which Hugo's no and Lola's yes are both in flight, and Lola can try a somersault."""
+    game = _after_refusal(_UndoingCoordinator, _RopedAcrobat, HUGO)
+    counting, (save, request) = game["start"][RINGMASTER]
+    lola, (*effects, _) = game["nodes"][LOLA].on_message(RINGMASTER, request.message)
+    game["start"] |= {RINGMASTER: (counting, (save,)), LOLA: (lola, (*effects, SetTimer(_SOMERSAULT, lola.timeout)))}
     return game
 
 
 def _every_undo_works(world: World) -> bool:
-    return not any(bank.has_failed_to_undo for bank in world.of(_UndoingBank))
+    return not any(acrobat.has_failed_to_undo for acrobat in world.of(_RopedAcrobat))
 
 
-class _Undoing(Shopping):
-    goal = "Leave Bob’s bank unable to return the $40."
-    shopper, purchase = "p2", "Buy $120 guitar"
-    verdict = "Bob’s bank can’t return the $40, because he spent it on a guitar."
+def _has_unclipped(world: World) -> bool:
+    return any(acrobat.has_unclipped for acrobat in world.of(_RopedAcrobat))
 
-    def balance(self, bank: str, world: World) -> int:
-        return _ALICE_IS_BROKE if bank == "p1" else super().balance(bank, world)
+
+class _Undoing(Circus):
+    goal = "Rope or no rope, dunk Lola."
+    can_nag = False
+
+    def victim(self, world: World) -> str:
+        return "" if _every_undo_works(world) else LOLA
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return "Somersault" if timer == _SOMERSAULT else ""
 
     def status(self, name: str, world: World) -> Label:
-        if name == "p2" and not _every_undo_works(world):
-            return Label("can’t return $40", "bad")
-        return Label("can’t pay $40", "bad") if name == "p1" else super().status(name, world)
+        if name == LOLA and state_of(LOLA, world) != tpc.ABORTED and not self.victim(world):
+            return Label("no rope", "wait") if _has_unclipped(world) else Label("roped on", "good")
+        return super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name == LOLA and _has_unclipped(world) and not self.victim(world):
+            return [Entry("Wheee!", shade=1, symbol="reset")]
+        return super().entries(name, world)
 
     def message(self, message: Any) -> Label:
-        return Label("Reversal", "bad", "−$40") if isinstance(message, _Undo) else super().message(message)
+        return Label("Come back!", "bad", symbol="undo") if isinstance(message, _Undo) else super().message(message)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.subject:
-            case _ if step.subject == PURCHASE and has_shopped(step.name, step.after):
-                return "Bob has been paid, so he treats himself. He has three chords, and $20 left."
-            case _ if step.subject == PURCHASE:
-                return "Card declined. Bob has only $100."
+            case _ if step.subject == _SOMERSAULT and _has_unclipped(step.after):
+                return "She has been told “Go!”, so she unclips the rope and spins. She hasn’t looked down yet."
+            case _ if step.subject == _SOMERSAULT and after == tpc.ABORTED:
+                return "At the bus stop? She saves that for the trapeze."
+            case _ if step.subject == _SOMERSAULT:
+                return "On a ladder? She saves that for the trapeze."
             case tpc.Vote(answer="yes") if not before:
-                return "One yes is enough, so it commits. It can always reverse that later."
+                return "One “Ready!” is enough, so he shouts “Go!” He can always take it back."
             case tpc.Vote(answer="no") if before == tpc.COMMITTED:
-                return "A late no? No problem. It sends a “Reversal” to take Bob’s $40 back."
-            case tpc.Vote(answer="no") if not before:
-                return "The no arrived first, so it aborts, and there is nothing to reverse."
-            case tpc.Decision() if step.name == "p1":
-                return "Alice has only $10, so her bank pays nothing, whatever the coordinator says."
+                return "Hugo has quit? No problem. He calls Lola back."
             case tpc.Decision() if (before, after) == (tpc.IN_DOUBT, tpc.COMMITTED):
-                return "Bob now has $140, and no reason to doubt it."
+                return "She swings out on her safety rope, with no reason to doubt that Hugo is coming."
             case _Undo() if after == tpc.COMMITTED:
-                return "It refuses the “Reversal”: Bob has only $20 left, and a receipt for a guitar."
+                return "“Come back? With what?” Lola looks at the rope, and then she looks down."
             case _Undo() if before == tpc.COMMITTED:
-                return "It takes the $40 back, just as the engineer planned."
-            case _Undo() if before == tpc.IN_DOUBT:
-                return "It hasn’t paid Bob yet, so it simply cancels."
+                return "She hauls herself back along the rope, just as the engineer planned."
         return ""
 
     def warning(self, world: World) -> str:
-        if has_shopped("p2", world):
-            return "Bob has spent money that Alice never paid!"
-        if state_of("p2", world) == tpc.COMMITTED:
-            return "Alice never paid, but a “Reversal” can still take Bob’s $40 back."
-        return "Committed, although Alice can’t pay!" if state_of("coordinator", world) == tpc.COMMITTED else ""
+        if _has_unclipped(world):
+            return "Lola is in mid-air, and nobody has told her about Hugo!"
+        if state_of(LOLA, world) == tpc.COMMITTED:
+            return "Hugo has quit, but Lola still has her rope."
+        return super().warning(world)
+
+    def verdict(self, world: World) -> str:
+        return "He took back his “Go!”, but Lola had already used it."
 
     def harm(self, world: World) -> str:
-        return "" if _every_undo_works(world) else "Bob has spent it"
+        return "Somersault in custard" if self.victim(world) else ""
 
 
 _ONE_YES = (
     Change(
-        title="Reverse it if need be",
-        rule="One yes still commits. After a late no, the coordinator retries a “Reversal” until it arrives.",
-        so_far="Today Alice has only $10, so her bank has voted no. Bob’s bank has voted yes.",
-        hint="A “Reversal” works as long as the money is still there. When can Bob afford that guitar?",
+        title="Take it back if need be",
+        rule="Lola now has a safety rope. If “I quit!” arrives after “Go!”, the ringmaster calls “Come back!”",
+        so_far="Hugo has quit again, and Lola is ready. The ringmaster hasn’t heard from either.",
+        hint="“Come back!” works as long as Lola is on the rope. When would she take it off?",
         why=(
-            "Bob spent the $40 before the “Reversal” arrived, so his bank couldn’t return it. People act on a commit "
-            "immediately, so the coordinator must hear every vote before it commits."
+            "Lola acted on “Go!” before “Come back!” arrived, and a somersault can’t be undone. Nor can a commit, "
+            "once somebody has relied on it, so the ringmaster must hear every answer before he decides."
         ),
-        boast="Warm-up over! If a bank ever does say no, I’ll just take the money back.",
-        last_word="I asked for my $40 back. He offered to play me something.",
+        boast="One “Ready!” is still plenty. If anybody quits, I’ll just press undo.",
+        last_word="It turns out that gravity has no undo button.",
         star=2,
         display=_Undoing(),
         arguments={**_yes_and_no(), "always": {"every undo works": _every_undo_works}, "crashes": 0},
     ),
     Change(
         title="Count to two",
-        rule="The coordinator commits once it has two yes votes. Votes are numbered, and each number counts once.",
-        so_far="Today Bob’s account is frozen, so his bank has voted no. Alice’s bank has yet to vote.",
-        hint="A duplicate yes doesn’t count. What else could you resend, to get a new one?",
+        rule="The ringmaster waits for two calls of “Ready!” Calls are numbered, and each number counts once.",
+        so_far="Lola has quit to wash her hair. Hugo has yet to answer.",
+        hint="A duplicate “Ready!” doesn’t count. What else could you resend, to get a new one?",
         why=(
-            "Alice’s bank was asked twice and answered twice, so the coordinator counted two yes votes before it "
-            "heard the no. Count voters, not votes."
+            "Hugo was asked twice and answered twice, so the ringmaster counted two yes votes before he heard the "
+            "no. Count voters, not votes."
         ),
-        boast="Fine, two yes votes it is. I have a good feeling about this: I can count to two.",
-        last_word="Two yes votes! It seemed rude to ask who they were from.",
+        boast="Fine, two “Ready!”s it is. I have a good feeling about this: I can count to two.",
+        last_word="Two calls of “Ready!” It seemed rude to ask who they were from.",
         star=0,
         display=_Counting(),
         arguments={
-            **_after_refusal(_CountingCoordinator, _NumberingBank, "p2"),
+            **_after_refusal(_CountingCoordinator, _NumberingAcrobat, LOLA),
             "always": {"all or nothing": adds_up},
             "crashes": 0,
         },

@@ -1,18 +1,17 @@
-"""The blueprint for "one yes": which votes the coordinator needs, and what it does when one of them is overdue."""
+"""The blueprint for "one yes": which votes the ringmaster needs, and what he does when one of them is overdue."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from distlib.browser._board.changes.payments import AMOUNTS
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.displays.banks import OWNERS, state_of, tpc
-from distlib.browser._board.displays.payments import REQUEST, Payment
-from distlib.node import Send, SetTimer, World
+from distlib.browser._board.displays.banks import tpc
+from distlib.browser._board.displays.circus import ACROBATS, LOLA, RINGMASTER, Circus
+from distlib.browser._board.displays.payments import REQUEST
 from distlib.puzzles import tpc as chapter
 
 
@@ -32,146 +31,106 @@ class _Coordinator(tpc.Coordinator):  # type: ignore[misc]
         if bank in self.voters and self.needs != "two":
             return self, ()
         node = replace(self, voters=(*self.voters, bank))
-        is_enough = bank == "p1" if self.needs == "payer" else len(node.voters) == len(self.banks)
+        is_enough = bank == LOLA if self.needs == "star" else len(node.voters) == len(self.banks)
         return node.decide(transfer, tpc.COMMITTED) if is_enough else (node, ())
 
     def decide(self, transfer: str, state: str) -> Any:
         return tpc.Coordinator.decide(replace(self, voters=()), transfer, state)
 
     def on_timer(self, transfer: str) -> Any:
-        if self.silence == "retry":
-            silent = [bank for bank in self.banks if bank not in self.voters]
-            requests = [Send(bank, tpc.Prepare(transfer, AMOUNTS[bank])) for bank in silent]
-            return self, (*requests, SetTimer(transfer, self.timeout))
-        node, effects = self.decide(transfer, tpc.ABORTED)
+        node, effects = self.decide(transfer, tpc.COMMITTED if self.silence == "commit" else tpc.ABORTED)
         keeps_counting = self.silence == "reopen"
         return replace(node, missing=self.missing, voters=self.voters) if keeps_counting else node, effects
 
 
-class _OneVoteBank(tpc.Bank):  # type: ignore[misc]
-    """A bank that ignores a duplicate `Prepare`, so that it never sends a second vote."""
+class _OneVoteAcrobat(tpc.Bank):  # type: ignore[misc]
+    """A participant that ignores a duplicate `Prepare`, so that it never sends a second vote."""
 
     def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
         return (self, ()) if transfer in self.log else super().on_prepare(coordinator, transfer, amount)
 
 
-def _no_bank_blocks_another(world: World) -> bool:
-    """Check that no running bank is waiting for a decision, unless the coordinator itself is down."""
-    return world.nodes["coordinator"] is None or bool(tpc.nobody_in_doubt(world))
-
-
-class _Votes(Payment):
+class _Votes(Circus):
     """Shows any of the designs."""
 
-    verdict = "{idle} heard “Abort”, but {moved} heard “Commit”."
+    def timer(self, name: str, timer: Hashable) -> str:
+        return "Time out" if name == RINGMASTER else super().timer(name, timer)
 
-    def __init__(self, silence: str) -> None:
-        super().__init__()
-        self.retries = silence == "retry"
-        self.coordinator_timer = "Time out: ask again" if self.retries else "Time out: abort"
-
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        if name != "coordinator" or not node.missing:
-            return super().memory(name, node, changing)
-        if node.needs == "two":
-            return [("", f"yes votes: {len(node.voters)} of 2")]
-        needed = ["p1"] if node.needs == "payer" else OWNERS
-        return [("", ", ".join(f"{OWNERS[bank]} {'✓' if bank in node.voters else '?'}" for bank in needed))]
-
-    def _is_blocked(self, world: World) -> bool:
-        is_undecided = world.nodes["p2"] is None and not state_of("coordinator", world)
-        return self.retries and is_undecided and state_of("p1", world) == tpc.IN_DOUBT
-
-    def warning(self, world: World) -> str:
-        if state_of("coordinator", world) == tpc.COMMITTED:
-            if not state_of("p2", world):
-                return "Committed, but Bob’s bank hasn’t heard of the payment!"
-            if state_of("p2", world) == tpc.ABORTED:
-                return "Committed, but Bob’s bank has already cancelled!"
-        return super().warning(world)
-
-    def harm(self, world: World) -> str:
-        return "$40 on hold forever" if self._is_blocked(world) else super().harm(world)
-
-    def _verdict(self, world: World) -> str:
-        return (
-            "Alice can’t spend her $40, and Bob can’t have it." if self._is_blocked(world) else super()._verdict(world)
-        )
+    def tally(self, ringmaster: Any) -> str:
+        if ringmaster.needs == "two":
+            return f"has counted {len(ringmaster.voters)} of 2"
+        needed = [LOLA] if ringmaster.needs == "star" else ACROBATS
+        return ", ".join(f"{ACROBATS[name]} {'✓' if name in ringmaster.voters else '?'}" for name in needed)
 
 
-_ASKED = "The coordinator has sent “Prepare” to both banks."
-_ALICE_VOTES, _BOB_VOTES = (f"deliver coordinator>{bank} Prepare" for bank in OWNERS)
-_ALICES_YES, _BOBS_YES = (f"deliver {bank}>coordinator Vote" for bank in OWNERS)
+_LOLA_VOTES, _HUGO_VOTES = (f"deliver coordinator>{name} Prepare" for name in ACROBATS)
+_LOLAS_YES, _HUGOS_YES = (f"deliver {name}>coordinator Vote" for name in ACROBATS)
+_TIMEOUT = "timer coordinator"
+_HUGO_QUITS = (
+    Move(_LOLA_VOTES),
+    Move("timer p1"),
+    Move("deliver p1>p2 Ask", "The engineer copies your trick. Hugo is nagged on his tea break, and quits."),
+)
+_NAGGED = "Lola has called “Ready!”, and is nagging Hugo."
 
 _STORIES: dict[str, dict[str, Any]] = {
-    "payer": {
-        "so_far": _ASKED,
-        "script": (
-            Move(_ALICE_VOTES, "Alice has the money, so her bank votes yes. The engineer delays the other “Prepare”."),
-            Move(_ALICES_YES, "The paying bank has said yes, so the coordinator commits."),
-        ),
-        "why": (
-            "Alice’s bank could pay, but Bob’s bank had promised nothing, and didn’t even know the amount. Receiving "
-            "the money is half of the payment."
-        ),
-        "last_word": "Who would turn down $40? A bank that I kept in the dark.",
+    "star": {
+        "so_far": _NAGGED,
+        "script": (*_HUGO_QUITS, Move(_LOLAS_YES, "The star is ready, so he shouts “Go!”")),
+        "why": "Lola was ready, but she can’t promise for Hugo. The catch takes two, whoever is on the poster.",
+        "last_word": "She’s certainly the star now. Nobody is looking at anything else.",
     },
     "two": {
-        "so_far": _ASKED,
+        "so_far": _NAGGED,
         "script": (
-            Move(_ALICE_VOTES, "It votes yes, exactly once. The engineer delays the other “Prepare”."),
-            Move(_ALICES_YES, "That’s one yes."),
-            Move(_ALICES_YES, "The engineer duplicates the message. That’s a second yes, so it commits."),
+            *_HUGO_QUITS,
+            Move(_LOLAS_YES, "That’s one “Ready!”"),
+            Move(_LOLAS_YES, "The engineer duplicates the message. That makes two, so he shouts “Go!”"),
         ),
         "why": (
-            "Alice’s bank voted only once, but the network delivered that vote twice. The coordinator counted to two "
-            "before Bob’s bank had heard of the payment."
+            "Lola called only once, but the network delivered her call twice. The ringmaster counted to two without "
+            "hearing from Hugo."
         ),
-        "last_word": "One bank, one vote, one photocopier.",
+        "last_word": "One acrobat, one “Ready!”, and a lovely echo in this tent.",
     },
-    "retry": {
-        "so_far": _ASKED,
+    "commit": {
+        "so_far": _NAGGED,
         "script": (
-            Move(_ALICE_VOTES, "It votes yes, and puts Alice’s $40 on hold until it hears the decision."),
-            Move(_ALICES_YES, "It ticks off Alice’s bank, and waits for Bob’s."),
-            Move("timer coordinator", "Bob’s bank is silent, so the coordinator asks again."),
-            Move("crash p2", "The engineer unplugs Bob’s bank for good. The coordinator will be asking forever."),
+            *_HUGO_QUITS,
+            Move(_LOLAS_YES, "He ticks off Lola, and waits for Hugo."),
+            Move(_TIMEOUT, "Hugo hasn’t objected, so the ringmaster shouts “Go!”"),
         ),
-        "why": (
-            "No money vanished, but a dead bank never votes, so the coordinator never decides. Alice’s bank has "
-            "promised the $40, and can’t release it without a decision."
-        ),
-        "last_word": "Your payment is important to us. Please continue to hold.",
+        "why": "Silence isn’t a promise. An acrobat who has gone home is just as quiet as one who has no objection.",
+        "last_word": "Not one complaint from Hugo. He was on the bus.",
     },
     "reopen": {
-        "so_far": "Both banks have voted yes. The coordinator has Bob’s vote, and Alice’s is still in flight.",
+        "so_far": "Both have called “Ready!” The ringmaster has heard Hugo, and Lola’s call is still in flight.",
         "script": (
-            *map(Move, (_ALICE_VOTES, _BOB_VOTES, _BOBS_YES)),
-            Move("timer coordinator", "The engineer delays Alice’s yes until the coordinator gives up and aborts."),
+            *map(Move, (_LOLA_VOTES, _HUGO_VOTES, _HUGOS_YES)),
+            Move(_TIMEOUT, "The engineer delays Lola’s call until the ringmaster gives up and calls off the act."),
             Move("deliver coordinator>p2 Decision"),
-            Move(_ALICES_YES, "Here comes the late yes. Both banks are ticked off, so it commits after all."),
+            Move(_LOLAS_YES, "Here comes the late “Ready!” Both are ticked off, so he shouts “Go!” after all."),
         ),
         "why": (
-            "Both banks did vote yes, but Bob’s bank had already acted on “Abort” when the coordinator changed its "
-            "mind. Banks act on an abort just as they do on a commit."
+            "Both were ready, but Hugo had already gone home when the ringmaster changed his mind. People act on "
+            "“It’s off” just as they do on “Go!”"
         ),
-        "last_word": "Better late than never, I always say. Bob doesn’t.",
+        "last_word": "Better late than never, I always say. Lola doesn’t.",
     },
     "abort": {
-        "so_far": _ASKED,
+        "so_far": _NAGGED,
         "script": (
-            Move(_ALICE_VOTES, "It votes yes. The engineer copies your trick, and delays the other “Prepare”."),
-            Move(_ALICES_YES, "One yes used to be enough. Now it only ticks off Alice’s bank."),
-            Move(_ALICES_YES, "The engineer resends the yes, but Alice’s bank already has its tick."),
-            Move("timer coordinator", "Bob’s bank is still silent, so the coordinator aborts for good."),
-            Move("deliver coordinator>p2 Decision", "It doesn’t need to know the amount to cancel."),
-            Move("deliver coordinator>p1 Decision", "Alice’s $40 is hers again, and she can try another payment."),
+            *_HUGO_QUITS,
+            Move(_LOLAS_YES, "One “Ready!” used to be enough. Now it only ticks off Lola."),
+            Move(_LOLAS_YES, "The engineer resends it, but Lola already has her tick."),
+            Move(_TIMEOUT, "Hugo is still silent, so the ringmaster calls off the act for good."),
+            Move("deliver coordinator>p1 Decision", "Lola climbs down, perfectly dry."),
         ),
         "why": (
-            "This is two-phase commit: it takes a unanimous vote to commit, a timeout aborts, and either decision is "
-            "final. One slow bank can cancel a good payment, and banks still have to wait if the coordinator is down."
+            "This is two-phase commit, and the ringmaster is its coordinator. It commits (“Go!”) only if everybody "
+            "votes yes, and aborts (“It’s off”) after a no or a timeout. Either decision is final."
         ),
-        "last_word": "It holds! I always said that things would turn out fine.",
+        "last_word": "It holds! Now, what do I do with 900 litres of custard?",
     },
 }
 """The engineer's attacks, keyed by the option that each exploits. The attack on "abort" fails."""
@@ -179,68 +138,62 @@ _STORIES: dict[str, dict[str, Any]] = {
 
 def _draft(needs: str, silence: str) -> Draft:
     coordinator = partial(_Coordinator, needs=needs, silence=silence)
-    nodes = chapter.banks(2, coordinator=coordinator, bank=_OneVoteBank if needs == "two" else tpc.Bank)
+    nodes = chapter.banks(2, coordinator=coordinator, bank=_OneVoteAcrobat if needs == "two" else tpc.Bank)
     story = _STORIES[silence if needs == "each" else needs]
-    return Draft(
-        display=_Votes(silence),
-        arguments={"nodes": nodes, "eventually_possible": {"no bank blocks another": _no_bank_blocks_another}},
-        **{**story, "script": (Move(REQUEST), *story["script"])},
-    )
+    script = (Move(REQUEST), *story["script"])
+    return Draft(display=_Votes(), arguments={"nodes": nodes}, **{**story, "script": script})
 
 
 BLUEPRINTS = {
     "one yes": Blueprint(
-        goal="Pay Bob, and never lose the $40 or freeze it forever.",
-        premise=(
-            "A bank that votes yes puts the money on hold until it hears the decision. The other bank may die and"
-            " never vote."
-        ),
+        goal="Put on the act, and keep everybody out of the custard.",
+        premise="An acrobat may quit before calling “Ready!”, and any message may be late, lost or duplicated.",
         decisions=(
             Decision(
                 "needs",
-                "When does the coordinator commit?",
+                "When does the ringmaster shout “Go!”?",
                 (
                     Option(
                         "two",
-                        "Commit on the second yes",
-                        "Each bank votes only once, so two votes mean two banks.",
-                        "ticket",
+                        "Go on the second “Ready!”",
+                        "Each acrobat now calls only once, so two calls mean two acrobats.",
+                        "thumb",
                     ),
                     Option(
                         "each",
-                        "Commit on a full checklist",
-                        "It lists the banks by name, and ticks off each one’s yes.",
+                        "Go on a full checklist",
+                        "He lists the acrobats by name, and ticks off each one’s “Ready!”",
                         "check",
                     ),
                     Option(
-                        "payer",
-                        "Commit on the payer’s yes",
-                        "Only Alice’s bank can run out of money, so its vote decides.",
-                        "bank",
+                        "star",
+                        "Go when Lola is ready",
+                        "She’s the star and has the harder part, so her call decides.",
+                        "star",
                     ),
                 ),
             ),
             Decision(
                 "silence",
-                "What if a vote doesn’t arrive?",
+                "What if an answer doesn’t arrive?",
                 (
                     Option(
                         "abort",
-                        "Time out, and abort for good",
-                        "It cancels the payment, even if a yes turns up a moment later.",
+                        "Time out, and call it off for good",
+                        "The act is off, even if a “Ready!” turns up a moment later.",
                         "ban",
                     ),
                     Option(
                         "reopen",
-                        "Time out, but keep counting",
-                        "It aborts, but commits after all if the missing yes turns up.",
+                        "Time out, but keep listening",
+                        "He calls it off, but goes ahead if the missing “Ready!” turns up.",
                         "undo",
                     ),
                     Option(
-                        "retry",
-                        "Never give up on a vote",
-                        "It keeps asking the silent bank until it gets an answer.",
-                        "send",
+                        "commit",
+                        "Time out, and go ahead",
+                        "Anybody with an objection has had plenty of time to say so.",
+                        "trapeze",
                     ),
                 ),
             ),

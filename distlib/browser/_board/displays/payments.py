@@ -41,10 +41,6 @@ def _other_owner(bank: str) -> str:
     return next(owner for other, owner in OWNERS.items() if other != bank)
 
 
-def _is_unanimous(world: World) -> bool:
-    return all(has_sent_yes(bank, world) for bank in OWNERS)
-
-
 def change_in(step: Happening) -> tuple[str, str]:
     """Return the state of the transfer at a step's node, before and after the step."""
     return state_of(step.name, step.before), state_of(step.name, step.after)
@@ -193,82 +189,6 @@ class _TellThenWrite(PaymentWithApp):
         return is_decision(step)
 
 
-def _is_baffled(saved: Any) -> bool:
-    """Return whether a disk belongs to a bank that was told to commit before it had heard of the payment."""
-    return bool(saved and saved.get(TRANSFER) == tpc.Entry(tpc.COMMITTED, 0))
-
-
-class _OneYes(Payment):
-    title = "One yes"
-    asked = OWNERS
-    plays_on = True
-    story = SETTING + "This coordinator is an optimist: it commits after a single yes."
-    boast = "Let’s warm up with a simple one. Why wait for two votes? Nobody ever says no."
-    last_word = "I took silence for enthusiasm. Never mind, that was only the warm-up!"
-    prelude = (REQUEST,)
-    opening = "The coordinator has sent each bank a “Prepare”, which names the amount and asks for a vote."
-    coordinator_timer = ""
-    scenery = "town"
-    verdict = "{moved} said yes, but {idle} had promised nothing."
-    experiments = (
-        Experiment(
-            "Beginner’s luck",
-            "Get the coordinator to commit on a single yes, and get away with it.",
-            "It didn’t wait for the second yes, but the other bank happened to vote yes too.",
-            lambda step: state_of("coordinator", step.after) == tpc.COMMITTED and _is_unanimous(step.after),
-        ),
-        Experiment(
-            "Out of office",
-            "Put a bank out of action before it has heard about the payment.",
-            "The crashed bank has promised nothing. Will the coordinator notice?",
-            lambda step: (
-                step.name in OWNERS and not step.after.nodes[step.name] and not state_of(step.name, step.after)
-            ),
-        ),
-        Experiment(
-            "Killjoy",
-            "Get a “No” to the coordinator while it is still waiting for votes.",
-            "Even an optimist takes no for an answer, provided that the no arrives first.",
-            lambda step: step.subject == tpc.Vote(TRANSFER, "no") and change_in(step) == ("", tpc.ABORTED),
-        ),
-    )
-    hint = "What if one bank is told to commit without ever getting “Prepare”?"
-    why = (
-        "One yes made the coordinator commit, although the other bank had promised nothing. That bank may not even "
-        "know the amount, and is free to cancel. An atomic (all-or-nothing) commit needs a unanimous vote."
-    )
-
-    def twist(self, step: Happening, before: str, after: str) -> str:
-        if isinstance(step.subject, tpc.Decision) and not before and after == tpc.COMMITTED:
-            return "“Commit what?” The details were in “Prepare”, which it hasn’t seen, so no money moves."
-        if isinstance(step.subject, tpc.Prepare) and not before and after == tpc.IN_DOUBT:
-            return "It votes yes, which is a promise. While it waits, it can ask the other bank for news."
-        if step.name in OWNERS and step.kind is Kind.TIMER:
-            return "It asks whether there is a decision yet. A bank that hasn’t voted will answer by cancelling."
-        if isinstance(step.subject, tpc.Vote) and not before and after == tpc.COMMITTED:
-            (other,) = OWNERS.keys() - {step.source}
-            return f"One yes is enough for an optimist, so it commits without hearing from {self.name(other)}."
-        return ""
-
-    def status(self, name: str, world: World) -> Label:
-        return Label("“Commit what?”", "bad") if _is_baffled(world.saved[name]) else super().status(name, world)
-
-    def disk(self, name: str, saved: Any) -> str:
-        return "nothing moved" if _is_baffled(saved) else super().disk(name, saved)
-
-    def _verdict(self, world: World) -> str:
-        for bank in OWNERS:
-            if _is_baffled(world.saved[bank]):
-                return f"{self.name(bank)} was told to commit a payment that it had never heard of."
-        return super()._verdict(world)
-
-    def warning(self, world: World) -> str:
-        unaware = [self.name(bank) for bank in OWNERS if not state_of(bank, world)]
-        if unaware and state_of("coordinator", world) == tpc.COMMITTED:
-            return f"Committed, but {unaware[0]} hasn’t heard of the payment!"
-        return super().warning(world)
-
-
 class _VoteThenSave(Payment):
     title = "Vote, then save"
     coordinator_timer = ""
@@ -400,7 +320,6 @@ def _broken_promise(world: World) -> str:
 
 DISPLAYS: dict[str, Display] = {
     "tell, then write": _TellThenWrite(),
-    "one yes": _OneYes(),
     "vote, then save": _VoteThenSave(),
     "a bank times out": _ImpatientBank(),
 }

@@ -7,6 +7,7 @@ from distlib.browser._board.displays import (
     audit,
     branches,
     chat,
+    circus,
     deaf_bank,
     essay,
     liar,
@@ -24,6 +25,7 @@ DISPLAYS: dict[str, Display] = {
     name: display
     for family in (
         payments,
+        circus,
         deaf_bank,
         shop,
         essay,

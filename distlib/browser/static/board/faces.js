@@ -54,6 +54,14 @@
   const pillbox = () => [shape("M20 17l1-11q11-4 22 0l1 11q-12-3-24 0z", RED), line("M21 15q11-3 22 0", GOLD, 2.2)];
   const visor = () => [line("M16 20q16-9 32 0", "#17694a", 3), shape("M11 24q21-17 42 0-21-6-42 0z", "#2fa873")];
   const headphones = () => [line("M13 31C9 2 55 2 51 31", WHITE, 3), pair(line("M14 31v7", NAVY, 7)), pair(line("M11.5 32v5", WHITE, 4))];
+  const topHat = () => [shape("M21 17 19 1h26l-2 16z", BLACK), line("M21.5 13h21", RED, 3.5), line("M13 18q19-4 38 0", BLACK, 4)];
+  const tiara = () => [shape("M22 16l-1-8 6 4 5-8 5 8 6-4-1 8q-10-3-20 0z", GOLD), dot(32, 11, 1.6, RED)];
+  // At the circus, a shock always means the same thing.
+  const custard = (hair, mood) =>
+    mood === "shocked" &&
+    svg("g.custard", {},
+      shape("M10 26C8 2 56 2 54 26v16a3 3 0 0 1-6 0V26q-3-4-6-1t-7-2v6a3 3 0 0 1-6 0v-6q-4 4-7 1t-6 2v20a3 3 0 0 1-6 0zM5 66q1-13 17-14 3 9 8 5t9 1 6-5q13 2 14 13z", "#ffd83d"),
+      line("M17 17q4-6 11-6", "#fff6c2", 2), dot(36, 7, 3.6, RED));
   const quiff = (hair) => [shape("M19 21c-3-8 3-14 11-15 5-.5 8-1 10-3q2 3 0 5 4 0 7-2c2 9-6 14-16 13q-7-1-12 2z", hair), line("M24 14q4-4 12-3.5", "#8c5a3a", 1.3)];
 
   /* Each character has a backdrop, skin, cut, hair colour, top, something on the body and things on the head.
@@ -73,6 +81,9 @@
       rider: [ROSE, OLIVE, "curls", BROWN, RED],
       usher: [SKY, OLIVE, "crop", BROWN, RED, bowTie, pillbox],
       "head office": ["#8fb0e8", DARK, "curls", GREY, NAVY, pearls, earrings],
+      lola: [SKY, TAN, "bun", BLACK, "#d6408f", pearls, tiara, earrings, custard],
+      hugo: [LILAC, FAIR, "bald", BROWN, RED, stripes, moustache, custard],
+      ringmaster: [TEAL, OLIVE, "crop", BLACK, RED, bowTie, topHat, moustache, custard],
       director: [SUN, FAIR, "crop", "#8a5a3c", BLACK, scarf(RED), beard, beret],
     }),
   );
@@ -144,7 +155,7 @@
         shape("M16 28c0-10 7-15 16-15s16 5 16 15v7c0 10-7 16.5-16 16.5S16 45 16 35z", skin),
         pair(dot(21, 40.5, 3, "#f0605a", 0.22)),
         shape(fringe, hair),
-        accessories.map((draw) => draw(hair)),
+        accessories.map((draw) => draw(hair, mood)),
         line("M30.5 38.3q1.5 1.4 3 0", shadow),
         svg("g.eyes", {}, EYES[eyes[0]](look, lashes), mirrored(EYES[eyes[1]](-look, lashes))),
         svg("g.brows", {}, brow(brows[0]), mirrored(brow(brows[1]))),
