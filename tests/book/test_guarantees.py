@@ -60,7 +60,7 @@ def test_a_guarantee_cannot_be_broken_before_the_engineer_has_made_it(page):
     board = open_puzzle(page, SHOP)
     deliver_after_failing(board)
     board.locator("[aria-busy=false]").wait_for()
-    expect(board.locator(".db-wording")).to_have_text("“Confirmed” means that “Ship #1” was sent.")
+    expect(board.locator(".db-wording")).to_have_text("Once you’ve paid, we won’t forget your bike.")
     assert not board.locator(".db-verdict").count()
 
 
@@ -89,7 +89,7 @@ def test_the_deaf_banks_recovery_restarts_the_coordinator_and_has_the_bank_ask(p
     board = open_puzzle(page, "a-deaf-bank")
     abort_too_early = ("timer coordinator", "deliver coordinator>p1 Decision", "deliver coordinator>p1 Prepare")
     press(board, *abort_too_early, "next guarantee")
-    press(board, *abort_too_early, "deliver coordinator>p2 Prepare", "crash coordinator", "next guarantee", "declare")
+    press(board, *abort_too_early, "crash coordinator", "next guarantee", "declare")
     expect(board.locator(".db-stamp .db-held")).to_have_text("Every dollar is safe")
     expect(board.locator(".db-card .db-pill")).to_have_text(["aborted"] * 3)
     press(board, "replay")

@@ -245,9 +245,9 @@ def test_a_restart_notice_does_not_crowd_the_payment_puzzles(page: Page) -> None
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-short-log]")
     board.scroll_into_view_if_needed()
-    press(board, "crash coordinator", "start coordinator", "resend")
+    press(board, "crash coordinator", "start coordinator")
     expect(board.locator(".db-letter b")).to_have_text(["Yes", "Yes"])
-    expect(board.locator(".db-options b")).to_have_text(["Prepare (hold a room?)", "Prepare (hold a seat?)"])
+    expect(board.locator("[data-do=resend]")).to_be_disabled()
 
 
 def test_the_essay_is_gone_only_once_the_player_has_lost_its_envelope(page: Page) -> None:

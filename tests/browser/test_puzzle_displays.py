@@ -153,9 +153,9 @@ ANN_QUERIES = ("timer r1 come", "deliver r1>cache", "deliver cache>r1 Miss")
 @pytest.mark.parametrize(
     ("progress", "fatal"),
     [
-        (("timer r1 patience",), "Query"),
-        (("deliver r1>database", "timer r1 patience", "deliver r1>database Cancel"), "Query"),
-        (("deliver r1>database", "timer database", "timer r1 patience"), "Query result"),
+        (("timer r1 patience",), "Call"),
+        (("deliver r1>database", "timer r1 patience", "deliver r1>database Cancel"), "Call"),
+        (("deliver r1>database", "timer database", "timer r1 patience"), "Answer"),
     ],
 )
 def test_the_player_wins_if_ann_leaves_after_her_query_and_bob_is_then_refused(progress, fatal):

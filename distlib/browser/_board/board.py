@@ -226,9 +226,9 @@ class Board(Game):
         return {"claims": claims, "harm": self.display.harm(self._world(last)), "aftermath": frames}
 
     def _crashes_left(self, state: int) -> int | None:
-        """Return the number of crashes that the player may still cause, or None if the rules allow none at all."""
+        """Return the number of crashes that the player may still cause, or None if the board offers none at all."""
         allowed = self.space.rules.crashes
-        if not allowed:
+        if not allowed or {*self.space.names} <= {*self.display.offstage, *self.display.without_plug}:
             return None
         if isinstance(allowed, int):
             return self.space._left("crashes", state)

@@ -21,7 +21,7 @@ TAKEAWAYS = {
     ),
     "one yes": Takeaway(
         "Atomic commit",
-        "Replace the banks with any two databases, and the payment with a transaction that changes both. Two-phase "
+        "Replace the acrobats with two databases, and the catch with a transaction that changes both. Two-phase "
         "commit makes the transaction atomic by giving every participant a veto: a single no, or a vote that times "
         "out, aborts it.",
     ),
@@ -78,7 +78,7 @@ TAKEAWAYS = {
     "money in flight": Takeaway(
         "Consistent snapshots",
         "Round 1 was the Chandy–Lamport algorithm, which records a running system’s state without stopping it. "
-        "Replace the branches with the stages of a data pipeline, and the final round’s fix is the idea behind Apache "
+        "Replace the shops with the stages of a data pipeline, and the final round’s fix is the idea behind Apache "
         "Flink’s aligned checkpoints.",
     ),
     "a short log": Takeaway(
@@ -107,9 +107,9 @@ TAKEAWAYS = {
     ),
     "an audit without locks": Takeaway(
         "Snapshot reads",
-        "The banks are the shards of a database, and the audit is a long report that mustn’t block writes. Databases "
-        "such as CockroachDB keep old versions of each row (multiversion concurrency control), and give every write a "
-        "later timestamp than any previous read of that row.",
+        "The Tower and the Palace are the shards of a database, and the audit is a long report that mustn’t block "
+        "writes. Databases such as CockroachDB keep old versions of each row (multiversion concurrency control), and "
+        "give every write a later timestamp than any previous read of that row.",
     ),
     "a majority with a liar": Takeaway(
         "Byzantine faults",

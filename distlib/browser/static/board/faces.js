@@ -81,6 +81,7 @@
       rider: [ROSE, OLIVE, "curls", BROWN, RED],
       usher: [SKY, OLIVE, "crop", BROWN, RED, bowTie, pillbox],
       "head office": ["#8fb0e8", DARK, "curls", GREY, NAVY, pearls, earrings],
+      queen: [ROSE, PALE, "curls", GREY, "#7a45c2", pearls, earrings],
       lola: [SKY, TAN, "bun", BLACK, "#d6408f", pearls, tiara, earrings, custard],
       hugo: [LILAC, FAIR, "bald", BROWN, RED, stripes, moustache, custard],
       ringmaster: [TEAL, OLIVE, "crop", BLACK, RED, bowTie, topHat, moustache, custard],

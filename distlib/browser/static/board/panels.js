@@ -216,11 +216,11 @@
 
   /* Explain the buttons whose purpose isn't obvious. */
   const key = ({ run, level }) => {
-    const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind && !(kind === "crash" && level.withoutPlug?.includes(move.node)));
+    const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
     const item = (symbol, word) => el(`span.${word}`, {}, icon(symbol), text(word));
     const mayLose = run.keepsMessages || has("lose");
     const mayDeliver = soFar(level) && run.now.flying.length > 0; // otherwise the prompt says how
-    return el(".key", {}, mayDeliver && el("span", {}, text("begin")), mayLose && item("cross", "keyLose"), has("crash") && item("plug", "keyCrash"));
+    return el(".key", {}, mayDeliver && el("span", {}, text("begin")), mayLose && item("cross", "keyLose"), has("crash") && run.now.scene.crashes !== null && item("plug", "keyCrash"));
   };
 
   /* Return the step counter. A puzzle has none, because its goal is the harm, which takes more taps than the flaw does. */
