@@ -1,4 +1,4 @@
-"""Two hotfixes for the audit that can see half of the crown's move."""
+"""Two hotfixes for read skew in the audit of the crown's move."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ class _ReleasingReader(Reader):
 
 
 def _no_deadlock(world: World) -> bool:
-    """The move and the audit never wait for each other."""
+    """The move and the audit are never deadlocked."""
     guards = world.of(_LockingShard)
     return not (any(guard.held for guard in guards) and any(guard.delayed for guard in guards))
 
@@ -262,12 +262,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Fine, I’ll use locks. You will never see a wrong total again.",
             last_word="I promised you no wrong totals. Do you see a total?",
             star=0,
-            rule="The audit or the move, whichever reaches a building first, locks that building until it is over.",
+            rule="Whichever reaches a building first, the audit or the move, locks it and makes the other wait.",
             why=(
                 "The audit locked one building and the move locked the other, so each is waiting for the other to "
                 "finish: a deadlock. Databases that use locks escape by aborting one of the transactions."
             ),
-            hint="The first request to reach a guard makes the other wait. Must the same one be first at both?",
+            hint="At each guard, the first request blocks the other. Must both guards get the same one first?",
             display=_Locked(),
             arguments={
                 "nodes": {**runs.shards(_LockingShard), "reader": _ReleasingReader(("x", "y"), _NOON)},

@@ -16,7 +16,7 @@ from distlib.puzzles import banks as mistakes
 from distlib.puzzles import tpc as chapter
 
 _SOMERSAULT = "somersault"
-"""The name of the timer with which Lola does something that can't be undone."""
+"""The name of the timer that triggers Lola's irreversible action."""
 
 
 def _after_refusal(coordinator: Any, acrobat: Any, refuser: str) -> dict[str, Any]:
@@ -219,7 +219,7 @@ _ONE_YES = (
         hint="“Come back!” works as long as Lola is on the rope. When would she take it off?",
         why=(
             "Lola acted on “Go!” before “Come back!” arrived, and a somersault can’t be undone. Nor can a commit, "
-            "once somebody has relied on it, so the ringmaster must hear every answer before he decides."
+            "once somebody has relied on it, so the ringmaster must hear every yes before he commits."
         ),
         boast="One “Ready!” is still plenty. If anybody quits, I’ll just press undo.",
         last_word="It turns out that gravity has no undo button.",
@@ -236,7 +236,7 @@ _ONE_YES = (
             "Hugo was asked twice and answered twice, so the ringmaster counted two yes votes before he heard the "
             "no. Count voters, not votes."
         ),
-        boast="Fine, two “Ready!”s it is. I have a good feeling about this: I can count to two.",
+        boast="Fine, two calls it is. I have a good feeling about this: I can count to two.",
         last_word="Two calls of “Ready!” It seemed rude to ask who they were from.",
         star=0,
         display=_Counting(),

@@ -328,7 +328,7 @@ _SHORTCUTS = (
         last_word="They weren’t slow, were they? You were.",
         rule="A fan whose lease expires is banned for life.",
         so_far="Both fans have asked for the score. You can only delay messages.",
-        hint="A ban works only once the reporter has heard of it. Can you get each ban there before the call?",
+        hint="A ban works only once the reporter knows. Can each ban reach the reporter before that fan does?",
         why=(
             "Neither fan did anything wrong: you merely delayed their messages. A timeout can’t tell a slow "
             "client from a slow network, so a client that misses a deadline must be allowed to retry."

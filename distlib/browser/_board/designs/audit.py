@@ -90,7 +90,7 @@ _TWO_TIMESTAMPS = _Attack(
 _BACKDATED = _Attack(
     _old_trick("She tells both guards to use the earlier timestamp, 11:59.", _COUNTS_IT),
     why=(
-        "The Tower guard had already reported the crown at noon when the move was backdated to 11:59. That changed "
+        "The Tower guard reported “It’s here” at noon, and then the move was backdated to 11:59. That changed "
         "the past, and the auditor writes in ink."
     ),
     last_word="Backdating the logbook during an audit? Bold.",
@@ -148,7 +148,7 @@ BLUEPRINTS = {
                 "timestamp",
                 "One guard is ready at 11:59, the other at 12:01. When was the move?",
                 (
-                    Option("own", "Each uses their own timestamp", "Guards trust their own clocks.", "person"),
+                    Option("own", "Each keeps their timestamp", "Guards trust their own clocks.", "person"),
                     Option("earlier", "Both use the earlier timestamp", "The move began at 11:59.", "undo"),
                     Option("later", "Both use the later timestamp", "The move was agreed at 12:01.", "timer"),
                 ),

@@ -141,7 +141,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "The payer’s note can’t overtake the cash. If you wait for that note, the cash is already in your till "
-            "when you count. Engineers call this an aligned checkpoint."
+            "when you count. Aligned checkpoints use the same idea."
         ),
         "last_word": "Every dollar in a till, just as I guaranteed. Eventually. With help.",
     },
@@ -168,7 +168,7 @@ def _draft(count: str, send: str) -> Draft:
 
 BLUEPRINTS = {
     "money in flight": Blueprint(
-        goal="Finish the count with all $300 counted in tills.",
+        goal="Finish the count with all $300 in the tills.",
         premise=(
             "Everybody now reports only their till, and never adds late cash. As before, Ann pays Bob and Bob pays Cat."
         ),

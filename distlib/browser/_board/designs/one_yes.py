@@ -155,19 +155,19 @@ BLUEPRINTS = {
                 (
                     Option(
                         "two",
-                        "Go on the second “Ready!”",
+                        "After the second “Ready!”",
                         "Each acrobat now calls only once, so two calls mean two acrobats.",
                         "thumb",
                     ),
                     Option(
                         "each",
-                        "Go on a full checklist",
+                        "After a full roll call",
                         "He lists the acrobats by name, and ticks off each one’s “Ready!”",
                         "check",
                     ),
                     Option(
                         "star",
-                        "Go when Lola is ready",
+                        "Once Lola is ready",
                         "She’s the star and has the harder part, so her call decides.",
                         "star",
                     ),

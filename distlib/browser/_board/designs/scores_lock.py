@@ -70,7 +70,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "script": (
             *_ANN_ASKS,
             Move("deliver cache>database Fetch"),
-            Move("deliver r2>cache Get", "The scoreboard tells Bob to wait, and the engineer holds that back."),
+            Move("deliver r2>cache Get", "The scoreboard sends Bob “Wait”, but the engineer delays it."),
             Move("timer database slice"),
             Move("deliver database>cache Row"),
             Move("deliver cache>r2 _WakeUp"),

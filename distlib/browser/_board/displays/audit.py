@@ -50,12 +50,12 @@ def in_words(crowns: int) -> str:
 
 
 def _is_right_but_stale(world: World) -> bool:
-    """Return whether the auditor has the crown in the Tower alone, although both guards have committed."""
+    """Return whether the audit is consistent but stale: it shows the Tower's crown after both commits."""
     return _tally(world) == {"x": 1, "y": 0} and all(map(has_committed, world.of(snapshots.Shard)))
 
 
 class Audit(Story):
-    """The timestamps aren't shown, because every run of the first round dates the move before the audit."""
+    """Shows the audit. Timestamps are hidden, because in round 1 the move's is always the earlier one."""
 
     title = "An audit without locks"
     story = (
@@ -170,7 +170,7 @@ class Audit(Story):
             case snapshots.ReadAt() if node.delayed:
                 return "“Not now, I’m busy.” The auditor will get an answer after the move."
             case snapshots.ReadAt() if has_committed(node):
-                return f"The move is over here, so the guard answers {said}."
+                return f"This guard is free again, and answers {said}."
             case snapshots.ReadAt():
                 return f"The guard hasn’t heard of any move, and answers immediately: {said}."
             case snapshots.CommitAt():
@@ -200,7 +200,7 @@ def _outlook(world: World) -> tuple[str, str]:
         return "The same crown was counted twice." if counted(world) else "The crown slipped past the audit.", "bad"
     if len(answers) == len(_PLACES):
         if sum(answers.values()) == 1:
-            return "These answers make one crown. Try another order.", "good"
+            return "That adds up to one crown. Try another order.", "good"
         return f"Both guards have said {in_words(answers['x'])}…", "wait"
     if not answers:
         return "Neither guard has answered the auditor yet.", "good"

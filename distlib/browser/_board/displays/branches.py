@@ -63,13 +63,13 @@ def is_finished(world: World) -> bool:
 
 
 def _hidden(world: World) -> list[_Payment]:
-    """Return the payments in flight whose payer and payee have both counted without them."""
+    """Return the in-flight payments that are in neither end's recorded balance."""
     counted = (each for each in _payments(world) if not {each.payer, each.payee} & {*uncounted(world)})
     return [each for each in counted if not has_counted_payment(world.nodes[each.payer])]
 
 
 def _shortfall(world: World) -> int:
-    """Return how much money the reports lack once every till has been counted."""
+    """Return the shortfall in the reports once every till has been counted."""
     return 0 if uncounted(world) else TOTAL - int(snapshot.adds_up(world))
 
 
@@ -208,7 +208,7 @@ class Branches(Story):
         return Label("report open", "wait") if is_open(name, world) else Label("report closed", "good")
 
     def figure(self, name: str, world: World) -> str:
-        """Return the money in a branch's till. Ann's report replaces hers, which keeps her card small."""
+        """Return a branch's balance. To save space, Ann's card shows her report once she has counted."""
         node: Any = world.nodes[name]
         return f"Reports ${node.recorded}" if name == "a" and node.recorded else f"${node.balance}"
 

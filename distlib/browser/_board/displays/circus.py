@@ -35,7 +35,7 @@ def is_caught(world: World) -> bool:
 
 
 class Circus(Story):
-    """Shows the acrobats and the ringmaster. A subclass tells the story of when the ringmaster shouts “Go!”."""
+    """Shows the acrobats and the ringmaster. Each subclass describes the coordinator's rule for committing."""
 
     goal = "Land somebody in the custard."
     triumph = "Everybody stays dry"
@@ -49,7 +49,7 @@ class Circus(Story):
     """Whether an acrobat who is in doubt has a button that asks the other one for the decision."""
 
     def victim(self, world: World) -> str:
-        """Return the node of whoever is in the custard, or an empty string."""
+        """Return the name of the node in the custard, or an empty string."""
         swinging, gone = acrobats_who_are(tpc.COMMITTED, world), acrobats_who_are(tpc.ABORTED, world)
         if swinging and gone:
             return swinging[0]

@@ -154,7 +154,7 @@ class _DeafPayment(BikeMoney):
         Guarantee(
             "If her bank misses “Abort”, asking fixes it.",
             _blocks_after_abort,
-            hint="Alice’s bank can ask two machines, and you can crash only one. What must the other never hear?",
+            hint="Her bank can ask two machines. If you crash one, which message must the other never receive?",
             headline="Alice is on hold",
             why=(
                 "Both banks voted yes, so neither may cancel by itself, and the only machine that knows the decision "

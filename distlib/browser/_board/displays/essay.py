@@ -323,7 +323,7 @@ class _EagerMove(TrustedSave):
         return "" if name == "directory" and was_sent(world, sharding.Take) else super().action(name, timer, world)
 
     def figure(self, name: str, world: World) -> str:
-        """Show what the technician does instead."""
+        """Show “Tea break” once the file leaves."""
         return "Tea break" if name == "directory" and was_sent(world, sharding.Take) else super().figure(name, world)
 
     def outlook(self, world: World) -> tuple[str, str]:
@@ -344,7 +344,7 @@ class CarefulMove(Essay):
         return "" if name == "directory" and was_sent(world, sharding.Give) else super().action(name, timer, world)
 
     def status(self, name: str, world: World) -> Label:
-        """Introduce the librarian's figure."""
+        """Return the librarian's status."""
         return Label("tells everybody") if name == "directory" else super().status(name, world)
 
     def figure(self, name: str, world: World) -> str:
@@ -473,7 +473,7 @@ class _SlowMove(CarefulMove):
         return super().explain(step)
 
     def outlook(self, world: World) -> tuple[str, str]:
-        """Say how the essay stands at each stage of the move."""
+        """Describe the essay's status as the move proceeds."""
         holders = disks_with_essay(world)
         if _is_too_late(world):
             return "Ann’s essay is late, but she can still save it.", "wait"

@@ -60,7 +60,7 @@ class Cancel(site.Cancel):  # type: ignore[misc]
 
 
 class _TrackedReader(Fan):
-    """A reader that always sends a cancellation, as the chapter's does, but marks one that has nothing to cancel."""
+    """A reader that always sends a cancellation, as in the chapter, but flags it as a no-op if it sent no query."""
 
     def leave(self) -> Any:
         node, effects = super().leave()
@@ -69,12 +69,13 @@ class _TrackedReader(Fan):
 
 @dataclass(frozen=True)
 class _TrackedBob(runs.StubbornReader):  # type: ignore[misc]
-    """A reader that remembers being told to wait. Being told again changes nothing, because its timer is always set."""
+    """A reader that remembers being told to wait."""
 
     has_heard_wait: bool = False
 
     def on_wait(self, cache: str) -> Any:
-        return (self, ()) if self.has_heard_wait else (replace(self, has_heard_wait=True), super().on_wait(cache)[1])
+        node, effects = super().on_wait(cache)
+        return replace(node, has_heard_wait=True), effects
 
 
 WITH_LEASE: dict[type, Any] = {site.LeasingCache: _TrackedLease, site.Reader: _TrackedReader}
@@ -83,4 +84,4 @@ WITH_LOCK: dict[type, Any] = {
     site.Reader: _TrackedReader,
     runs.StubbornReader: _TrackedBob,
 }
-"""The class that stands in for each of the chapter's, in each puzzle."""
+"""For each puzzle, a map from chapter classes to their replacements."""

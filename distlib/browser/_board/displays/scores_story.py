@@ -68,7 +68,7 @@ class Scores(Story):
     symbols: ClassVar = dict.fromkeys((*FANS, "database"), "person")
     timers: ClassVar = {
         "come": "Open the page",
-        "patience": "Make her wait",
+        "patience": "Give up",
         "again": "Ask again",
         "slice": "Give the score",
         "page 1": "",
@@ -78,7 +78,7 @@ class Scores(Story):
     """What the cache gives to the fan who may fetch the score."""
     when_stuck = "Ann has walked off with the lock."
     stand_ins: ClassVar[Mapping[type, Any]] = {}
-    """The class with ghost fields that replaces each of the chapter's."""
+    """Maps each chapter class to its version with ghost fields."""
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
         """Replace the chapter's nodes with ones that record more for the board."""
@@ -94,7 +94,7 @@ class Scores(Story):
         return self.timer(name, timer) if is_useful else ""
 
     def is_ann_retrying(self, world: World) -> bool:
-        """Return whether Ann's one button makes her ask again, because her giving up can no longer hurt Bob."""
+        """Return whether Ann's button means “retry”, which it does once her leaving can no longer hurt Bob."""
         is_settled = node_of("cache", world).pages or node_of("r2", world).state == "served"
         return bool(is_settled) and "Ann" in told(world, site.Wait)
 

@@ -213,7 +213,7 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Begin() if step.is_ignored:
             return "This trip is still in its memory, so it ignores the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or _companies_that_have(tpc.ABORTED, step.before):
-            return "It treats the retry as a new booking, so it needs two yes votes. “Resend” brings back used ones."
+            return "It treats the retry as a new booking, so it needs two yes votes. “Resend” replays old votes."
         case tpc.Begin():
             return "It asks the airline and the hotel to vote."
         case tpc.Vote() if step.is_ignored:

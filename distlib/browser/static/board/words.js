@@ -72,7 +72,7 @@ dsBoard.WORDS = {
   saveAgain: "Write *{value}* to disk again, unchanged",
   buffer: "Write *{value}* without waiting for the disk",
   saveNothing: "Clear the disk",
-  setTimer: "Start the timer for a timeout",
+  setTimer: "Set a timeout",
   setIdleTimer: "Set a timer (unused in this game)",
   cancelTimer: "Cancel a timer",
   nextLine: "Next line",
