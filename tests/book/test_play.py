@@ -15,6 +15,7 @@ from distlib.puzzles import puzzle
 from tests.book.firefox import PATIENCE_SECONDS
 from tests.book.playing import (
     SHORTEST,
+    board_of,
     break_the_false_guarantees,
     copied_link,
     press,
@@ -374,3 +375,24 @@ def test_every_vote_is_in_the_diagram_even_if_sending_it_was_not_a_step(page):
     board.get_by_role("slider").press("End")
     expect(board.get_by_role("button", name="Back to the result")).to_be_visible()
     expect(board.locator(".db-arrow")).to_have_count(6)  # two honest votes, and Mal's two votes to both friends
+
+
+def test_a_plug_and_the_count_of_crashes_appear_only_where_a_crash_can_help(page):
+    page.goto("/book/puzzles.html#a-short-log")
+    trip = board_of(page, "a short log")
+    trip.locator(".db-stage").wait_for()
+    expect(trip.locator("[data-do^=crash]")).to_have_accessible_name("Pull the plug on Travel agent")
+    expect(trip.locator(".db-crashes")).to_have_count(1)
+    circus = board_of(page, "one yes")
+    circus.locator(".db-stage").wait_for()
+    expect(circus.locator(".db-card")).to_have_count(3)
+    expect(circus.locator("[data-do^=crash], .db-crashes, .db-keyCrash")).to_have_count(0)
+
+
+def test_the_cover_does_not_scroll_during_its_first_round_on_a_laptop(page):
+    page.set_viewport_size({"width": 1280, "height": 800})
+    page.goto("/book/index.html")
+    board = page.locator(".board-place")
+    board.get_by_role("button", name="Your turn").click()
+    win_by_keyboard(board)
+    assert page.evaluate("scrollY") == 0
