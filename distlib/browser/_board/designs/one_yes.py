@@ -127,8 +127,8 @@ _STORIES: dict[str, dict[str, Any]] = {
             Move("deliver coordinator>p1 Decision", "Lola climbs down, perfectly dry."),
         ),
         "why": (
-            "This is two-phase commit, and the ringmaster is its coordinator. It commits (“Go!”) only if everybody "
-            "votes yes, and aborts (“It’s off”) after a no or a timeout. Either decision is final."
+            "This is two-phase commit, and the ringmaster is its coordinator. It commits (“Go!”) only if every "
+            "vote is yes, and aborts (“It’s off”) after a no or a timeout. Either decision is final."
         ),
         "last_word": "It holds! Now, what do I do with 900 litres of custard?",
     },

@@ -230,7 +230,7 @@ class _OneYes(Circus):
         Experiment(
             "Gritted teeth",
             "Nag an acrobat who has already called “Ready!”",
-            "A yes vote is a promise: whoever has given one must wait for the decision.",
+            "A yes vote is a promise: an acrobat who has given one must wait for the decision.",
             lambda step: isinstance(step.subject, tpc.Ask) and change_in(step) == (tpc.IN_DOUBT, tpc.IN_DOUBT),
         ),
         Experiment(
@@ -243,7 +243,7 @@ class _OneYes(Circus):
     hint = "Lola falls only if Hugo quits. What might annoy him before he has promised anything?"
     why = (
         "One acrobat’s “Ready!” promised nothing about the other, who was still free to quit. Databases get this "
-        "right with two-phase commit: first ask everybody, and then say “Go!” (commit) only if they all said yes."
+        "right with two-phase commit: ask every participant, and say “Go!” (commit) only if they all vote yes."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:

@@ -152,7 +152,7 @@ class _DeafPayment(BikeMoney):
             last_word="So it missed one “Abort”. It can ask the coordinator, or Bob’s bank.",
         ),
         Guarantee(
-            "If her bank misses “Abort”, asking fixes it.",
+            "A missed “Abort” can always be repeated.",
             _blocks_after_abort,
             hint="Her bank can ask two machines. If you crash one, which message must the other never receive?",
             headline="Alice is on hold",

@@ -345,7 +345,7 @@ class CarefulMove(Essay):
 
     def status(self, name: str, world: World) -> Label:
         """Return the librarian's status."""
-        return Label("tells everybody") if name == "directory" else super().status(name, world)
+        return Label("giving directions") if name == "directory" else super().status(name, world)
 
     def figure(self, name: str, world: World) -> str:
         """Show the address that the librarian gives out."""

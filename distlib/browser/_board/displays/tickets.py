@@ -31,7 +31,7 @@ class Tickets(Story):
         "makes them take turns: Ann gets token 1, and when her time is up, Bob gets token 2. Once Bob has set the "
         "counter, it refuses Ann’s old token."
     )
-    goal = "Count both riders, but make the total 1."
+    goal = "Let both add 1, but leave the counter at 1."
     prelude = (*_ANNS_TURN, "timer lock", "deliver bob>lock", "deliver lock>bob")
     opening = "Ann saw 0 and sent “Set to 1”, but then her lock expired. Now it’s Bob’s turn to read the counter."
     normal = "When nothing fails, Ann and Bob take turns, and the counter reaches 2."
