@@ -248,6 +248,12 @@ class HastyBanks(Banks):
         "news, it found no record and answered “Abort”."
     )
 
+    def status(self, name: str, world: World) -> Label:
+        """Avoid calling the coordinator “committed”, because a crash can still erase its decision."""
+        if name == "coordinator" and is_settled(name, world):
+            return Label("chose commit" if state_of(name, world) == tpc.COMMITTED else "chose abort")
+        return super().status(name, world)
+
 
 def is_decision(step: Happening) -> bool:
     """Return whether the coordinator decides in a step."""
