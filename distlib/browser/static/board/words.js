@@ -91,7 +91,7 @@ dsBoard.WORDS = {
   coach: "Tap to deliver",
   beginWithoutMail: "Nothing is in flight yet. Use the buttons on the cards.",
   keyLose: "Lose it",
-  keyCrash: "Cause a crash",
+  keyCrash: "A card’s plug crashes it",
   quietOrResend: "Nothing is in flight. You can use the buttons on the cards, or *resend* an earlier message.",
   quiet: "Nothing is in flight. You can use the buttons on the cards, or undo a move.",
   quietWhileDown: "Nothing is in flight, and {node} is still down. What will happen after a restart?",
