@@ -272,8 +272,8 @@ class _ShortLog(Trip):
     title = "A short log"
     story = (
         "Alice’s online travel agent needs a yes from both an airline and a hotel. With both votes it commits (books "
-        "the trip), but if they’re slow it aborts (cancels), and Alice may retry. The agent saves only commits to "
-        "disk, and starts again if Alice retries a trip that it can’t remember."
+        "the trip), but if they’re slow it aborts (cancels), and Alice may retry. The agent never saves an abort "
+        "to disk, and starts again if Alice retries a trip that it can’t remember."
     )
     normal = "When nothing fails, the airline and the hotel vote yes and commit, and Alice is off to the beach."
     goal = "Book Alice only half a holiday."
