@@ -396,3 +396,18 @@ def test_the_cover_does_not_scroll_during_its_first_round_on_a_laptop(page):
     board.get_by_role("button", name="Your turn").click()
     win_by_keyboard(board)
     assert page.evaluate("scrollY") == 0
+
+
+def test_a_lull_mentions_resending_even_if_a_card_has_a_button(page):
+    page.goto("/book/puzzles.html")
+    board = board_of(page, "one yes")
+    press(board, "deliver coordinator>p1 Prepare", "lose p1>coordinator", "lose coordinator>p2")
+    expect(board.locator(".db-quiet")).to_contain_text("the buttons on the cards, or resend an earlier message")
+
+
+def test_the_covers_coordinator_is_not_called_committed_before_it_has_saved(page):
+    page.goto("/book/index.html")
+    board = page.locator(".board-place")
+    board.get_by_role("button", name="Your turn").click()
+    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
+    expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("chose commit")
