@@ -206,9 +206,11 @@ def write(name: str, content: str | bytes) -> None:
 def make_pages() -> None:
     """Run Jupyter Book if any source is newer than the built pages. As in English, warnings count as errors."""
     made = PAGES / ".made"
-    if is_newer(made, (path for path in SOURCES.rglob("*.*") if not {"__pycache__", "said"} & set(path.parts))):
+    sources = [path for path in SOURCES.rglob("*.*") if not {"__pycache__", "said"} & set(path.parts)]
+    sources += [SOURCES / "said" / "replays.json", *(ROOT / "distlib").rglob("*.py")]  # These make the boards.
+    if is_newer(made, sources):
         return
-    if not is_newer(made, [*(SOURCES / "book" / "_ext").glob("*.py"), *(SOURCES / name for name in SETTINGS)]):
+    if not is_newer(made, (path for path in sources if path.suffix not in (".md", ".ipynb"))):
         shutil.rmtree(PAGES / "_build" / ".doctrees", ignore_errors=True)  # Sphinx tracks changes only in the pages.
     book = [str(Path(sys.executable).with_name("jupyter-book")), "build", str(SOURCES), "--path-output", str(PAGES)]
     if subprocess.run([*book, "-W", "--keep-going", "-n"], check=False).returncode:

@@ -3,9 +3,14 @@
 from __future__ import annotations
 
 import json
+import os
+import subprocess
+
+import pytest
 
 from tools import translate
 from tools.translate import text_of
+from tools.translation import build
 from tools.translation.build import IN_BETS, translated, typeset, without_names
 from tools.translation.catalogue import Entry, write
 
@@ -37,3 +42,35 @@ def test_typesetting_binds_numbers_to_units_and_leaves_code_unchanged() -> None:
 
 def test_every_pattern_in_the_bet_script_is_translated() -> None:
     assert [words for words in IN_BETS if words not in text_of("book/_static/bet.js")] == []
+
+
+@pytest.mark.parametrize(
+    ("edited", "expected"),
+    [
+        (None, []),
+        ("zh/book/index.md", ["changed pages"]),
+        ("zh/said/book/index.json", []),
+        ("zh/distlib/browser/static/board/board.css", ["all pages"]),
+        ("zh/said/replays.json", ["all pages"]),
+        ("zh/_config.yml", ["all pages"]),
+        ("distlib/puzzles.py", ["all pages"]),
+    ],
+)
+def test_an_edit_that_sphinx_cannot_see_rebuilds_every_chinese_page(tmp_path, monkeypatch, edited, expected):
+    for name, path in {"ROOT": tmp_path, "SOURCES": tmp_path / "zh", "PAGES": tmp_path / "pages"}.items():
+        monkeypatch.setattr(build, name, path)
+    doctrees = tmp_path / "pages/_build/.doctrees"
+    doctrees.mkdir(parents=True)
+    for seconds, name in enumerate(filter(None, ["zh/_toc.yml", "pages/.made", edited]), start=1):
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).touch()
+        os.utime(tmp_path / name, (seconds, seconds))
+    built = []
+
+    def jupyter_book(command, check):
+        built.append("changed pages" if doctrees.exists() else "all pages")
+        return subprocess.CompletedProcess(command, 0)
+
+    monkeypatch.setattr(build.subprocess, "run", jupyter_book)
+    build.make_pages()
+    assert built == expected
