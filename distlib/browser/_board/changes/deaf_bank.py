@@ -1,23 +1,21 @@
-"""The engineer's shortcuts for the banks that ignore a decision that arrives before `Prepare`."""
+"""The engineer's shortcuts for the bank manager who ignores a decision that arrives before `Prepare`."""
 
 from __future__ import annotations
 
-from collections.abc import Hashable
 from dataclasses import replace
-from typing import Any
+from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import adds_up, voting
-from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.banks import OPENING, OWNERS, TRANSFER, state_of, tpc
-from distlib.browser._board.displays.deaf_bank import BikeMoney, ignores_decision, is_frozen
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.banks import OPENING, TRANSFER, state_of, tpc
+from distlib.browser._board.displays.deaf_bank import BOB, CARDS, MANAGER, Card, PizzaOrder, ignores_decision
 from distlib.node import Map, Save, World
 from distlib.puzzles import banks as mistakes
-from distlib.runtimes.trace import Kind
 
 _TOTAL = "total"
 """The log entry that holds the sum of the payments that a bank has forgotten."""
-_RUMOUR = ("p2", "p1", tpc.Decision(TRANSFER, tpc.ABORTED))
+_RUMOUR = (MANAGER, BOB, tpc.Decision(TRANSFER, tpc.ABORTED))
 
 
 class _TidyBank(mistakes.DeafBank):  # type: ignore[misc]
@@ -29,39 +27,40 @@ class _TidyBank(mistakes.DeafBank):  # type: ignore[misc]
         return replace(node, log=log), (cancellation, Save(log))
 
 
-def _times_paid(bank: str, world: World) -> int:
-    """Return how many times a bank has carried out its half of the transfer."""
-    node: Any = world.nodes[bank]
+def _times_done(name: str, world: World) -> int:
+    """Return how many times a participant has carried out his half of the order."""
+    node: Any = world.nodes[name]
     return int(abs(node.balance() - OPENING))
 
 
 def _pays_once(world: World) -> bool:
     """Check that Alice pays at most once."""
-    return _times_paid("p1", world) <= 1
+    return _times_done(MANAGER, world) <= 1
 
 
-class _Tidy(BikeMoney):
+class _Tidy(PizzaOrder):
     goal = "Make Alice pay twice."
-    bank_timer = coordinator_timer = ""
 
-    def balance(self, bank: str, world: World) -> int:
-        return OPENING + (-1 if bank == "p1" else 1) * _times_paid(bank, world) * self.dollars_per_unit
-
-    def status(self, name: str, world: World) -> Label:
-        has_forgotten = name in OWNERS and _times_paid(name, world) and not state_of(name, world)
-        return Label("“What payment?”") if has_forgotten else super().status(name, world)
+    def card(self, name: str, world: World) -> Card:
+        if not _times_done(name, world):
+            return super().card(name, world)
+        if name == BOB:
+            return CARDS[BOB][tpc.COMMITTED]
+        if self.harm(world):
+            return Label("a job well done", "good"), Entry("$2,000 paid", shade=4, symbol="suitcase")
+        if state_of(name, world):
+            return Label("ready again", "wait"), Entry("100,000 more pennies", shade=3, symbol="suitcase")
+        return Label("“What order?”"), Entry("Paid and shredded", is_firm=False, symbol="blank")
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if ignores_decision(step):
-            return "“Commit what?” With no “Prepare” on record, it is deaf again."
+            return "“Go ahead with what?” He has no such order on his desk, so this goes in the bin."
+        if step.name != MANAGER:
+            return ""
         if isinstance(step.subject, tpc.Decision):
-            if not _pays_once(step.after):
-                return "It pays Bob the $40 all over again."
-            return "It moves the $40, and then forgets that the payment ever existed."
-        if isinstance(step.subject, tpc.Prepare) and not before:
-            if _times_paid(step.name, step.before):
-                return "This looks like a brand new payment, so it freezes another $40."
-            return "It votes yes and freezes Alice’s $40."
+            return "He pays Bob, and shreds the order." if _pays_once(step.after) else "He pays Bob all over again."
+        if not before and _times_done(MANAGER, step.before):
+            return "“Ah, a new order!” He counts another 100,000 pennies."
         return ""
 
     def harm(self, world: World) -> str:
@@ -69,89 +68,84 @@ class _Tidy(BikeMoney):
 
     def stake(self, world: World) -> Stake:
         if self.harm(world):
-            return self.wallet(world, "One $40 payment has cost Alice $80.", "bad")
-        if not _times_paid("p1", world):
-            return self.wallet(world, "Alice hasn’t paid yet.", "good")
-        if is_frozen(world):
-            return self.wallet(world, "Alice has paid, and another $40 is frozen!", "wait")
-        return self.wallet(world, "Alice has paid once.", "good")
+            return Stake("One $1,000 order has cost Alice $2,000.", "bad")
+        if not _times_done(MANAGER, world):
+            return Stake("Alice hasn’t paid yet.")
+        if state_of(MANAGER, world):
+            return Stake("Alice has paid, and the bank is ready to pay again!", "wait")
+        return Stake("Alice has paid once.")
 
 
 class _OffhandBank(mistakes.CarelessBank, mistakes.DeafBank):  # type: ignore[misc]
     """A deaf bank that tells a peer that an unknown transfer has been aborted, but doesn't log the abort."""
 
 
-class _Offhand(BikeMoney):
-    goal = "Get Bob paid while Alice keeps her $40."
-    asked = OWNERS
-    coordinator_timer = ""
-    verdict = "{moved} told {idle} “Abort”, and then voted yes."
-
-    def timer(self, name: str, timer: Hashable) -> str:
-        return super().timer(name, timer) if name == "p1" else ""
+class _Offhand(PizzaOrder):
+    goal = "Make Alice pay for pizzas that never come."
+    buttons: ClassVar = {BOB: "Ask the bank"}
+    asked = (MANAGER,)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        if (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
-            return "It believes Bob’s bank and unfreezes the $40. Alice is off to the bike shop."
-        if before or step.kind is not Kind.DELIVER:
+        if step.name != MANAGER or before:
             return ""
-        match step.subject:
-            case tpc.Ask():
-                return "It has never heard of this payment, so it answers “Abort” and thinks no more about it."
-            case tpc.Prepare() if _RUMOUR in step.before.in_flight:
-                return "It has just told Alice’s bank that the payment is off, and now it cheerfully votes yes!"
+        if isinstance(step.subject, tpc.Ask):
+            return "“Never heard of it.” He answers “Cancel”, and goes back to his crossword."
+        if _RUMOUR in step.before.in_flight:
+            return "He has just told Bob to cancel, and now he cheerfully counts the pennies and says “Ready”!"
         return ""
 
-    def warning(self, world: World) -> str:
-        if _RUMOUR not in world.in_flight:
-            return super().warning(world) if state_of("coordinator", world) else ""
-        if state_of("p2", world):
-            return "Bob’s bank has said both “Abort” and “Yes”!"
-        return "Bob’s bank has said “Abort”, but it could still vote yes."
-
     def harm(self, world: World) -> str:
-        return super().harm(world) and "The bank pays for half a bike"
+        return "" if adds_up(world) else "Alice treats the pigeons"
+
+    def stake(self, world: World) -> Stake:
+        if self.harm(world):
+            return Stake("Alice paid $1,000, and the pigeons got the pizzas.", "bad")
+        if _RUMOUR not in world.in_flight or state_of(BOB, world) == tpc.COMMITTED:
+            return Stake("Alice has paid." if state_of(MANAGER, world) == tpc.COMMITTED else "Alice hasn’t paid yet.")
+        if state_of(MANAGER, world):
+            return Stake("The manager has said both “Cancel” and “Ready”!", "wait")
+        return Stake("The manager has told Bob to cancel.", "wait")
 
 
 _DEAF_BANK = (
     Change(
         title="Shred the paperwork",
         star=0,
-        rule="A bank forgets a payment as soon as the money has moved.",
-        so_far="Bob’s bank has voted yes. One more yes, and the coordinator will send “Commit”.",
-        hint="Let Alice pay, and then use Resend. Which old message would make her bank listen to “Commit” again?",
+        rule="The bank manager shreds an order as soon as he has paid for it.",
+        so_far="Bob has baked the pizzas. Once the bank is ready too, Alice will say “Go ahead”.",
+        hint="Let Alice pay, and then use Resend. Which old letter would make the manager listen to “Go ahead” again?",
         why=(
-            "The bank had forgotten the payment, so a duplicate “Prepare” looked new, and a duplicate “Commit” paid "
-            "it again. A bank can only recognize a duplicate if it has kept a record."
+            "The manager had shredded the order, so a duplicate looked new, and a second “Go ahead” paid for it again. "
+            "A server can only recognize a duplicate if it has kept a record."
         ),
-        boast="Send “Commit” twice if you like. My bank will be deaf to the second one.",
+        boast="Send “Go ahead” twice if you like. My bank will be deaf to the second one.",
         last_word="We have no record of charging her twice. Or once.",
         display=_Tidy(),
         arguments={
-            **voting(tpc.Coordinator, _TidyBank, counted=["p2"]),
+            **voting(tpc.Coordinator, _TidyBank, counted=[BOB]),
             "always": {"paid once": _pays_once},
             "crashes": 0,
             "timers": 0,
         },
     ),
     Change(
-        title="Let the banks gossip",
+        title="Skip the forms",
         star=1,
-        rule="A bank that is asked for news before it has voted answers “Abort”, and saves nothing.",
-        so_far="Alice’s bank has voted yes and frozen her $40. If it times out, it asks Bob’s bank for news.",
-        hint="Suppose Bob’s bank tells Alice’s bank “Abort”. What stops it from voting yes afterwards?",
+        rule="If Bob asks about an order that the bank hasn’t had, the manager just says “Cancel”.",
+        so_far="Bob has baked the pizzas, and is getting impatient. The bank hasn’t had Alice’s order yet.",
+        hint="Suppose the manager tells Bob to cancel. What stops him from telling Alice “Ready” afterwards?",
         why=(
-            "Alice’s bank cancelled on the word of Bob’s bank, which kept no record and then voted yes. A bank may "
-            "ignore an early “Abort” that it receives, but it must stand by one that it sends."
+            "Bob cancelled on the word of the manager, who wrote nothing down and then told Alice “Ready”. A server "
+            "must save a decision before it tells anybody else."
         ),
-        boast="One quick chat unfreezes the money, and there’s no form to fill in!",
-        last_word="It said “Abort”, saved nothing and voted yes. This is why we have forms.",
+        boast="Bob gets a quick answer, and there’s no form to fill in!",
+        last_word="He said “Cancel”, forgot, and paid. This is why we have forms.",
         display=_Offhand(),
         arguments={
-            **voting(tpc.Coordinator, _OffhandBank, counted=["p1"]),
+            **voting(tpc.Coordinator, _OffhandBank, counted=[BOB]),
             "always": {"all or nothing": adds_up},
             "crashes": 0,
-            "timers": {"coordinator": 0, "p2": 0},
+            "timers": {"coordinator": 0, MANAGER: 0},
         },
     ),
 )

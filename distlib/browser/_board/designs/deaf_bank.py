@@ -1,4 +1,4 @@
-"""The deaf bank's blueprint: what it does with an early abort, and when it may forget a cancelled payment."""
+"""The deaf bank's blueprint: what it does with an early abort, and when it may forget a cancelled order."""
 
 from __future__ import annotations
 
@@ -8,15 +8,15 @@ from typing import Any
 
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.banks import OWNERS, state_of, tpc
-from distlib.browser._board.displays.deaf_bank import BikeMoney, is_frozen
+from distlib.browser._board.displays.deaf_bank import ALICE, MANAGER, WASTED_WORK, Card, PizzaOrder
 from distlib.browser._board.displays.payments import REQUEST
 from distlib.node import Message, Save, Send, SetTimer, World
 from distlib.puzzles import tpc as chapter
 
 _EXPIRY = "expiry"
-"""The name of the timer with which a bank forgets a cancelled payment."""
+"""The name of the timer with which a bank forgets a cancelled order."""
 
 
 @dataclass(frozen=True)
@@ -65,97 +65,100 @@ class _Bank(tpc.Bank):  # type: ignore[misc]
         return (self, ()) if log == self.log else (replace(self, log=log), (Save(log),))  # type: ignore[call-arg]
 
 
-def _alice_can_shop(world: World) -> bool:
-    """Check that Alice's money is never frozen once her bank has received an abort."""
-    return not (is_frozen(world) and ("p1", "coordinator", _Receipt()) in world.in_flight)
+def _wastes_no_work(world: World) -> bool:
+    """Check that the manager is never prepared once he has received an abort."""
+    return not (state_of(MANAGER, world) == tpc.IN_DOUBT and (MANAGER, ALICE, _Receipt()) in world.in_flight)
 
 
-class _ListeningBanks(BikeMoney):
-    """Shows what Alice's bank remembers about an abort, and whether her money is frozen."""
+class _ListeningManager(PizzaOrder):
+    """Shows what the manager remembers about an abort, and whether he has counted the pennies."""
 
-    triumph = "Alice gets her bike"
-    shows_bank_memory = True
+    triumph = "The crossword gets finished"
 
-    def status(self, name: str, world: World) -> Label:
-        return Label("no record") if name in OWNERS and not state_of(name, world) else super().status(name, world)
+    def card(self, name: str, world: World) -> Card:
+        if name == MANAGER and self.harm(world):
+            return WASTED_WORK
+        if name != MANAGER or state_of(name, world) != tpc.ABORTED:
+            return super().card(name, world)
+        if world.saved[name]:
+            return Label("knows it’s off", "good"), Entry("“Cancel” in writing", shade=2, symbol="tombstone")
+        return Label("knows it’s off", "good"), Entry("“Cancel” in his head", is_firm=False, symbol="memory")
 
     def timer(self, name: str, timer: Hashable) -> str:
-        if timer == _EXPIRY:
-            return "Time out: forget" if name == "p1" else ""
-        return super().timer(name, timer)
+        return "Wait a day" if (name, timer) == (MANAGER, _EXPIRY) else ""
 
     def is_redundant(self, target: str, message: Any) -> bool:
         is_refusal = isinstance(message, tpc.Vote) and message.answer == "no"
-        return (target == "coordinator" and not is_refusal) or super().is_redundant(target, message)
+        return (target == ALICE and not is_refusal) or super().is_redundant(target, message)
 
     def explain(self, step: Happening) -> str:
         return ""  # every step that is shown has a scripted note
 
     def harm(self, world: World) -> str:
-        return super().harm(world) if _alice_can_shop(world) else "Alice’s card is declined"
+        return "" if _wastes_no_work(world) else "100,000 pennies for nothing"
 
     def stake(self, world: World) -> Stake:
-        if not _alice_can_shop(world):
-            return self.wallet(world, "The payment is off, but $40 is frozen. No bike!", "bad")
-        if state_of("p1", world) == tpc.ABORTED:
-            return self.wallet(world, "Her bank knows that the payment is off.", "good")
-        return self.wallet(world, "Her bank has no record, so it would vote yes.", "wait")
+        if self.harm(world):
+            return Stake("He got “Cancel”, and still counted every penny.", "bad")
+        if state_of(MANAGER, world) == tpc.ABORTED:
+            return Stake("The manager knows that the order is off.")
+        return Stake("The manager doesn’t know that the order is off.", "wait")
 
 
 _SO_FAR = (Move(REQUEST), Move("deliver coordinator>p2 Prepare"), Move("timer coordinator"))
 _BOB_CANCELS = Move("deliver coordinator>p2 Decision")
 _ABORT, _PREPARE = "deliver coordinator>p1 Decision", "deliver coordinator>p1 Prepare"
-_SAVED = Move(_ABORT, "“Abort” arrives first, and the bank saves “cancelled” on its disk.")
+_SAVED = Move(_ABORT, "“Cancel” arrives first, and he writes it down.")
 _CRASH = Move("crash p1", "The engineer whistles innocently.")
-_FROZEN = Move(_PREPARE, "The old “Prepare” looks brand new. The bank votes yes and freezes Alice’s $40.")
+_COUNTS = Move(_PREPARE, "“Ah, an order!” He rolls up his sleeves and counts every last penny.")
 
 _ENDINGS: dict[str, dict[str, Any]] = {
     "reply": {
         "script": (
-            Move(_ABORT, "“Abort” arrives first. The bank votes no and thinks no more about it."),
-            Move("deliver p1>coordinator Vote", "It has already aborted, and it can’t recall its “Prepare”."),
-            _FROZEN,
+            Move(_ABORT, "“Cancel” arrives first. He answers “I refuse”, and thinks no more about it."),
+            Move("deliver p1>coordinator Vote", "She has already cancelled, and she can’t get her first letter back."),
+            _COUNTS,
         ),
         "why": (
-            "The no vote told the coordinator nothing new, and the bank itself kept no record. When “Prepare” arrived, "
-            "nothing stopped it from voting yes."
+            "The reply told Alice nothing new, and the manager himself kept no record. When the order arrived, nothing "
+            "stopped him from starting work."
         ),
         "last_word": "Your bank talks, but it still doesn’t listen.",
     },
     "memory": {
         "script": (
-            Move(_ABORT, "“Abort” arrives first. The bank makes a mental note that the payment is off."),
+            Move(_ABORT, "“Cancel” arrives first, and he makes a mental note."),
             _CRASH,
-            Move("start p1", "It restarts with an empty disk, and the note is gone."),
-            _FROZEN,
+            Move("start p1", "He wakes up refreshed, and his mind is a blank."),
+            _COUNTS,
         ),
         "why": (
-            "The bank’s only record of the abort was in memory, so the crash erased it. “Prepare” was in flight all "
-            "along, and arrived at a bank that had never heard of the payment."
+            "The only record of “Cancel” was in the manager’s head, so the crash erased it. The order was in flight "
+            "all along, and looked brand new when it arrived."
         ),
         "last_word": "My bank was deaf. Yours listens beautifully, and has amnesia.",
     },
     "refusal": {
         "script": (
             _SAVED,
-            Move(_PREPARE, "It finds the record and votes no. Job done, so it forgets the payment."),
-            Move(_PREPARE, "The engineer delivers a duplicate. With no record, the bank votes yes and freezes $40."),
+            Move(_PREPARE, "He finds his note and refuses. Job done, so he throws the note away."),
+            Move(_PREPARE, "The engineer resends the order. With no note to stop him, the manager starts counting."),
         ),
         "why": (
-            "The record stopped the first “Prepare”, but the network can deliver a message twice. The duplicate "
-            "arrived after the record had gone, so it looked like a new payment."
+            "The note stopped the order once, but a network can deliver a message twice. The duplicate arrived after "
+            "the note had gone, so it looked like a new order."
         ),
         "last_word": "First no, then yes. Your position has evolved.",
     },
     "timeout": {
         "script": (
             _SAVED,
-            Move(f"timer p1 {_EXPIRY}", "The engineer sits on “Prepare” for a day, and the bank forgets the payment."),
-            _FROZEN,
+            Move(f"timer p1 {_EXPIRY}", "The engineer sits on the order, and the manager throws his note away."),
+            _COUNTS,
         ),
         "why": (
-            "The record expired while “Prepare” was still in flight. A longer timeout makes that less likely, but "
-            "this network can delay a message for any length of time."
+            "The note expired while the order was still in flight. A longer timeout makes that less likely, but this "
+            "network can delay a message for any length of time."
         ),
         "last_word": "You waited a day. I waited a day and a minute.",
     },
@@ -163,14 +166,14 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "script": (
             _SAVED,
             _CRASH,
-            Move("start p1", "It restarts and finds the record on its disk."),
-            Move(_PREPARE, "Your old trick: “Prepare” arrives late. The bank votes no, and Alice buys her bike."),
+            Move("start p1", "He wakes up and finds his note."),
+            Move(_PREPARE, "Your old trick: the order arrives late. He refuses, and goes back to his crossword."),
         ),
         "why": (
-            "A saved record that says “this is cancelled” is called a tombstone. It survives a crash, and stops every "
-            "late or duplicate “Prepare”. The price is a permanent record of every aborted payment."
+            "A saved note that says “this is cancelled” is called a tombstone. It survives a crash, and stops every "
+            "late or duplicate order. The price is a permanent record of every cancellation."
         ),
-        "last_word": "A record of a payment that never happened? More paperwork! I love it.",
+        "last_word": "A record of an order that never happened? More paperwork! I love it.",
     },
 }
 """Each attack and its explanation, keyed by the option that determines the verdict."""
@@ -182,12 +185,12 @@ def _draft(early: str, forget: str) -> Draft:
         nodes[bank] = replace(nodes[bank], early=early, forget=forget, others=())
     ending = _ENDINGS[forget if early == "disk" else early]
     return Draft(
-        display=_ListeningBanks(),
+        display=_ListeningManager(),
         arguments={
             "nodes": nodes,
-            "always": {"all or nothing": tpc.all_or_nothing, "Alice can shop": _alice_can_shop},
+            "always": {"all or nothing": tpc.all_or_nothing, "no wasted work": _wastes_no_work},
         },
-        so_far="The coordinator has timed out. “Prepare” and “Abort” are both in flight to Alice’s bank.",
+        so_far="Alice has cancelled. Her order and her “Cancel” are both on their way to the bank.",
         script=(*_SO_FAR, _BOB_CANCELS, *ending["script"]),
         why=ending["why"],
         last_word=ending["last_word"],
@@ -196,25 +199,25 @@ def _draft(early: str, forget: str) -> Draft:
 
 BLUEPRINTS = {
     "a deaf bank": Blueprint(
-        goal="Once her bank gets “Abort”, Alice can buy her bike.",
-        premise="A bank that remembers an “Abort” won’t freeze the money. The engineer will try all your tricks.",
+        goal="Once the manager gets “Cancel”, he never starts counting.",
+        premise="The manager refuses any order that he knows is cancelled. The engineer will try all your tricks.",
         decisions=(
             Decision(
                 "early",
-                "What if “Abort” arrives before “Prepare”?",
+                "What if “Cancel” arrives before the order?",
                 (
-                    Option("memory", "Keep “Abort” in memory", "No money is involved yet, so skip the disk.", "memory"),
-                    Option("disk", "Save “Abort” on disk", "Record a payment just to cancel it.", "disk"),
-                    Option("reply", "Vote no immediately", "Tell the coordinator, and store nothing.", "send"),
+                    Option("memory", "Make a mental note", "No money is involved yet, so skip the form.", "memory"),
+                    Option("disk", "Write “Cancel” down", "File a note about an order he hasn’t had.", "page"),
+                    Option("reply", "Refuse immediately", "Tell Alice, and keep no record.", "send"),
                 ),
             ),
             Decision(
                 "forget",
-                "When may a bank forget a cancelled payment?",
+                "When may he forget a cancelled order?",
                 (
-                    Option("refusal", "Forget after “Prepare”", "Once that is refused, the job is done.", "ban"),
-                    Option("never", "Never forget", "Old records pile up forever.", "lock"),
-                    Option("timeout", "Forget after a day", "Messages usually take under a second.", "timer"),
+                    Option("refusal", "Forget after refusing", "The order has come and gone.", "ban"),
+                    Option("never", "Keep the note forever", "Old cancellations pile up forever.", "lock"),
+                    Option("timeout", "Forget after a day", "Letters usually take a few minutes.", "timer"),
                 ),
             ),
         ),

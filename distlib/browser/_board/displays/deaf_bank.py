@@ -1,257 +1,311 @@
-"""The puzzle about banks that ignore a decision that arrives before `Prepare`."""
+"""The puzzle "a deaf bank", told as an order for pizza in which Alice coordinates a cook and a bank manager."""
 
 from __future__ import annotations
 
 from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
-from distlib.browser._board.displays.banks import OPENING, OWNERS, TRANSFER, is_settled, state_of, tpc
-from distlib.browser._board.displays.payments import REQUEST, Payment, bank_states, change_in
+from distlib.browser._board.displays.banks import TRANSFER, is_settled, state_of, tpc
+from distlib.browser._board.displays.payments import REQUEST, change_in
+from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.puzzles import banks as mistakes
 from distlib.runtimes.trace import Kind
 
-BIKE = 80
-"""The price of Alice's bike in dollars, which she can afford only if her payment to Bob is cancelled."""
+ALICE, MANAGER, BOB = "coordinator", "p1", "p2"
+Card = tuple[Label, Entry]
+"""A participant's status and picture."""
+CARDS: dict[str, dict[str, Card]] = {
+    MANAGER: {
+        "": (Label("no order yet"), Entry("Doing the crossword", is_firm=False, symbol="page")),
+        tpc.IN_DOUBT: (Label("ready, waiting"), Entry("100,000 pennies", shade=3, symbol="suitcase")),
+        tpc.COMMITTED: (Label("has paid Bob", "good"), Entry("$1,000 paid", shade=2, symbol="check")),
+        tpc.ABORTED: (Label("has cancelled"), Entry("Pennies in the vault", symbol="bank")),
+    },
+    BOB: {
+        "": (Label("no order yet"), Entry("Cold oven", is_firm=False, symbol="pizza")),
+        tpc.IN_DOUBT: (Label("ready, waiting"), Entry("100 hot pizzas", shade=3, symbol="pizza")),
+        tpc.COMMITTED: (Label("has delivered", "good"), Entry("Pizza party!", shade=2, symbol="pizza")),
+        tpc.ABORTED: (Label("has cancelled"), Entry("Fed to the pigeons", is_firm=False, symbol="pizza")),
+    },
+}
+"""Each participant's card in each state of two-phase commit."""
+WASTED_WORK = Label("sore fingers", "bad"), Entry("100,000 unwanted pennies", shade=4, symbol="suitcase")
+"""The manager's card if he prepares after he has received an abort."""
+
+
+def ignores_decision(step: Happening) -> bool:
+    """Return whether a decision reaches a participant who has no record of the order."""
+    return step.kind is Kind.DELIVER and isinstance(step.subject, tpc.Decision) and change_in(step) == ("", "")
+
+
+def _presumes_abort(step: Happening) -> bool:
+    """Return whether a question makes Alice abort."""
+    return step.name == ALICE and isinstance(step.subject, tpc.Ask) and change_in(step) == ("", tpc.ABORTED)
+
+
+class PizzaOrder(Story):
+    """Shows Alice, the bank manager and Bob. Each subclass describes what the manager remembers."""
+
+    scenery = "office"
+    top: Sequence[str] = (ALICE,)
+    offstage: Sequence[str] = ("customer",)
+    names: ClassVar = {ALICE: "Alice", MANAGER: "Bank manager", BOB: "Bob", "customer": "Alice’s guests"}
+    symbols: ClassVar = dict.fromkeys(names, "person")
+    buttons: ClassVar[Mapping[str, str]] = {}
+    """The label of each node's timeout, if the player may fire it."""
+    asked: Sequence[str] = ()
+    """The board shows a request for the decision only if it is addressed to one of these nodes."""
+
+    def card(self, name: str, world: World) -> Card:
+        """Return the manager's or Bob's status and picture."""
+        return CARDS[name][state_of(name, world)]
+
+    def status(self, name: str, world: World) -> Label:
+        if name in CARDS:
+            return self.card(name, world)[0]
+        if self.harm(world):
+            return Label("speechless", "bad")
+        if state := state_of(name, world):
+            return Label("has said “Go ahead”", "good") if state == tpc.COMMITTED else Label("has cancelled")
+        return Label("hungry" if getattr(world.nodes[name], "missing", None) else "“What pizzas?”")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        return [self.card(name, world)[1]] if name in CARDS else None
+
+    def disk(self, name: str, saved: Any) -> str:
+        return ""  # the pictures show what is on the disks
+
+    def message(self, message: Any) -> Label:
+        match message:
+            case tpc.Prepare() if message.amount < 0:
+                return Label("Count my pennies", symbol="bank")
+            case tpc.Prepare():
+                return Label("Bake 100 pizzas", symbol="pizza")
+            case tpc.Vote(answer="yes"):
+                return Label("Ready", symbol="thumb")
+            case tpc.Vote():
+                return Label("I refuse", "bad", symbol="cross")
+            case tpc.Decision(state=tpc.COMMITTED):
+                return Label("Go ahead", "good", symbol="check")
+            case tpc.Decision():
+                return Label("Cancel", "bad", symbol="ban")
+            case tpc.Ask():
+                return Label("Any news?", "wait", symbol="question")
+        return Label("We’re hungry" if isinstance(message, tpc.Begin) else "I’m back")
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return self.buttons.get(name, "")
+
+    def pauses(self, step: Happening) -> bool:
+        return False
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        if isinstance(message, tpc.Ask):
+            return target not in self.asked
+        return isinstance(message, tpc.Begin | tpc.Recover)  # Recover only makes them ask, as their timers do
+
+    def explain(self, step: Happening) -> str:
+        before, after = change_in(step)
+        if twist := self.twist(step, before, after):
+            return twist
+        if step.name == ALICE:
+            return _explain_alice(step, before, after)
+        return _explain_participant(step, before, after) if step.name in CARDS else ""
+
+    def twist(self, step: Happening, before: str, after: str) -> str:
+        """Explain a step that applies this round's own rule, given the node's state before and after it."""
+        return ""
+
+
+def _explain_alice(step: Happening, before: str, after: str) -> str:
+    if step.kind is Kind.CRASH:
+        return "She is fast asleep, and can’t answer anybody."
+    if step.kind is Kind.START:
+        return "Her decision is in her diary." if after else "Her diary is blank, so she has forgotten the order."
+    if step.kind is Kind.TIMER:
+        return "She is tired of waiting, and will have toast instead."
+    if _presumes_abort(step):
+        return "She can’t remember any pizzas, so she plays safe and cancels."
+    if before != after:
+        return "Both are ready, so she tells them to go ahead." if after == tpc.COMMITTED else "She cancels the order."
+    if isinstance(step.subject, tpc.Ask):
+        return "She sends her decision again." if after else "She hasn’t decided yet."
+    return "Too late: she has made up her mind." if after else ""
+
+
+def _explain_participant(step: Happening, before: str, after: str) -> str:
+    if step.kind is not Kind.DELIVER:
+        return "Is the deal on or off? He has to know." if step.kind is Kind.TIMER else ""
+    match step.subject:
+        case tpc.Prepare() if after == tpc.ABORTED:
+            return "He has written down that this order is cancelled, so he refuses."
+        case tpc.Prepare() if before:
+            return "He has done that already, and says “Ready” again."
+        case tpc.Prepare():
+            work = "counts 100,000 pennies" if step.name == MANAGER else "bakes 100 pizzas"
+            return f"He {work} and says “Ready”. Now he must wait for Alice’s decision."
+        case tpc.Ask() if not before:
+            return "He hasn’t said “Ready” yet, so he can still call it off. He notes that and answers “Cancel”."
+        case tpc.Ask():
+            return "“No idea. I’m waiting for Alice too.”" if before == tpc.IN_DOUBT else "He passes on the decision."
+        case tpc.Decision(state=decision):
+            return _explain_decision(step.name, before, decision)
+    return ""
+
+
+def _explain_decision(name: str, before: str, decision: str) -> str:
+    if not before:
+        return "“Cancel what?” He has had no order, so this goes in the bin."
+    if before != tpc.IN_DOUBT:
+        return "He knew that already." if before == decision else "Too late: the pizzas have been eaten."
+    if name == BOB:
+        return "He delivers the pizzas." if decision == tpc.COMMITTED else "He feeds 100 pizzas to the pigeons."
+    return "He pays Bob." if decision == tpc.COMMITTED else "He stops work, and the pennies go back in the vault."
 
 
 @dataclass(frozen=True)
 class _TrackedBank(mistakes.DeafBank):  # type: ignore[misc]
-    """A deaf bank with a ghost field: the board shows `has_ignored_abort`, but no handler depends on it."""
+    """A deaf bank with ghost fields: the board shows them until the bank settles, but no handler depends on them."""
 
     has_ignored_abort: bool = False
+    has_ignored_question: bool = False
 
     def on_message(self, source: str, message: Any) -> Any:
         node, effects = super().on_message(source, message)
-        is_ignored = isinstance(message, tpc.Decision) and not self.log
-        has_cancelled = bool(node.log) and not node.in_doubt()
-        return replace(node, has_ignored_abort=(self.has_ignored_abort or is_ignored) and not has_cancelled), effects
+        if node.log and not node.in_doubt():
+            return replace(node, has_ignored_abort=False, has_ignored_question=False), effects
+        if isinstance(message, tpc.Decision):
+            return replace(node, has_ignored_abort=True), effects
+        return (replace(node, has_ignored_question=True) if isinstance(message, tpc.Ask) else node), effects
 
 
-def _has_ignored_abort(name: str, world: World) -> bool:
-    return getattr(world.nodes[name], "has_ignored_abort", False)
+def _has_ignored_abort(world: World) -> bool:
+    return getattr(world.nodes[MANAGER], "has_ignored_abort", False)
 
 
-def _is_aborted(world: World) -> bool:
-    return bool(state_of("coordinator", world) == tpc.ABORTED)
+def _has_wasted_work(world: World) -> bool:
+    """Return whether the manager has prepared after ignoring an abort."""
+    return _has_ignored_abort(world) and state_of(MANAGER, world) == tpc.IN_DOUBT
 
 
-def is_frozen(world: World) -> bool:
-    """Return whether Alice's bank has frozen her money."""
-    return bool(state_of("p1", world) == tpc.IN_DOUBT)
+def _is_blocked(world: World) -> bool:
+    """Return whether Alice is down, and Bob is still in doubt after asking the manager."""
+    has_asked = getattr(world.nodes[MANAGER], "has_ignored_question", False)
+    return has_asked and world.nodes[ALICE] is None and state_of(BOB, world) == tpc.IN_DOUBT
 
 
-def _freezes_after_abort(step: Happening) -> bool:
-    """Return whether Alice's bank votes yes after ignoring an abort."""
-    return step.name == "p1" and _has_ignored_abort("p1", step.before) and change_in(step) == ("", tpc.IN_DOUBT)
-
-
-def _blocks_after_abort(step: Happening) -> bool:
-    """Return whether Alice's bank has ignored an abort, and no running node can repeat it."""
-    world = step.after
-    is_blocked = world.nodes["coordinator"] is None and bank_states(world) == {tpc.IN_DOUBT}
-    return is_blocked and _has_ignored_abort("p1", world)
-
-
-def _presumes_abort(step: Happening) -> bool:
-    """Return whether a bank's question makes the coordinator abort."""
-    return step.name == "coordinator" and isinstance(step.subject, tpc.Ask) and change_in(step) == ("", tpc.ABORTED)
-
-
-def ignores_decision(step: Happening) -> bool:
-    """Return whether a decision reaches a bank that has no record of the payment."""
-    is_unknown = change_in(step) == ("", "")
-    return step.kind is Kind.DELIVER and isinstance(step.subject, tpc.Decision) and is_unknown
-
-
-class BikeMoney(Payment):
-    """Shows how much Alice can spend, whether that is enough for her bike, and whether Bob has been paid."""
-
-    bank_timer = "Time out: ask"
-
-    def spendable(self, world: World) -> int:
-        """Return the number of Alice's dollars that aren't frozen."""
-        return self.balance("p1", world) - self.dollars_per_unit * is_frozen(world)
-
-    def status(self, name: str, world: World) -> Label:
-        if missing := getattr(world.nodes[name], "missing", None):
-            return Label(f"{len(OWNERS) - len(missing[TRANSFER])} of 2 votes", "wait")
-        return Label("hasn’t voted") if name in OWNERS and not state_of(name, world) else super().status(name, world)
-
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        return super().memory(name, node, changing) if name in OWNERS else None
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if name == "p2":
-            is_paid = self.balance(name, world) > OPENING
-            return [Entry("Bob is paid" if is_paid else "Bob isn’t paid", is_firm=is_paid, symbol="person")]
-        if name != "p1":
-            return None
-        is_affordable = self.spendable(world) >= BIKE
-        text = "Can afford a bike" if is_affordable else "Can’t afford a bike"
-        return [Entry(text, is_firm=is_affordable, symbol="bike")]
-
-    def disk(self, name: str, saved: Any) -> str:
-        has_promised = name == "p1" and saved and TRANSFER in saved and saved[TRANSFER].state == tpc.IN_DOUBT
-        return "$40 frozen" if has_promised else super().disk(name, saved)
-
-    def wallet(self, world: World, note: str, tone: str) -> Stake:
-        """Return a stake that shows how much Alice can spend."""
-        return Stake(note, tone, [("Alice can spend", f"${self.spendable(world)}")])
-
-
-class _DeafPayment(BikeMoney):
-    """The story of the banks that ignore a decision that arrives before `Prepare`."""
+class _DeafManager(PizzaOrder):
+    """The story of the manager who ignores an abort that arrives before `Prepare`."""
 
     title = "A deaf bank"
     story = (
-        "Alice is paying Bob $40, but she’d rather buy an $80 bike. A computer, the coordinator, asks both banks to "
-        "vote on the payment (“Prepare”), and calls it off (“Abort”) if a vote is late. When her bank votes yes, it "
-        "freezes the $40. Until “Prepare” arrives, a bank ignores “Abort”."
+        "Alice is buying 100 pizzas, and paying in pennies. She sends one order to Bob, who bakes, and one to the bank "
+        "manager, who counts. Alice’s “Cancel” stops any order that they’re working on."
     )
-    goal = "Get a bank to ignore “Abort”, and then to move the money."
-    boast = "Why cancel a payment that you’ve never heard of? We have procedures here."
-    last_word = "My banks may be deaf, but they never lose a cent."
-    scenery = "village"
+    normal = "Both say “Ready”, Alice says “Go ahead”, and the pennies are swapped for the pizzas."
+    goal = "Make Alice pay for a cancelled order."
+    triumph = "Not a penny lost"
+    boast = "One word from Alice, and everybody stops. My bank is a very good listener."
+    last_word = "My bank may be deaf, but it never loses a penny."
     prelude = (REQUEST, "deliver coordinator>p2 Prepare", "deliver p2>coordinator Vote")
-    opening = "Bob’s bank has voted yes to the payment. The coordinator is waiting for Alice’s bank to vote."
-    without_plug = (*OWNERS,)
-    asked = ("coordinator", *OWNERS)
+    opening = "Bob has baked the pizzas. Once the bank is ready too, Alice will say “Go ahead”."
+    without_plug = (MANAGER, BOB)
+    buttons: ClassVar = {ALICE: "Cancel the order", MANAGER: "Ask for news", BOB: "Ask for news"}
+    asked = (ALICE, MANAGER)
     experiments = (
         Experiment(
             "La la la",
-            "Get a bank to ignore an “Abort”.",
-            "The payment is off, but this bank would still happily vote for it.",
+            "Get the bank manager to ignore “Cancel”.",
+            "The order is off, but he would still happily start work on it.",
             ignores_decision,
         ),
         Experiment(
-            "Zombie payment",
-            "Get a bank to vote yes after the other bank has cancelled.",
-            "One bank has buried the payment, and the other has just promised to go ahead.",
-            lambda step: change_in(step) == ("", tpc.IN_DOUBT) and tpc.ABORTED in bank_states(step.after),
+            "Zombie order",
+            "Get the pennies counted after the pigeons have had the pizzas.",
+            "Bob has buried the order, and the bank has just promised to pay for it.",
+            lambda step: change_in(step) == ("", tpc.IN_DOUBT) and state_of(BOB, step.after) == tpc.ABORTED,
         ),
         Experiment(
             "Never heard of it",
-            "Make the coordinator abort without a timeout or a “No” vote.",
-            "A crash made it forget the payment, so “Abort” was the only safe answer.",
+            "Make Alice cancel without using her button or sending her “I refuse”.",
+            "A crash made her forget the order, so “Cancel” was the only safe answer.",
             _presumes_abort,
         ),
     )
     guarantees = (
         Guarantee(
-            "Once her bank gets “Abort”, Alice can shop.",
-            _freezes_after_abort,
-            hint="Make the coordinator time out. Can its “Abort” overtake its “Prepare”?",
-            headline="Alice’s card is declined",
+            "Nobody does any work after getting “Cancel”.",
+            lambda step: _has_wasted_work(step.after) and not _has_wasted_work(step.before),
+            hint="Letters needn’t arrive in the order in which they were sent. What if there’s nothing to cancel yet?",
+            headline="100,000 pennies for nothing",
             why=(
-                "“Abort” overtook “Prepare”, so Alice’s bank ignored it. The bank then froze $40 for a dead payment, "
-                "and the money stays frozen until it hears “Abort” again."
+                "“Cancel” overtook the order, so the manager binned it, and then the order looked brand new. Networks "
+                "do this to computers too. It’s called message reordering."
             ),
-            last_word="So it missed one “Abort”. It can ask the coordinator, or Bob’s bank.",
+            last_word="He needed the exercise. And he’s so well informed! Bob can always ask him.",
         ),
         Guarantee(
-            "A missed “Abort” can always be repeated.",
-            _blocks_after_abort,
-            hint="Her bank can ask two machines. If you crash one, which message must the other never receive?",
-            headline="Alice is on hold",
+            "If Alice crashes, the bank can answer Bob.",
+            lambda step: _is_blocked(step.after) and not _is_blocked(step.before),
+            hint="Until the manager says “Ready”, he can always answer “Cancel”. What can he tell Bob afterwards?",
+            headline="100 pizzas go cold",
             why=(
-                "Both banks voted yes, so neither may cancel by itself, and the only machine that knows the decision "
-                "is down. Until it restarts, asking is useless. This is called blocking."
+                "“Ready” is a promise to do whatever Alice decides. Both have promised, and neither has heard her "
+                "decision, so all they can do is wait. This is called blocking."
             ),
-            last_word="All right, the money is stuck. But stuck money is very safe money.",
+            last_word="Cold pizza is still pizza. At least nobody has been charged for it.",
         ),
-        Guarantee("No money moves once a payment is aborted."),
+        Guarantee("Alice never pays for a cancelled order."),
     )
-    hint = "Two yes votes normally mean “Commit”. Can you collect both, or make the coordinator forget its abort?"
+    hint = "The bank pays only after “Go ahead”. Can you get Alice to say that once she has cancelled?"
     why = (
-        "A deaf bank can freeze money, but only “Commit” moves it. The coordinator saves its abort on disk and never "
-        "changes its mind, so a bank that keeps asking will hear “Abort” again."
+        "The bank pays only after “Go ahead”, and Alice writes down her decision and never changes it. Databases do "
+        "the same in two-phase commit: first everybody prepares, and then a coordinator (Alice) commits or aborts."
     )
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Replace the deaf banks with ones that record what they have ignored."""
-        return {
-            name: _TrackedBank(**vars(node)) if type(node) is mistakes.DeafBank else node
-            for name, node in nodes.items()
-        }
+        """Replace the manager with one who records what he has ignored."""
+        bank = nodes[MANAGER]
+        return {**nodes, MANAGER: _TrackedBank(**vars(bank))} if type(bank) is mistakes.DeafBank else nodes
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Hide the button of Bob's bank until Alice's bank has settled the payment, since only a recovery needs it."""
-        return "" if name == "p2" and not is_settled("p1", world) else super().action(name, timer, world)
+        """Hide the manager's button until Bob has settled, since only a recovery needs it."""
+        return "" if name == MANAGER and not is_settled(BOB, world) else super().action(name, timer, world)
 
-    def figure(self, name: str, world: World) -> str:
-        return "$40 frozen" if name == "p1" and is_frozen(world) else super().figure(name, world)
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        return None if name == "p2" else super().entries(name, world)
-
-    def disk(self, name: str, saved: Any) -> str:
-        return "" if name in OWNERS else super().disk(name, saved)  # the player can't crash a bank
-
-    def status(self, name: str, world: World) -> Label:
-        if state_of(name, world) == tpc.IN_DOUBT:
-            return Label("voted yes", "wait")
-        is_deaf = _has_ignored_abort(name, world) and not state_of(name, world)
-        return Label("ignored “Abort”", "wait") if is_deaf else super().status(name, world)
+    def card(self, name: str, world: World) -> Card:
+        if _is_blocked(world):
+            if name == BOB:
+                return Label("close to tears", "bad"), Entry("100 stone-cold pizzas", symbol="pizza")
+            return Label("“No idea!”", "wait"), Entry("Sleeping on the pennies", shade=4, symbol="bed")
+        if name == BOB or not _has_ignored_abort(world):
+            return super().card(name, world)
+        return WASTED_WORK if _has_wasted_work(world) else (Label("“Cancel what?”"), CARDS[MANAGER][""][1])
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        if step.name not in OWNERS:
-            return self._coordinator_twist(step, after)
-        if ignores_decision(step):
-            return "“Abort what?” It hasn’t seen “Prepare”, so this goes straight in the bin."
-        if (before, after) == ("", tpc.IN_DOUBT):
-            vote = "It votes yes and freezes Alice’s $40." if step.name == "p1" else "It votes yes."
-            return f"{vote} Now it is in doubt: it may not cancel until it hears the decision."
-        if (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
-            outcome = "unfreezes Alice’s $40" if step.name == "p1" else "cancels"
-            return f"It has seen “Prepare”, so it listens and {outcome}."
-        if (before, after) == ("", tpc.ABORTED):
-            return "It hasn’t voted, so it is free to cancel. It saves that on disk and answers “Abort”."
-        return "It asks the coordinator and the other bank what was decided." if step.kind is Kind.TIMER else ""
-
-    def _coordinator_twist(self, step: Happening, after: str) -> str:
-        if _presumes_abort(step):
-            return "“What payment?” It has forgotten the payment, so it plays safe and aborts."
-        match step.kind, step.subject:
-            case Kind.TIMER, _:
-                return "It gives up and sends “Abort”. You choose what arrives first."
-            case Kind.CRASH, _:
-                return "Now a bank that is in doubt can only ask the other bank."
-            case Kind.START, _ if not after:
-                return "It has forgotten the whole payment. What will it tell a bank that asks?"
-            case Kind.DELIVER, tpc.Vote() if _is_aborted(step.before):
-                return "Too late: it stopped counting votes when it aborted."
+        if isinstance(step.subject, tpc.Prepare) and not before and _has_wasted_work(step.after):
+            return "“Ah, an order!” He rolls up his sleeves and counts every last penny."
         return ""
 
     def stake(self, world: World) -> Stake:
-        if state_of("p1", world) == tpc.COMMITTED:
-            return self.wallet(world, "Alice has paid, so no bike today.", "good")
-        if is_frozen(world):
-            return self.wallet(world, self._outlook(world), "wait")
-        if _has_ignored_abort("p1", world):
-            return self.wallet(world, "Her bank could still freeze $40.", "wait")
-        return self.wallet(world, "Alice can afford her bike.", "good")
-
-    def _outlook(self, world: World) -> str:
-        """Say who could unfreeze Alice's money."""
-        if not _is_aborted(world):
-            return "$40 is frozen until her bank hears the decision."
-        if world.nodes["coordinator"] is not None:
-            return "$40 is frozen until “Abort” is repeated."
-        if not state_of("p2", world):
-            return "Bob’s bank hasn’t voted, so it can still answer “Abort”."
-        if state_of("p2", world) == tpc.ABORTED:
-            return "Bob’s bank has cancelled, so it can repeat “Abort”."
-        if _has_ignored_abort("p1", world):
-            return "$40 is frozen, and no running machine knows the decision."
-        return "Alice is stuck, but her bank hasn’t missed an “Abort”."
+        if state_of(ALICE, world) == tpc.COMMITTED:
+            return Stake("The deal is on.")
+        if _has_wasted_work(world):
+            return Stake("The order is off, and the manager has no idea.", "wait")
+        if state_of(MANAGER, world) == tpc.ABORTED:
+            return Stake("The deal is off, and Alice has paid nothing.")
+        if world.nodes[ALICE] is None and state_of(BOB, world) == tpc.IN_DOUBT:
+            return Stake("Bob is waiting for an answer.", "wait")
+        if state_of(MANAGER, world):
+            return Stake("The pennies are counted.")
+        return Stake("Not a penny counted yet.")
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
-        if getattr(world.nodes["coordinator"], "missing", None):
-            return "coordinator", TRANSFER
-        return next(((bank, TRANSFER) for bank in OWNERS if state_of(bank, world) == tpc.IN_DOUBT), None)
+        if getattr(world.nodes[ALICE], "missing", None):
+            return ALICE, TRANSFER
+        return next(((name, TRANSFER) for name in (BOB, MANAGER) if state_of(name, world) == tpc.IN_DOUBT), None)
 
 
-DISPLAYS: dict[str, Display] = {"a deaf bank": _DeafPayment()}
+DISPLAYS: dict[str, Display] = {"a deaf bank": _DeafManager()}
