@@ -46,8 +46,6 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Bank manager", "Another dull day, just how I like it."),
         ("Bob", "All that sabotage, and the sums still add up."),
     ],
-    "Alice’s card is declined": [("Alice", "I have $100, the bike is $80, and I’m walking home.")],
-    "Alice gets her bike": [("Alice", "A bank that listens! I’m off to ring my new bell at it.")],
     "Two yes votes, no payment": [("Bob", "Everybody agreed to pay me. So where’s my money?")],
     "Both banks are stuck": [("Alice", "My $40 is on hold, and so is my phone call.")],
     "Alice is overdrawn": [("Alice", "You said I could afford them. I’m keeping the boots.")],
@@ -105,9 +103,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     ],
     "Nobody eats alone": [("Cat", "Same restaurant! Now for the bill.")],
     "$10 vanished": [("Bob", "I’ve already shown you my socks.")],
-    "Alice is on hold": [("Alice", "My call is important to them. It has been for three hours.")],
     "Alice pays twice": [("Alice", "I like Bob, but not twice as much.")],
-    "The bank pays for half a bike": [("Bank manager", "I’d like our half back. The front wheel will do.")],
     "Round and round it goes": [("Ann", "My essay has travelled more than I have.")],
     "Left behind in the move": [("Ann", "You packed the blank page and binned the essay?")],
     "Saved in mid-move": [("Ann", "That took a second longer than usual. Is something wrong?")],
@@ -160,6 +156,11 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Somersault in custard": [("Lola", "Next time, tell me on the way up.")],
     "A duet for one": [("Hugo", "I was only being polite. Is this vanilla?")],
     "Everybody stays dry": [("Lola", "A whole evening, and I don’t smell of pudding.")],
+    "100,000 pennies for nothing": [("Bank manager", "…99,999, 100,000. What do you mean, cancelled?")],
+    "100 pizzas go cold": [("Bob", "I asked the bank. He was about to ask me.")],
+    "Not a penny lost": [("Alice", "Every penny is accounted for. He has counted them, after all.")],
+    "Alice treats the pigeons": [("Alice", "They didn’t even save me a slice.")],
+    "The crossword gets finished": [("Bank manager", "Nine letters, marks something dead. Tombstone!")],
 }
 """The (speaker, words) pairs for each headline. Games that share a headline take turns with its remarks."""
 

@@ -50,8 +50,8 @@ TAKEAWAYS = {
     "a deaf bank": Takeaway(
         "Safety and liveness",
         "A safety property says that nothing bad happens, and a liveness property says that something good eventually "
-        "does. The deaf bank was safe, because no money moved by mistake. But like a database holding locks, it kept "
-        "Alice waiting until it heard from the coordinator again.",
+        "does. The deaf bank was safe, because Alice never paid for a cancelled order. But like a database holding "
+        "locks, it couldn’t move on until it heard her decision.",
     ),
     "a page for two": Takeaway(
         "Cache stampedes",
