@@ -175,6 +175,29 @@ def test_the_cover_takes_over_the_screen_only_when_the_player_takes_a_turn(phone
     expect(board.locator(".db-layout")).to_be_in_viewport(ratio=0.99)
 
 
+def test_the_covers_normal_run_fits_the_first_screen_and_stays_still(phone):
+    phone.set_viewport_size({"width": 390, "height": 760})
+    phone.goto("/book/index.html")
+    board = phone.locator(".board-place")
+    expect(board.locator(".db-tools")).to_be_in_viewport(ratio=1)
+    phone.evaluate("document.fonts.ready")
+    edges = board.evaluate(CARD_EDGES)
+    for step in range(1, 7):
+        board.get_by_role("button", name="Next step").click()
+        expect(board.locator(".db-position")).to_contain_text(f"Step {step} of 6")
+        assert board.evaluate(CARD_EDGES) == pytest.approx(edges, abs=MOST_DRIFT)
+
+
+def test_the_covers_to_do_list_leaves_the_money_visible(phone):
+    phone.set_viewport_size({"width": 390, "height": 760})
+    phone.goto("/book/index.html")
+    board = phone.locator(".board-place")
+    board.get_by_role("button", name="Your turn").click()
+    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2", "next")
+    expect(board.locator(".db-stake")).to_be_visible()
+    assert not board.locator(".db-todo").evaluate(COVERED_BY_LIST)
+
+
 def test_a_cramped_to_do_list_goes_above_a_card_in_the_upper_row_and_leaves_the_commentary_visible(phone):
     phone.set_viewport_size({"width": 390, "height": 740})
     phone.goto("/book/index.html")

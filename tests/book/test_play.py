@@ -411,3 +411,13 @@ def test_the_covers_coordinator_is_not_called_committed_before_it_has_saved(page
     board.get_by_role("button", name="Your turn").click()
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("chose commit")
+
+
+def test_the_engineer_stops_complaining_about_a_crash_once_the_machine_is_back(page):
+    page.goto("/book/index.html")
+    board = page.locator(".board-place")
+    board.get_by_role("button", name="Your turn").click()
+    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2", "next", "plug")
+    expect(board.locator(".db-speech")).to_contain_text("That was plugged in.")
+    press(board, "start coordinator")
+    expect(board.locator(".db-speech")).to_contain_text("Back already?")

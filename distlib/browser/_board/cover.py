@@ -7,12 +7,12 @@ may crash or time out, and any message may be lost or duplicated.
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.board import Board
-from distlib.browser._board.display import Experiment, Guarantee, Happening
+from distlib.browser._board.display import Experiment, Guarantee, Happening, Label
 from distlib.browser._board.displays.banks import (
     OPENING,
     OWNERS,
@@ -23,7 +23,7 @@ from distlib.browser._board.displays.banks import (
     state_of,
     tpc,
 )
-from distlib.node import Map, Save
+from distlib.node import Map, Save, World
 from distlib.runtimes.trace import Kind
 
 mistakes: Any = import_module("distlib.transactions.two_phase_commit.mistakes")
@@ -38,6 +38,19 @@ def _states(step: Happening) -> list[str]:
 
 def _blocks_both_banks(step: Happening) -> bool:
     return step.after.nodes["coordinator"] is None and _states(step) == ["", tpc.IN_DOUBT, tpc.IN_DOUBT]
+
+
+class _Tutorial(HastyBanks):
+    """The first game, in which the banks can't crash, so only the coordinator shows its memory and its disk."""
+
+    def status(self, name: str, world: World) -> Label:
+        return Label("hasn’t voted") if name in OWNERS and not state_of(name, world) else super().status(name, world)
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        return None if name in OWNERS else super().memory(name, node, changing)
+
+    def disk(self, name: str, saved: Any) -> str:
+        return "" if name in OWNERS else super().disk(name, saved)
 
 
 class CarefulBanks(Banks):
@@ -119,7 +132,7 @@ class CarefulBanks(Banks):
 
 
 DISPLAYS: dict[str, Banks] = {
-    "cover-hasty": HastyBanks(dollars_per_unit=1),
+    "cover-hasty": _Tutorial(dollars_per_unit=1),
     "cover-careful": CarefulBanks(dollars_per_unit=1),
 }
 

@@ -12,6 +12,7 @@
     medal: ["suspicious", "onMedal", "onAnotherMedal"],
     lose: ["suspicious", "onLoss", "onAnotherLoss", "onYetAnotherLoss"],
     crash: ["worried", "onCrash", "onAnotherCrash"],
+    start: ["worried", "onRestart", "onAnotherRestart"],
     duplicate: ["suspicious", "onDuplicate", "onAnotherDuplicate"],
     overtake: ["suspicious", "onOvertaking", "onMoreOvertaking"],
   };
@@ -28,7 +29,7 @@
     const { kind, envelope, done } = frame.event;
     if (experiments?.completedBy(frame) !== undefined) return "medal";
     if (kind === "crash" || done !== undefined) return "crash";
-    if (kind === "lose" || (kind === "duplicate" && !envelope.offer)) return kind;
+    if (kind === "lose" || kind === "start" || (kind === "duplicate" && !envelope.offer)) return kind;
     const oldest = envelope && before.flying.find(({ from, to }) => from === envelope.from && to === envelope.to);
     return kind === "deliver" && oldest && oldest.id !== envelope.id ? "overtake" : undefined;
   };
@@ -64,7 +65,7 @@
 
   /* Return the engineer's mood and words after the frames of an attack on the player's design. */
   dsBoard.attackerIn = (frames) => {
-    const trick = frames.slice(1).map((frame, place) => trickOf(frames[place], frame)).findLast(Boolean);
+    const trick = frames.slice(1).map((frame, place) => trickOf(frames[place], frame)).findLast((one) => one in GLOATS);
     return trick ? remark("happy", GLOATS[trick]) : remark("smug", "whileAttacking");
   };
 

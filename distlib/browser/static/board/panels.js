@@ -93,9 +93,11 @@
       offer(game, "all", () => game.advance(Infinity), {}, text("allLines")),
       offer(game, "plug", () => game.unplug(), { look: "danger", symbol: "plug", isOff: !run.cuts.length }, text("unplug")),
     ];
+    const list = view.cast.list(event.effects, done);
+    if (run.cuts.length) list.querySelector(".db-left").append(el("span.cut", {}, icon("plug"))); // labels the dashed line
     return [
       el(".caption", {}, text("todo", { node: view.cast.name(event.node) })),
-      view.cast.list(event.effects, done),
+      list,
       el(".choice", {}, buttons),
     ];
   };

@@ -208,6 +208,8 @@ dsBoard.WORDS = {
   onYetAnotherLoss: "I’m starting to think you’re dropping those on purpose.",
   onCrash: "Do you mind? That was plugged in.",
   onAnotherCrash: "Turning it off and on again is my job.",
+  onRestart: "Back already? I hope nothing important got forgotten.",
+  onAnotherRestart: "Welcome back. Again.",
   onDuplicate: "Haven’t I seen that message somewhere before?",
   onAnotherDuplicate: "Once was enough, thank you.",
   onOvertaking: "That one jumped the queue! Is that even allowed?",
