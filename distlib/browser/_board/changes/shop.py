@@ -33,6 +33,8 @@ class _CountingWarehouse(outbox.Warehouse):  # type: ignore[misc]
 
 
 class _Counting(BikeShop):
+    goal = "Get Mia two bikes for the price of one."
+
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "warehouse":
             return None
@@ -70,6 +72,9 @@ class _Counting(BikeShop):
             return stake._replace(note="The warehouse forgot #1.", tone="wait")
         return stake
 
+    def harm(self, world: World) -> str:
+        return super().harm(world) and "Buy one, get one free"
+
 
 @dataclass(frozen=True)
 class _RefundingShop(shops.DirectShop):  # type: ignore[misc]
@@ -99,6 +104,8 @@ def _is_refunded(world: World) -> bool:
 
 
 class _Refunding(BikeShop):
+    goal = "Get Mia her bike and her money back."
+
     def timer(self, name: str, timer: Hashable) -> str:
         return "Time out: refund" if timer == "refund" else super().timer(name, timer)
 
@@ -125,7 +132,7 @@ class _Refunding(BikeShop):
             case outbox.Deliver() if _is_refunded(step.before):
                 return "It knows nothing about the refund, so it ships the bike."
             case outbox.Taken() if _is_refunded(step.before):
-                return "The confirmation is stale, but Mia’s phone believes it and stops retrying."
+                return "The confirmation is stale, but her phone believes it and stops retrying."
             case outbox.Delivered():
                 return "The warehouse has answered, so there will be no refund."
         return super().explain(step)
@@ -142,12 +149,15 @@ class _Refunding(BikeShop):
             return stake._replace(note="One bike, paid for. So far.")
         return stake._replace(note="Mia has paid. The clock is ticking.") if world.saved["shop"] else stake
 
+    def harm(self, world: World) -> str:
+        return super().harm(world) and "Refunded, but delivered"
+
 
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a shop and its warehouse": (
         Change(
             title="Refund slow orders",
-            boast="No more waiting by the door. No answer, no bike, money back!",
+            boast="Tracking down missing bikes is expensive. It’s cheaper to give the money back.",
             last_word="It turns out that a quiet warehouse can still be a busy one.",
             rule="Nobody pays for a lost order: if the warehouse doesn’t answer in time, the shop refunds Mia.",
             hint="Suppose the shop hears nothing from the warehouse. Does that mean that no bike will leave?",

@@ -103,8 +103,9 @@ class _Reminders(BikeShop):
         return "Mia has paid, and the shop has no reminder.", "wait"
 
     def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        return stake._replace(note="No bike, and nothing left to resend.") if self.is_abandoned(world) else stake
+        return (
+            Stake("No bike, and nothing left to resend.", "bad") if self.is_abandoned(world) else super().stake(world)
+        )
 
     def harm(self, world: World) -> str:
         return "Paid for, never sent" if self.is_abandoned(world) else super().harm(world)

@@ -7,13 +7,14 @@ from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
 outbox: Any = import_module("distlib.transactions.log_based.outbox")
 
+_PRICE = 200  # dollars
 _STOCK = ("2 bikes in stock", "1 bike in stock", "No bikes left")  # by the number shipped
 
 
@@ -66,9 +67,8 @@ class BikeShop(Story):
 
     title = "A shop and its warehouse"
     story = (
-        "Mia is buying one bike. If her phone gets no reply, it says “Failed” and retries. "
-        "The shop and the warehouse both recognize duplicates. For a new order, the shop charges Mia, sends "
-        "“Ship #1”, and confirms."
+        "Mia orders a $200 bike. If no reply comes, her phone says “Failed” and retries, but she is never charged "
+        "twice. For each new order, the shop takes the money, sends “Ship #1” to the warehouse, and confirms."
     )
     goal = "Get Mia a bike that she doesn’t pay for."
     normal = "When nothing fails, Mia pays for one bike and the warehouse ships one bike."
@@ -99,13 +99,13 @@ class BikeShop(Story):
     )
     guarantees = (
         Guarantee(
-            "Once you’ve paid, we won’t forget your bike.",
+            "If Mia pays, we send “Ship #1”.",
             _confirms_in_vain,
             hint="The shop works through a to-do list. What if it crashes halfway, and then gets the order again?",
             headline="Paid for, never sent",
             why=(
-                "The shop saved the order and crashed before sending “Ship #1”. When the order came again, it assumed "
-                "the job was done and just confirmed. A crash can separate any write from the message that follows it."
+                "The shop took $200 and crashed before sending “Ship #1”. When Mia retried, it saw “#1 paid” and "
+                "assumed the job was done. Saving and sending are two steps, and a crash can come between them."
             ),
             last_word="We have her money and her order. Two out of three isn’t bad.",
         ),
@@ -132,8 +132,7 @@ class BikeShop(Story):
     last_word = "We may lose the odd order, but we have never lost a bike."
     scenery = "road"
     without_plug = ("customer",)
-    names: ClassVar = {"customer": "Mia’s phone", "shop": "Shop", "warehouse": "Warehouse"}
-    symbols: ClassVar = {"customer": "phone"}
+    names: ClassVar = {"customer": "Mia", "shop": "Shop", "warehouse": "Warehouse"}
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
         """Replace the customer with one that records its timeouts."""
@@ -151,20 +150,22 @@ class BikeShop(Story):
         """Return how far a node has got with the order."""
         node: Any = world.nodes[name]
         if name == "customer" and node.shows_failure:
-            return Label("says “Failed”", "bad")
+            return Label("phone says “Failed”", "bad")
         if name == "customer":
-            return Label("says “Confirmed”", "good") if node.taken else Label("awaiting reply", "wait")
+            return Label("phone says “Confirmed”", "good") if node.taken else Label("awaiting reply", "wait")
         orders, parcels = outbox.saved(world)
         if name == "shop":
             return Label("order saved", "good") if orders else Label("no order yet")
+        if self.is_abandoned(world):
+            return Label("“Mia who?”", "bad")
         return Label("bike shipped", "good") if parcels else Label("nothing shipped")
 
     def figure(self, name: str, world: World) -> str:
-        """Return how many bikes the shop has sold."""
+        """Return the money that the shop has taken."""
         if name != "shop" or world.nodes[name] is None:  # the Restart button needs the row
             return ""
         orders, _ = outbox.saved(world)
-        return f"{len(orders)} sold"
+        return f"${_PRICE * len(orders)} taken"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Return a picture of the bikes that Mia has, or of those that are left in the warehouse."""
@@ -173,15 +174,17 @@ class BikeShop(Story):
             return None
         if name == "warehouse":
             return [Entry(_STOCK[shipped], shade=2, is_firm=shipped < 2, symbol="bike")]
+        if self.is_abandoned(world):
+            return [Entry("Waiting by the door, for ever", shade=3, symbol="bench")]
         if not shipped:
-            return [Entry("Never sent" if self.is_abandoned(world) else "No bike yet", is_firm=False, symbol="bike")]
-        own, free = Entry("Mia’s bike", symbol="bike"), Entry("Free bike!", shade=4, symbol="bike")
+            return [Entry("No bike yet", is_firm=False, symbol="bike")]
+        own = Entry("Surprise! A bike" if _has_bike_despite_failure(world) else "Mia’s bike", symbol="bike")
+        free = Entry("Free bike!", shade=4, symbol="bike")
         return [own if number < paid else free for number in range(shipped)]
 
     def is_abandoned(self, world: World) -> bool:
-        """Return whether Mia has paid for a bike that the warehouse will never be asked to ship."""
-        orders, _ = outbox.saved(world)
-        return bool(orders) and not _is_on_its_way(world)
+        """Return whether Mia has stopped retrying, although the warehouse will never be asked to ship her bike."""
+        return _is_confirmed("customer", world) and not _is_on_its_way(world)
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the shop's record of the order, or the warehouse's record of the shipment."""
@@ -211,15 +214,15 @@ class BikeShop(Story):
         orders, parcels = outbox.saved(step.before)
         match step.subject:
             case outbox.Order() if orders and not _is_on_its_way(step.before):
-                return "Its disk says “#1 paid”, so it cheerfully confirms. It never tells the warehouse."
+                return "Its disk says “#1 paid”, so this isn’t a new order. It cheerfully confirms."
             case outbox.Order() if orders:
                 return "It finds “#1 paid” on its disk, so it confirms again without charging Mia twice."
             case outbox.Order():
-                return "It must charge Mia, tell the warehouse and confirm."
+                return "It’s a new order, so the shop has three things to do."
             case outbox.Deliver() if parcels:
                 return "It wheels the second bike to the door, spots “#1 shipped” just in time, and wheels it back."
             case outbox.Deliver():
-                return "It ships the bike and records #1 in one step. Only that record guards the second bike."
+                return "Out goes the bike, and the warehouse notes “#1 shipped”."
             case outbox.Taken() if _confirms_in_vain(step):
                 return "Mia goes to wait by the door. She may want a chair."
             case outbox.Taken():
@@ -227,13 +230,13 @@ class BikeShop(Story):
             case outbox.Delivered():
                 return "The shop wasn’t waiting for this receipt, so nothing changes."
             case "again" if step.name == "customer" and orders:
-                return "It says “Failed” and retries with the same order number. Will the shop notice?"
+                return "Her phone says “Failed” and sends order #1 again. Will the shop recognize it?"
             case "again" if step.name == "customer":
-                return "It hasn’t heard back, so it says “Failed” and sends order #1 again."
+                return "No reply has come, so her phone says “Failed” and sends order #1 again."
         if step.kind is not Kind.START:
             return ""
         if step.name == "customer":
-            return "It doesn’t remember any confirmation, so it sends order #1 again."
+            return "Her phone doesn’t remember any confirmation, so it sends order #1 again."
         if step.name == "warehouse" and parcels:
             return "It’s back, with its memory wiped. Would another “Ship #1” fool it now?"
         if step.name == "warehouse":
@@ -245,33 +248,47 @@ class BikeShop(Story):
         )
 
     def stake(self, world: World) -> Stake:
-        """Return how many bikes have been paid for and shipped."""
-        orders, parcels = map(len, outbox.saved(world))
-        figures = [("Paid for", str(orders)), ("Shipped", str(parcels))]
-        bikes = [Token("bike")] * parcels or [Token("bike", is_missing=True)]
-        note, tone = (harm, "bad") if (harm := self.harm(world)) else self.outlook(world)
-        return Stake(note, tone, figures, bikes)
+        """Return a single line, because the cards already show the money and the bikes."""
+        return Stake(harm, "bad") if (harm := self.harm(world)) else Stake(*self.outlook(world))
 
     def outlook(self, world: World) -> tuple[str, str]:
-        """Say how the heist is going, and return a tone to match."""
+        """Say how Mia's order is going, and return a tone to match."""
         orders, parcels = outbox.saved(world)
+        if self.is_abandoned(world):
+            return "The shop has $200. Mia has a message.", "wait"
         if not orders:
-            return "Mia hasn’t paid, and nothing has shipped.", "good"
+            return "Mia can’t wait for her new bike.", "good"
         if not _is_on_its_way(world):
-            if _is_confirmed("customer", world):
-                return "Mia has paid, but the warehouse was never told.", "wait"
-            return "Mia has paid. She’ll retry until she sees “Confirmed”.", "wait"
+            return "No “Ship #1” yet. Will a retry fix that?", "wait"
         if not parcels:
-            return "Mia has paid, and the shop remembered to send “Ship #1”.", "wait"  # even if it has been lost
+            return "Mia has paid, and is waiting for her bike.", "wait"
         if world.nodes["warehouse"] is None:
             return "The warehouse is down. What survives?", "wait"
         if not _is_confirmed("customer", world):
-            return "One bike is out, and Mia’s phone is still waiting.", "wait"
-        return "One bike is out, and one is still in stock.", "good"
+            return "Mia has her bike, but no “Confirmed”.", "wait"
+        return "Mia has paid once, and has one bike.", "good"
 
     def harm(self, world: World) -> str:
         """Return a headline if a bike has been shipped without an order of its own."""
         return "" if outbox.one_parcel_each(world) else "A free bike"
 
 
-DISPLAYS: dict[str, Display] = {"a shop and its warehouse": BikeShop()}
+class _FirstRound(BikeShop):
+    """Explains why losing “Ship #1” doesn't break the first guarantee, which promises only to send it."""
+
+    def explain(self, step: Happening) -> str:
+        _, parcels = outbox.saved(step.before)
+        if isinstance(step.subject, outbox.Order) and not step.before.saved["shop"]:
+            return "Once it sends “Ship #1”, it has kept its word, even if you lose that message."
+        if isinstance(step.subject, outbox.Taken) and _is_on_its_way(step.before) and not parcels:
+            return "She has no bike, but the shop promised only to send “Ship #1”, and it did."
+        return super().explain(step)
+
+    def outlook(self, world: World) -> tuple[str, str]:
+        _, parcels = outbox.saved(world)
+        if _is_on_its_way(world) and not parcels:
+            return "Lost or not, “Ship #1” was sent.", "good"
+        return super().outlook(world)
+
+
+DISPLAYS: dict[str, Display] = {"a shop and its warehouse": _FirstRound()}
