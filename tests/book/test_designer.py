@@ -113,3 +113,20 @@ def test_the_blueprint_the_verdict_and_the_closing_screen_are_accessible(page, t
     assert not barriers(page)
     board.get_by_role("button", name="Finish").click()
     assert not barriers(page)
+
+
+def test_the_characters_on_a_blueprint_react_to_a_design_only_after_it_has_been_attacked(page):
+    name = "a promise in memory"
+    page.set_viewport_size(PHONE)
+    open_solved_puzzles(page)
+    board = puzzles_blueprint_on_a_phone(page, name)
+    face = board.locator(".db-sketch .db-face").first
+    expect(face).to_have_attribute("data-mood", "worried")
+    keys = next(each["keys"] for each in designs(name) if each["verdict"] == "broken")
+    for place, key in enumerate(keys):
+        board.locator(f"[data-do='option {place} {key}']").click()
+    expect(face).to_have_attribute("data-mood", "calm")
+    board.locator("[data-do=ship]").press("Enter")
+    for action in ("leave", "onward"):
+        board.locator(f"[data-do={action}]:focus").press("Enter")
+    expect(face).to_have_attribute("data-mood", "shocked")

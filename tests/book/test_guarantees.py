@@ -129,3 +129,11 @@ def test_the_covers_tabs_give_way_to_a_to_do_list(page):
     press(page.locator(".board-place"), "timer coordinator")
     expect(page.locator(".db-todo")).to_be_visible()
     expect(page.locator(".board-levels")).to_be_hidden()
+
+
+def test_no_hint_can_displace_the_model_checker_at_the_last_guarantee(page):
+    board = open_puzzle(page, SHOP)
+    expect(board.locator("[data-do=hint]")).to_be_visible()
+    break_the_false_guarantees(board)
+    expect(board.get_by_role("button", name="Send in the model checker")).to_be_visible()
+    expect(board.locator("[data-do=hint]")).to_have_count(0)

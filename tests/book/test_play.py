@@ -292,7 +292,7 @@ def test_the_only_copy_of_the_essay_cannot_be_resent_once_it_is_lost(page):
     board.scroll_into_view_if_needed()
     press(board, "deliver client>s1", "timer directory", "deliver directory>s1", "lose s1>s2", "resend")
     expect(board.locator(".db-options b")).to_have_text(["Send the file", "Save essay"])
-    board.get_by_role("button", name="Cancel").click()
+    board.get_by_role("button", name="Never mind").click()
     press(board, "deliver s1>client")
     expect(board.locator(".db-verdict")).to_have_text("Ann’s essay is gone")
 
@@ -421,3 +421,11 @@ def test_the_engineer_stops_complaining_about_a_crash_once_the_machine_is_back(p
     expect(board.locator(".db-speech")).to_contain_text("That was plugged in.")
     press(board, "start coordinator")
     expect(board.locator(".db-speech")).to_contain_text("Back already?")
+
+
+def test_the_legend_explains_how_to_lose_a_message_only_if_one_is_in_flight(page):
+    page.goto("/book/puzzles.html")
+    for name, count in (("a bank times out", 1), ("back from the dead", 0)):
+        board = board_of(page, name)
+        board.locator(".db-opening").wait_for()
+        expect(board.locator(".db-keyLose")).to_have_count(count)

@@ -3,6 +3,7 @@
 "use strict";
 (() => {
   const { el, icon, button, say, text, fill, least } = dsBoard;
+  const DARES = ["beforeDesign", "beforeAnotherDesign", "beforeYetAnotherDesign"]; // each puzzle always uses the same one
 
   dsBoard.Designer = class {
     constructor(rounds, blueprint) {
@@ -83,7 +84,14 @@
       const latest = this.shipped.at(-1);
       if (latest?.verdict === "holds") return { mood: "sheepish", words: text("onRedesign") };
       if (this.design && !this.shipped.includes(this.design)) return { mood: "suspicious", words: text(latest ? "onNewDesign" : "onFirstDesign") };
-      return { mood: "smug", words: text(latest ? "onFailedDesign" : "beforeDesign") };
+      return { mood: "smug", words: text(latest ? "onFailedDesign" : DARES[this.blueprint.goal.length % DARES.length]) };
+    }
+
+    /* The mood of the characters, who are hopeful about a new design until they have seen it attacked. */
+    get castMood() {
+      if (!this.design) return "worried";
+      if (!this.shipped.includes(this.design)) return "calm";
+      return this.design.verdict === "holds" ? "happy" : "shocked";
     }
 
     draw() {
@@ -92,8 +100,7 @@
       const latest = this.shipped.at(-1);
       const hasFailed = latest && latest.verdict !== "holds";
       fill(this.brief, el(".title", {}, rounds.designTitle), el(".goal", {}, el("b", {}, text("designer")), " ", blueprint.goal), el(".story", {}, blueprint.story));
-      const part = (option, place) => el(option ? "span.part.fitted" : "span.part", {}, option ? icon(option.symbol) : place + 1);
-      fill(this.sketch, this.chosen.map((option, place) => [place > 0 && el("span.joint"), part(option, place)]));
+      fill(this.sketch, dsBoard.actorsOf(rounds.game.level, this.castMood));
       fill(this.decisions, blueprint.decisions.map((decision, place) => this.decision(decision, place)));
       const fate = this.shipped.includes(design) && el("span.pill", { "data-tone": design.verdict === "holds" ? "good" : "bad" }, design.harm);
       const ship = button("ship", () => this.ship(), { look: "ship", symbol: "next", isOff: !design }, text(fate ? "shipAgain" : "ship"));

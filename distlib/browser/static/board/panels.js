@@ -137,7 +137,7 @@
       options.isPuzzle && button("story", () => game.view.showStory(options.rounds?.game.level ?? level), { symbol: "page" }, text("story")),
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
       run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend),
-      hasClaims && tool("hint", () => game.hint(), "hint", hintWord, isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
+      hasClaims && !game.isAtLastGuarantee && tool("hint", () => game.hint(), "hint", hintWord, isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
       hasClaims && game.acceptsVerdict && !game.proof && !game.isAtLastGuarantee && declare,
     ];
   };
@@ -219,9 +219,13 @@
   /* Explain the buttons whose purpose isn't obvious. */
   const key = ({ run, level }) => {
     const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
-    const item = (symbol, word) => el(`span.${word}`, {}, icon(symbol), text(word));
-    const mayLose = run.keepsMessages || has("lose");
-    const mayDeliver = soFar(level) && run.now.flying.length > 0; // otherwise the prompt says how
+    const item = (symbol, word) => {
+      const [before, after] = dsBoard.WORDS[word].split("{symbol}");
+      return el(`span.${word}`, {}, before, icon(symbol), after);
+    };
+    const hasMail = run.now.flying.length > 0;
+    const mayLose = hasMail && (run.keepsMessages || has("lose"));
+    const mayDeliver = hasMail && soFar(level); // otherwise the prompt says how
     return el(".key", {}, mayDeliver && el("span", {}, text("begin")), mayLose && item("cross", "keyLose"), has("crash") && run.now.scene.crashes !== null && item("plug", "keyCrash"));
   };
 
