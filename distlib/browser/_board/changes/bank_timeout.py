@@ -8,7 +8,7 @@ from typing import Any
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.payments import LAST_VOTE_IN_FLIGHT, VOTES_IN_FLIGHT, voting
+from distlib.browser._board.changes.payments import LAST_VOTE_IN_FLIGHT, voting
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import Payment
@@ -204,7 +204,7 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Take the yes back first",
         rule="To back out, a bank asks the coordinator to cross out its yes, and cancels only with permission.",
-        so_far=VOTES_IN_FLIGHT,
+        so_far="Both yes votes are in flight. Once a message has arrived, “Resend” makes a duplicate of it.",
         why=(
             "The coordinator crossed out the yes but kept the vote open, so a duplicate of that yes counted again. "
             "It must abort the whole payment before releasing a bank."

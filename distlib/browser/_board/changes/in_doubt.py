@@ -160,7 +160,7 @@ _EVERYBODY_IN_DOUBT = (
             "The registrar now sticks to the facts: “Married” or “Not yet”. Anyone who is told “Not yet” is officially "
             "single, and free to marry somebody else."
         ),
-        so_far="Both have said “I do”, but Ann’s is still in the post. Her old flame Dan has sent flowers.",
+        so_far="Both have said “I do”, but Ann’s is still in the post. If she’s single, she’ll marry her old flame Dan.",
         why=(
             "“Not yet” was true when it was sent, but the registrar went on to marry them. An answer describes the "
             "past, so it is safe to act on only if it can’t change."

@@ -19,7 +19,6 @@ DOLLARS_PER_UNIT = 40
 PURCHASE = "purchase"
 """The name of the timer with which a customer goes shopping, and of the log entry that records the purchase."""
 BOTH_VOTE = (Move("deliver customer"), Move("deliver coordinator>p1 Prepare"), Move("deliver coordinator>p2 Prepare"))
-VOTES_IN_FLIGHT = "Both banks have voted yes, but neither vote has reached the coordinator."
 LAST_VOTE_IN_FLIGHT = "Both banks have voted yes. The coordinator has Bob’s vote, and Alice’s is still in flight."
 
 

@@ -164,8 +164,8 @@ BLUEPRINTS = {
     "back from the dead": Blueprint(
         goal="Get the photo off both devices for good.",
         premise=(
-            "Tombstones are gone. Every sync carries a version number. A device refuses a sync whose number is lower "
-            "than its own. Otherwise it copies the album and the number."
+            "Let’s try version numbers instead of tombstones. A device refuses a sync whose number is lower than its "
+            "own. Otherwise it copies the album and the number."
         ),
         decisions=(
             Decision(

@@ -251,6 +251,7 @@ class _ImpatientBank(Payment):
     boast = "My banks don’t hang about. No news means no payment, and off they go to lunch."
     last_word = "So a yes is still a promise, even at lunchtime. Can we wrap this up?"
     scenery = "desert"
+    without_plug = ("coordinator", *OWNERS)
     prelude = (REQUEST, _BOB_VOTES)
     opening = "Bob’s bank has voted yes, and is already looking at its watch. Alice’s bank has yet to vote."
     bank_timer = "Time out: abort"

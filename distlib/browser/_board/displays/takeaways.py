@@ -95,9 +95,9 @@ TAKEAWAYS = {
     ),
     "a promise in memory": Takeaway(
         "Paxos",
-        "The box office is a Paxos acceptor, and the fans are proposers. Real systems ask a majority of three or five "
-        "acceptors, and a proposer that hears nothing retries with a higher ballot. Each acceptor still saves its "
-        "promise before sending it.",
+        "Paxos is how a group of servers agrees on one value, such as who gets a seat. It uses three or five box "
+        "offices, called acceptors, and a decision needs a majority of them. That works only if every acceptor "
+        "saves its promise to disk before sending it.",
     ),
     "everyone has acknowledged": Takeaway(
         "Total-order broadcast",
