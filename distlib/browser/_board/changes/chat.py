@@ -8,7 +8,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.chat import DISHES, Chat, diners, dinner_of, has_seen
+from distlib.browser._board.displays.chat import DISHES, Chat, diners, dinner_of, favourite, has_seen, picture
 from distlib.consistency.broadcast.ordering import LamportMember
 from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
@@ -102,8 +102,7 @@ class _VotingMember(LamportMember):
         if isinstance(message, _Seconded):
             return (self, ()) if self.delivered else self.deliver(message.post)
         node = self if message in self.delivered else self.hold(message)
-        favourite = (*node.delivered, *node.held)[0]
-        if message != favourite:
+        if message.sender != favourite(node):
             return node, ()
         return replace(node, votes=(*self.votes, message.sender)), self.to_others(_Seconded(message))
 
@@ -112,18 +111,20 @@ class _Organizing(Chat):
     """Shows Ann's plans, and what she and Bob are waiting for."""
 
     goal = "Send Bob, who wants pizza, to the sushi bar."
-    lonely_dish = "Sushi"
-    offline = "cat"
+    headline = "Bob eats alone"
+    asleep = "cat"
 
-    def status(self, name: str, world: World) -> Label:
-        phone: Any = world.nodes[name]
-        if dinner_of(phone) or name == self.offline:
-            return super().status(name, world)
+    def status_at_home(self, phone: Any) -> Label:
         if isinstance(phone, _Organizer):
             return Label("needs 1 more idea" if phone.held else "needs 2 ideas", "wait")
         if phone.expected:
             return Label(f"has {len(phone.plans)} of {_plans(phone.expected)}", "wait")
         return Label("waiting for “Go”", "wait")
+
+    def entries_at_home(self, phone: Any) -> Sequence[Entry]:
+        if author := favourite(phone):
+            return [picture(author, f"{DISHES[author]}?")._replace(is_firm=False)]
+        return [Entry("No ideas yet", is_firm=False, symbol="phone")]
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Go):
@@ -171,50 +172,37 @@ def _plans(count: int) -> str:
 class _Votes(Chat):
     """Shows votes in place of acknowledgements, and how each friend has voted."""
 
-    goal = "Make pizza and sushi both win the vote."
-    lonely_dish = "Pizza"
+    goal = "Get one friend to each restaurant."
+    headline = "Two winners, one dinner"
 
-    def status(self, name: str, world: World) -> Label:
-        return super().status(name, world) if dinner_of(world.nodes[name]) else Label("needs an “I’m in”")
+    def status_at_home(self, phone: Any) -> Label:
+        return Label("voted twice", "wait") if len(phone.votes) > 1 else Label("at home")
 
-    def entries(self, name: str, world: World) -> Sequence[Entry]:
-        phone: Any = world.nodes[name]
-        (entry,) = super().entries(name, world)
-        if dinner_of(phone):
-            return [entry]
-        if not phone.votes:
-            return [entry._replace(text="No vote yet")]
-        if phone.votes == (name,):
-            return [entry._replace(text=f"Proposed {entry.symbol}")]
-        return [entry._replace(text="Voted twice" if len(phone.votes) > 1 else f"Voted {entry.symbol}")]
+    def entries_at_home(self, phone: Any) -> Sequence[Entry]:
+        votes = [picture(author, f"Voted {DISHES[author].lower()}") for author in phone.votes]
+        return votes or [Entry("No vote yet", is_firm=False, symbol="question")]
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Seconded):
             idea = super().message(message.post)
-            return idea._replace(text=f"I’m in: {idea.text}")
+            return idea._replace(text=f"{idea.text} wins!", symbol="crown")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         friend = step.name.title()
-        if isinstance(step.subject, _Seconded):
-            if dinner_of(old):
-                return f"Too late: {friend} is already reading the menu."
-            proposer = step.subject.post.sender
-            dish = DISHES[proposer].lower()
-            tally = f"{proposer.title()} proposed {dish} and {str(step.source).title()} is in: 2 votes of 3."
-            if old.votes and proposer not in old.votes:
-                return f"{tally} {friend} is outvoted, and leaves for {dish}."
-            return f"{tally} {friend} leaves for {dish}."
-        if dinner_of(old):
-            if dinner_of(old) == DISHES[step.subject.sender]:
-                return f"{friend} is already on the way there, and texts “I’m in”."
+        is_result = isinstance(step.subject, _Seconded)
+        author = step.subject.post.sender if is_result else step.subject.sender
+        dish = DISHES[author]
+        if dinner_of(old) and (is_result or dinner_of(old) != dish):
             return f"Too late: {friend} is already reading the menu."
-        if not old.held:
-            return f"It’s the only idea that {friend} has seen, so she texts “I’m in”."
-        if step.subject.sender == "bob":
-            return f"Pizza beats sushi, so {friend} changes her mind and texts “I’m in”."
-        return f"Pizza beats sushi, so {friend} doesn’t vote for sushi."
+        if is_result:
+            voters = f"{author.title()} and {str(step.source).title()}"
+            return f"{voters} both voted for it, and you can’t argue with a majority. Off {friend} goes."
+        if favourite(step.after.nodes[step.name]) != author:
+            return f"Pizza beats sushi, so {friend} doesn’t vote for sushi."
+        vote = f"Pizza beats sushi, so {friend} votes again." if old.held else f"{friend} votes for it."
+        return f"{vote} With {author.title()}, that’s 2 of 3, so she texts “{dish} wins!”"
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
@@ -225,12 +213,15 @@ class _Votes(Chat):
             for _, target, text in world.in_flight
             if isinstance(text, _Seconded) and not dinner_of(world.nodes[target])
         }
-        if "cat" in votes and not diners(world, "Sushi"):
-            return stake._replace(note="A vote for sushi is in flight…", tone="wait")
-        if "bob" in votes and not diners(world, "Pizza") and not has_seen(world.nodes["ann"], "bob"):
-            return stake._replace(note="A vote for pizza is in flight…", tone="wait")
         if not votes and diners(world, "Sushi") == ["Bob", "Cat"]:
             return stake._replace(note="Bob and Cat agree on sushi, and Ann is still at home.", tone="good")
+        winners = votes | {favourite(phone) for phone in world.nodes.values() if dinner_of(phone)}
+        if len(winners) > 1:
+            return stake._replace(note="Both dishes have won! Who hears which result?", tone="wait")
+        if "cat" in winners:
+            return stake._replace(note="Sushi has won the vote. Surely that settles it?", tone="wait")
+        if "bob" in winners and not has_seen(world.nodes["ann"], "bob"):
+            return stake._replace(note="Pizza has won the vote. Surely that settles it?", tone="wait")
         return stake
 
 
@@ -238,7 +229,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "everyone has acknowledged": (
         Change(
             title="Let the majority decide",
-            rule="Friends text “I’m in” for the best idea so far, and anyone who gets that text goes there.",
+            rule="Friends vote for the best idea they’ve seen. Two votes out of three win.",
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(
                 "Order still mattered: one friend saw sushi before pizza, voted for each in turn, and so counted in "
@@ -249,7 +240,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=2,
             display=_Votes(),
             arguments=_once_bob_has_sushi(group(_VotingMember, RACE)),
-            so_far="An idea plus one “I’m in” makes 2 votes of 3. Cat is back online, and pizza still beats sushi.",
+            so_far="Cat is awake, and pizza still beats sushi. A friend sets off as soon as a text names the winner.",
         ),
         Change(
             title="Appoint an organizer",
@@ -266,7 +257,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=0,
             display=_Organizing(),
             arguments=_with_an_organizer(),
-            so_far="Pizza still beats sushi. Ann’s “Go” will say how many plans she sent, and Bob waits for them all.",
+            so_far="Cat has dozed off again. Ann’s “Go” will say how many plans she sent, and Bob waits for them all.",
         ),
     )
 }

@@ -1,4 +1,4 @@
-"""The group chat's blueprint: how texts are numbered, what a phone does at a gap, and when a friend may leave."""
+"""The group chat's blueprint: how texts are numbered, what a phone does at a gap, and which texts get a number."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Label, Stake
+from distlib.browser._board.display import Entry, Label, Stake
 from distlib.browser._board.displays.chat import Chat, dinner_of, has_seen
 from distlib.consistency.broadcast.ordering import LamportMember
 from distlib.consistency.broadcast.protocol import Post
@@ -17,7 +17,7 @@ from distlib.node import Effects, Message, Step, World
 
 @dataclass(frozen=True)
 class _Numbered(Message):
-    """A message with its sequence number."""
+    """A message with its sequence number, or 0 if it has none."""
 
     number: int
     content: Any
@@ -29,7 +29,7 @@ class _Phone(LamportMember):
 
     shares_count: bool = False
     holds_back: bool = True
-    needs_ideas: bool = False
+    numbers_replies: bool = True
     seen: frozenset[tuple[str, int]] = frozenset()  # the counter and sequence number of each message read or sent
     early: frozenset[tuple[str, _Numbered]] = frozenset()
 
@@ -45,15 +45,12 @@ class _Phone(LamportMember):
         return replace(self, seen=self.seen | {(self.count_of(sender), number)})
 
     def to_others(self, message: Message) -> Effects:
-        return super().to_others(_Numbered(self.next_number(self.name), message))
+        is_numbered = self.numbers_replies or isinstance(message, Post)
+        return super().to_others(_Numbered(self.next_number(self.name) if is_numbered else 0, message))
 
     def broadcast(self, post: Post) -> Step[Self]:
         node, effects = super().broadcast(post)
         return node.noting(self.name, self.next_number(self.name)), effects
-
-    def is_ready(self, post: Post) -> bool:
-        has_ideas = all(has_seen(self, other) for other in self.others)
-        return super().is_ready(post) and (has_ideas or not self.needs_ideas)
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
         if self.holds_back and message.number > self.next_number(source):
@@ -71,7 +68,7 @@ class _Phone(LamportMember):
             return self, ()
         node, effects = super(_Phone, self.noting(source, message.number)).on_message(source, message.content)
         node = replace(node, heard=node.heard | {source: 1})  # every post has time 1, so later times add nothing
-        if isinstance(message.content, Post):
+        if isinstance(message.content, Post) and self.numbers_replies:
             node = node.noting(self.name, node.next_number(self.name))
         return node, effects
 
@@ -79,20 +76,18 @@ class _Phone(LamportMember):
 class _Numbers(Chat):
     """Shows each text's number, and what each phone is waiting for."""
 
+    headline = "Ann eats alone"
     triumph = "Nobody eats alone"
 
-    def status(self, name: str, world: World) -> Label:
-        phone: Any = world.nodes[name]
-        if phone.early and not dinner_of(phone):
-            return Label(f"needs {min(sender for sender, _ in phone.early).title()}’s text #1", "wait")
-        if phone.needs_ideas and not dinner_of(phone):
-            missing = [other.title() for other in phone.others if not has_seen(phone, other)]
-            return Label(f"needs {missing[0]}’s idea" if len(missing) == 1 else "needs two ideas", "wait")
-        return super().status(name, world)
+    def text_from(self, sender: str, phone: Any) -> Entry:
+        if any(source == sender for source, _ in phone.early):
+            return Entry(f"{sender.title()}: #2 on hold", is_firm=False, symbol="pause")
+        entry = super().text_from(sender, phone)
+        return entry._replace(text=entry.text.replace(": ", ": #1 ")) if has_seen(phone, sender) else entry
 
     def message(self, message: Any) -> Label:
         label = super().message(message.content)
-        return label._replace(text=f"#{message.number} {label.text}")
+        return label._replace(text=f"#{message.number} {label.text}") if message.number else label
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Also hide the acknowledgements to Cat, whose part is over before an attack is shown."""
@@ -102,10 +97,6 @@ class _Numbers(Chat):
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         ann: Any = world.nodes["ann"]
-        if ann.needs_ideas and dinner_of(ann):
-            return stake._replace(note="Bob and Cat are waiting for Ann’s idea. She has none.", tone="wait")
-        if ann.needs_ideas:
-            return stake._replace(note="Everyone is hungry, and nobody has left yet.")
         if ann.early:
             return stake._replace(note="Ann knows that one of Bob’s texts is missing.")
         return stake
@@ -128,31 +119,21 @@ def _attack(reply: str, *ending: Move) -> dict[str, Any]:
     }
 
 
-def _waiting_for_ideas() -> dict[str, Any]:
-    """Return a run in which every idea arrives, but only Ann leaves."""
-    return {
-        "so_far": "Ann has “Sushi”, and Cat has both ideas. This time the engineer tries no tricks.",
-        "script": (
-            *_OPENING,
-            Move("deliver ann>bob", "Ann’s “Got it” isn’t an idea, so Bob keeps waiting."),
-            Move("deliver cat>bob _Numbered(number 1", "Bob has Cat’s idea. Now he only needs Ann’s."),
-            Move("deliver cat>bob", "Cat’s “Got it” doesn’t help. Bob and Cat both need an idea from Ann."),
-            Move("deliver bob>ann _Numbered(number 1", "Ann has an idea from each friend, and leaves for pizza."),
-            Move("deliver bob>ann", "Ann is already reading the menu, and saving two seats."),
-        ),
-        "why": (
-            "Ann never suggests anything, so Bob and Cat wait for her idea forever. The friends never end up at "
-            "different restaurants, but anyone with nothing to suggest blocks the others."
-        ),
-        "last_word": "I let every text through. It’s the cruellest attack I know.",
-    }
-
-
-def _story(numbers: str, gap: str, leave: str) -> dict[str, Any]:
+def _story(numbers: str, gap: str, which: str) -> dict[str, Any]:
     """Return the engineer's attack on a design, and its explanation."""
-    if leave == "idea":
-        return _waiting_for_ideas()
     bob_leaves = Move("deliver ann>bob", "Bob has heard from both friends, and leaves for pizza.")
+    if which == "idea":
+        fooled = Move(
+            "deliver bob>ann _Numbered(number 0", "“Got it” overtakes “Pizza”. Ann sees no gap, and leaves for sushi."
+        )
+        return {
+            **_attack("Bob replies “Got it”. That isn’t an idea, so it gets no number.", bob_leaves, fooled),
+            "why": (
+                "Bob’s “Got it” overtook his “Pizza”, just as in round 1. It had no number, so Ann’s phone couldn’t "
+                "tell that another text should have come first."
+            ),
+            "last_word": "I didn’t even need a new trick. I borrowed yours.",
+        }
     reply = "Bob’s “Pizza” was his #1, so his “Got it” is #2."
     if numbers == "shared":
         reply = "The highest number that Bob has seen is 1, so his “Got it” is #2."
@@ -184,42 +165,42 @@ def _story(numbers: str, gap: str, leave: str) -> dict[str, Any]:
             Move("deliver bob>ann", "Here’s #1 at last. Ann reads “Pizza”, then “Got it”. A table for three, please!"),
         ),
         "why": (
-            "Sequence numbers put each friend’s texts back in order (first in, first out, or FIFO), so Bob’s “Got it” "
-            "can’t be read before his idea. The price is that one silent phone keeps the others at home."
+            "Bob’s “Got it” was his #2, so Ann’s phone held it back until his #1 arrived. Sequence numbers keep each "
+            "friend’s texts in order: first in, first out (FIFO). Now a reply can’t hide an earlier idea."
         ),
         "last_word": "Counting to two. I was about to suggest that myself.",
     }
 
 
-def _draft(numbers: str, gap: str, leave: str) -> Draft:
+def _draft(numbers: str, gap: str, which: str) -> Draft:
     rules: dict[str, Any] = {
         "shares_count": numbers == "shared",
         "holds_back": gap == "wait",
-        "needs_ideas": leave == "idea",
+        "numbers_replies": which == "text",
     }
     nodes = {name: replace(phone, **rules) for name, phone in group(_Phone, RACE).items()}
-    return Draft(display=_Numbers(), arguments={"nodes": nodes}, **_story(numbers, gap, leave))
+    return Draft(display=_Numbers(), arguments={"nodes": nodes}, **_story(numbers, gap, which))
 
 
 BLUEPRINTS = {
     "everyone has acknowledged": Blueprint(
         goal="Get all three friends to the same restaurant.",
-        premise="Everyone is online, and we’re back to “Got it”. Every text now carries a number to show its order.",
+        premise="Back to round 1, where “Got it” overtook “Pizza”. Everyone is awake. Can numbering the texts fix it?",
         decisions=(
             Decision(
                 "numbers",
-                "How does a phone number its texts?",
+                "How are the texts numbered?",
                 (
                     Option(
                         "shared",
-                        "Number the whole chat",
-                        "It adds 1 to the highest number that it has seen from anyone.",
+                        "One count for the whole chat",
+                        "A phone adds 1 to the highest number that it has seen.",
                         "hub",
                     ),
                     Option(
                         "own",
-                        "Number each friend’s texts",
-                        "It numbers its own texts 1, 2, 3, whatever the others send.",
+                        "One count for each friend",
+                        "Bob’s texts go 1, 2, 3. So do Ann’s, and so do Cat’s.",
                         "phone",
                     ),
                 ),
@@ -231,7 +212,7 @@ BLUEPRINTS = {
                     Option(
                         "wait",
                         "Hold back early texts",
-                        "The phone hides a text until all the lower numbers have arrived.",
+                        "The phone hides #2 until #1 has arrived.",
                         "pause",
                     ),
                     Option(
@@ -243,21 +224,15 @@ BLUEPRINTS = {
                 ),
             ),
             Decision(
-                "leave",
-                "When may a friend leave for dinner?",
+                "which",
+                "Which texts need a number?",
                 (
-                    Option("text", "Leave after any text", "A “Got it” from each of the others is enough.", "check"),
-                    Option(
-                        "idea",
-                        "Wait for everyone’s idea",
-                        "Only a suggestion from each of the others counts.",
-                        "pizza",
-                    ),
+                    Option("idea", "Number only the ideas", "Only “Pizza” and “Sushi” say where to eat.", "pizza"),
+                    Option("text", "Number every text", "Even a plain “Got it” gets a number.", "check"),
                 ),
             ),
         ),
         draft=_draft,
         is_done=lambda world: all(dinner_of(phone) for phone in world.nodes.values()),
-        standstill="Bob and Cat never leave",
     )
 }

@@ -17,6 +17,9 @@ TONES = {"bob": "wait", "cat": "good"}
 """The colour of each friend's suggestion on an envelope."""
 _RESTAURANTS = {"bob": "Pizzeria", "cat": "Sushi bar"}
 _SHADES = {"bob": 1, "cat": 2}
+_PRONOUNS = {"ann": "She", "bob": "He", "cat": "She"}
+_NAP = Entry("Catnap", is_firm=False, symbol="bed")
+_STOOD_UP = Entry("Stood up", is_firm=False, symbol="heartbreak")
 _PIZZA = "Post(sender bob, text X, vector {ann: 0, bob: 1, cat: 0}, past {}, time 1)"
 _SUSHI = "Post(sender cat, text Y, vector {ann: 0, bob: 0, cat: 1}, past {}, time 1)"
 
@@ -43,15 +46,15 @@ def _bob_leaves_before_ann_sees_sushi(step: Happening) -> bool:
 
 
 class Chat(Story):
-    """Three friends, each with the best idea so far and the name of anyone still to be heard from."""
+    """Three friends, each with a box for a text from each of the others. A friend leaves once both are full."""
 
     title = "Everyone has acknowledged"
     story = (
-        "Three friends are choosing dinner, and pizza beats sushi. Bob texts “Pizza”. Cat texts “Sushi”, then loses "
-        "her signal. Phones answer each idea with “Got it”. Nobody sets off until they’ve heard from everyone."
+        "Three friends are choosing dinner, and pizza always beats sushi. Bob texts “Pizza”. Cat texts “Sushi”, then "
+        "dozes off. Friends reply “Got it” to each idea. Nobody sets off until they’ve heard from everyone."
     )
-    goal = "Send the friends to different restaurants."
-    opening = "Pizza beats sushi. Tap an envelope to deliver it."
+    goal = "Send Ann and Bob to different restaurants."
+    opening = "Pizza always beats sushi, so how could anyone end up at the sushi bar? Tap a text to deliver it."
     normal = "Ann gets “Pizza” before leaving, so she meets Bob at the pizzeria."
     normal_moves = (
         f"deliver bob>ann {_PIZZA}",
@@ -81,40 +84,53 @@ class Chat(Story):
     )
     hint = "Can Ann hear from Bob without hearing about pizza?"
     why = (
-        "Bob’s “Got it” overtook his “Pizza”, so he seemed to have suggested nothing. Hearing from a friend doesn’t "
-        "mean that you have all of that friend’s earlier texts."
+        "Bob’s “Got it” overtook his “Pizza”, so Ann thought that he had suggested nothing. Waiting to hear from "
+        "everyone is safe only if each friend’s texts arrive in order."
     )
     boast = "Once you’ve heard from everyone, you’ve heard everything. Dinner is solved."
     last_word = "But Bob sent “Pizza” first. Does the network have no manners?"
     scenery = "restaurants"
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "cat": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "person")
-    lonely_dish = ""
-    """If the friends split 1–1, the headline says that whoever chose this dish eats alone. Empty by default."""
-    offline = ""
-    """The friend who has no signal, if any. The texts to that friend are delayed until after the game."""
+    headline = "Two tables for one"
+    """The harm, once there is a friend at each restaurant."""
+    asleep = ""
+    """The friend who is asleep, if any. The texts to that friend are delayed until after the game."""
 
     def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
-        if dinner := dinner_of(node):
-            is_alone = self.harm(world) and len(diners(world, dinner)) == 1
-            return Label("table for one", "bad") if is_alone else Label("out to dinner", "good")
-        if name == self.offline:
-            return Label("no signal")
-        missing = _awaited(node)
-        if not missing:
-            return Label("waiting for an idea", "wait")
-        return Label(f"waiting for {', '.join(missing)}", "wait" if len(missing) == 1 else "calm")
+        phone = world.nodes[name]
+        if dinner := dinner_of(phone):
+            return Label("table for one", "bad") if self.is_alone(dinner, world) else Label("out to dinner", "good")
+        return Label("asleep") if name == self.asleep else self.status_at_home(phone)
+
+    def status_at_home(self, phone: Any) -> Label:
+        """Return the status of a friend who is awake and hasn't left."""
+        author = favourite(phone)
+        return Label(f"wants {DISHES[author].lower()}" if author else "hungry")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
-        """Return a faint picture of a friend's favourite idea, which becomes the restaurant once the friend leaves."""
         phone = world.nodes[name]
-        author = _favourite(phone)
-        if not author:
-            return [Entry("No ideas yet", is_firm=False, symbol="phone")]
-        has_left = bool(dinner_of(phone))
-        text = _RESTAURANTS[author] if has_left else f"{DISHES[author]}?"
-        return [Entry(text, shade=_SHADES[author], is_firm=has_left, symbol=DISHES[author].lower())]
+        if dinner := dinner_of(phone):
+            author = favourite(phone)
+            table = [picture(author, _RESTAURANTS[author])]
+            return [*table, _STOOD_UP] if self.is_alone(dinner, world) else table
+        return [_NAP] if name == self.asleep else self.entries_at_home(phone)
+
+    def entries_at_home(self, phone: Any) -> Sequence[Entry]:
+        """Return the boxes of a friend who is awake and hasn't left."""
+        return [self.text_from(sender, phone) for sender in phone.others]
+
+    def text_from(self, sender: str, phone: Any) -> Entry:
+        """Return the box that shows what a phone has heard from one friend."""
+        if has_seen(phone, sender):
+            return picture(sender, f"{sender.title()}: {DISHES[sender]}")
+        if sender in phone.heard:
+            return Entry(f"{sender.title()}: Got it", symbol="check")
+        return Entry(f"Waiting for {sender.title()}", is_firm=False, symbol="phone")
+
+    def is_alone(self, dinner: str, world: World) -> bool:
+        """Return whether the friends have split up, and only one of them has left for this dinner."""
+        return bool(self.harm(world)) and len(diners(world, dinner)) == 1
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -126,8 +142,8 @@ class Chat(Story):
         return Label("Got it", symbol="check")
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the texts to an offline friend, and Ann's second acknowledgement, which adds nothing to her first."""
-        return target == self.offline or (isinstance(message, Ack) and message.time > 2)
+        """Hide the texts to a sleeping friend, and Ann's second acknowledgement, which adds nothing to her first."""
+        return target == self.asleep or (isinstance(message, Ack) and message.time > 2)
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
@@ -138,14 +154,15 @@ class Chat(Story):
         if dinner_of(new):
             return _explain_leaving(step)
         if not _awaited(new):
-            news = overtaking(step) or f"{friend} has heard from both friends."
+            news = _overtaking(step) or f"{friend} has heard from both friends."
             return f"{news} {friend} grabs her coat and waits for any idea."
-        waiting = f"{friend} still needs a text from {_awaited(new)[0]}."
+        waiting = f"There’s still no word from {_awaited(new)[0]}."
         if isinstance(step.subject, Post):
-            return f"The phone automatically tells the whole group “Got it”. {waiting}"
+            reaction = "sticks with pizza, but" if favourite(new) != step.source else "likes the sound of that, and"
+            return f"{_PRONOUNS[step.name]} {reaction} replies “Got it”. {waiting}"
         if step.source in old.heard:
             return f"That’s nothing new. {waiting}"
-        if news := overtaking(step):
+        if news := _overtaking(step):
             return f"{news} {waiting}"
         return f"Hardly poetry, but it counts as hearing from {sender}. {waiting}"
 
@@ -154,12 +171,7 @@ class Chat(Story):
         return Stake(*_outlook(world), tables)
 
     def harm(self, world: World) -> str:
-        pizza, sushi = diners(world, "Pizza"), diners(world, "Sushi")
-        if not (pizza and sushi):
-            return ""
-        if len(pizza) != len(sushi):
-            return f"{min(sushi, pizza, key=len)[0]} eats alone"
-        return f"{diners(world, self.lonely_dish)[0]} eats alone" if self.lonely_dish else "The friends split up"
+        return self.headline if diners(world, "Pizza") and diners(world, "Sushi") else ""
 
 
 def _outlook(world: World) -> tuple[str, str]:
@@ -169,7 +181,7 @@ def _outlook(world: World) -> tuple[str, str]:
     if pizza and sushi:
         return f"{sushi[0]} got Bob’s “Got it” before his “Pizza”.", "bad"
     if sushi:
-        return "Sushi is on. Now get Bob to the pizzeria!", "wait"
+        return f"{sushi[0]} is at the sushi bar. Now send Bob for pizza!", "wait"
     if misled:
         return f"{misled[0]} has heard from Bob, but not about pizza…", "wait"
     if len(pizza) == len(world.nodes):
@@ -177,30 +189,29 @@ def _outlook(world: World) -> tuple[str, str]:
     if has_seen(world.nodes["ann"], "bob"):
         return "Ann has seen “Pizza”, so sushi can’t win.", "good"
     if pizza:
-        return "Pizza is on. Will Ann follow?", "good"
-    if has_seen(world.nodes["ann"], "cat") and not has_seen(world.nodes["ann"], "bob"):
-        return "Ann has “Sushi”, but still needs a text from Bob.", "good"
+        return f"{pizza[0]} is at the pizzeria. Will Ann follow?", "good"
+    if has_seen(world.nodes["ann"], "cat"):
+        return "Ann wants sushi, but she’s waiting to hear from Bob.", "good"
     return "Everyone is hungry, and nobody has left yet.", "good"
 
 
-def overtaking(step: Happening) -> str:
+def _overtaking(step: Happening) -> str:
     """Return a sentence if an acknowledgement has overtaken its sender's own suggestion, or an empty string."""
     if step.source not in DISHES or has_seen(step.after.nodes[step.name], str(step.source)):
         return ""
-    if step.source == "bob":
-        return "Bob sent “Pizza” before this, but any text counts as hearing from him."
-    return "Cat sent “Sushi” before this, but any text counts as hearing from her."
+    sender = str(step.source)
+    return f"“{DISHES[sender]}” is still in flight, but any text counts as hearing from {sender.title()}."
 
 
 def _explain_leaving(step: Happening) -> str:
     """Return what ended a friend's wait, and why the friend picks that restaurant."""
     phone, friend = step.after.nodes[step.name], step.name.title()
-    if news := overtaking(step):
+    if news := _overtaking(step):
         cause = news
     elif not _awaited(step.before.nodes[step.name]):
         cause = "An idea at last!"
     else:
-        cause = "That’s a text from each friend."
+        cause = f"{_PRONOUNS[step.name]} has now heard from everyone."
     if dinner_of(phone) == "Sushi":
         return f"{cause} {friend} leaves for sushi, suspecting nothing."
     if has_seen(phone, "cat"):
@@ -208,7 +219,12 @@ def _explain_leaving(step: Happening) -> str:
     return f"{cause} {friend} leaves for pizza, which wins unopposed."
 
 
-def _favourite(phone: Any) -> str:
+def picture(author: str, text: str) -> Entry:
+    """Return a box with a picture of the dish that a friend suggested."""
+    return Entry(text, shade=_SHADES[author], symbol=DISHES[author].lower())
+
+
+def favourite(phone: Any) -> str:
     """Return the author of the suggestion that a friend prefers so far, or an empty string."""
     return next((post.sender for post in (*phone.delivered, *phone.held)), "")
 
@@ -241,7 +257,7 @@ def _is_misled(phone: Any) -> bool:
 class _WithoutCat(Chat):
     """Leaves dinner to Ann and Bob, which keeps at most three texts in flight."""
 
-    offline = "cat"
+    asleep = "cat"
 
 
 DISPLAYS: dict[str, Display] = {"everyone has acknowledged": _WithoutCat()}
