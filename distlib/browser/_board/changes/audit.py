@@ -9,14 +9,12 @@ from typing import Any, ClassVar, Self
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.audit import Audit, counted, given_answers, has_committed, in_words
-from distlib.node import Message, Send, SetTimer, Step, World
+from distlib.node import Map, Message, Send, SetTimer, Step, World
 from distlib.transactions.isolation import runs
 from distlib.transactions.isolation.mistakes import ForgetfulShard
 from distlib.transactions.isolation.protocol import Ok
 from distlib.transactions.isolation.sharded import (
     CommitAt,
-    Prepare,
-    PreparedAt,
     Reader,
     Shard,
     Writer,
@@ -160,12 +158,11 @@ class _WaitingReader(Reader):
         return self, ()
 
 
-class SplittingWriter(Writer):
-    """A coordinator that lets each shard commit at the timestamp that the shard proposed."""
+class _StampingShard(NoonShard):
+    """A shard that commits at the time on its own clock, instead of at the coordinator's timestamp."""
 
-    def on_prepared_at(self, shard: str, timestamp: int) -> Step[Self]:
-        node, commits = super().on_prepared_at(shard, timestamp)
-        return node, tuple(Send(voter, CommitAt(own)) for voter, own in node.votes.items() if commits)
+    def on_commit_at(self, coordinator: str, timestamp: int) -> Step[Self]:
+        return super().on_commit_at(coordinator, self.clock + 1)
 
 
 def noon_audit(writer: type[Writer], guard: type[NoonShard] = NoonShard) -> dict[str, Any]:
@@ -178,14 +175,25 @@ def noon_audit(writer: type[Writer], guard: type[NoonShard] = NoonShard) -> dict
     }
 
 
-def _clock_time(timestamp: int) -> str:
+def _after_the_order() -> dict[str, Any]:
+    """Return a game in which both guards have prepared before noon, and the decision is in flight to each."""
+    nodes, start = noon_audit(Writer, _StampingShard), {}
+    writes = nodes["writer"].writes
+    for name, value in writes.items():
+        guard, _ = nodes[name].on_prepare("writer", value)
+        start[name] = guard.on_start(None)
+    start["writer"] = Writer(writes, Map({"x": guard.clock})).on_prepared_at("y", guard.clock)
+    return {"nodes": nodes, "start": start}
+
+
+def clock_time(timestamp: int) -> str:
+    """Return the time of day that a timestamp stands for."""
     return "12:01" if timestamp > _NOON else "11:59"
 
 
 def _move_time(guard: Any) -> str:
-    """Return the time that a guard has given the move, or an empty string if the guard hasn't heard of it."""
-    timestamp = max([*guard.prepared, *guard.versions])
-    return _clock_time(timestamp) if timestamp else ""
+    """Return the time at which a guard has logged the move, or an empty string if the guard has yet to do so."""
+    return clock_time(max(guard.versions)) if has_committed(guard) else ""
 
 
 def _has_one_timestamp(world: World) -> bool:
@@ -196,15 +204,13 @@ def _has_one_timestamp(world: World) -> bool:
 class Timestamped(Audit):
     """Shows each guard's clock, and the timestamp that the guard gives the move."""
 
-    goal = "Make the crown move both before and after noon."
+    goal = "Use the clocks to make the auditor miscount."
     timers: ClassVar = {"noon": "Strike noon"}
 
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
         if not isinstance(node, NoonShard) or not (time := _move_time(node)):
             return super().status(name, world)
-        if node.prepared:
-            return Label(f"ready at {time}", "wait")
         return Label(f"{'out' if name == 'x' else 'in'} at {time}", "bad" if self.harm(world) else "good")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
@@ -215,26 +221,23 @@ class Timestamped(Audit):
         return [Entry(text, shade=[*world.nodes].index(name), is_firm=node.is_afternoon, symbol="timer")]
 
     def message(self, message: Any) -> Label:
-        label = super().message(message)
-        if isinstance(message, PreparedAt | CommitAt):
-            return label._replace(detail=f"at {_clock_time(message.timestamp)}")
-        return Label("Noon report", "wait") if isinstance(message, Ok) else label
+        return Label("Noon report", "wait") if isinstance(message, Ok) else super().message(message)
 
     def explain(self, step: Happening) -> str:
         old, node = step.before.nodes[step.name], step.after.nodes[step.name]
         if not isinstance(old, NoonShard) or not isinstance(node, NoonShard):
             return super().explain(step)
         time, said = _move_time(node), in_words(given_answers(step.after).get(step.name, 0))
-        match step.subject:
-            case Prepare():
-                return f"The guard looks at the clock, and gives the move a timestamp: {time}."
-            case CommitAt() if old.delayed:
-                return f"The guard logs the move at {time}, and can now send the noon report: {said}."
-            case CommitAt():
-                return f"The guard writes the move in the logbook, with its timestamp: {time}."
         if node.delayed:
             return "The guard is busy with the move, so the noon report must wait for “Move it”."
-        return f"The guard reports {said}. The other guard goes by a different clock."
+        if not time:
+            return ""  # only a design gets here, and its script has the caption
+        if not isinstance(step.subject, CommitAt):
+            return f"The logbook says that the crown moved at {time}, so the guard reports {said}."
+        logged = f"The guard logs the crown {'out' if step.name == 'x' else 'in'} at {time}"
+        if old.delayed:
+            return f"{logged}, and can now say where it was at noon: {said}."
+        return f"{logged}. That’s called the move’s timestamp."
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
@@ -246,8 +249,8 @@ class Timestamped(Audit):
         if left and arrived:
             return stake._replace(note=f"The Tower says {left}, but the Palace says {arrived}.", tone="wait")
         if left or arrived:
-            return stake._replace(note=f"One guard has timestamped the move {left or arrived}.", tone="wait")
-        return stake._replace(note="The move has no timestamp yet.", tone="good")
+            return stake._replace(note=f"One logbook says {left or arrived}. What will the other say?", tone="wait")
+        return stake._replace(note="Neither guard has logged the move yet.", tone="good")
 
     def harm(self, world: World) -> str:
         if consistent_snapshot(world):
@@ -279,16 +282,16 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="No more locks. Both guards report what they had at noon. Noon is noon!",
             last_word="One move, two timestamps. Please let me be the one to tell Her Majesty.",
             star=2,
-            rule="On “Get ready”, each guard looks at the clock, and uses that time as the move’s timestamp.",
-            so_far="Each guard will report to the auditor when the local clock strikes noon. You control the clocks.",
+            rule="Each guard logs the time when “Move it” arrives, and tells the auditor where the crown was at noon.",
+            so_far="The Queen has said “Move it”. Each guard has a clock, and you decide when it strikes noon.",
             why=(
                 "One move got two timestamps, so only one of the noon reports included it. No two clocks "
                 "agree exactly (that’s clock skew), and no two messages take exactly the same time."
             ),
-            hint="A guard reads the clock when “Get ready” arrives. Must both clocks show the same time?",
+            hint="What if one guard gets “Move it” before noon, and the other gets it after noon?",
             display=Timestamped(),
             arguments={
-                "nodes": noon_audit(SplittingWriter),
+                **_after_the_order(),
                 "always": {"whole transfer": consistent_snapshot, "one timestamp": _has_one_timestamp},
             },
         ),

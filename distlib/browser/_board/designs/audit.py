@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import NamedTuple, Self
+from typing import Any, NamedTuple, Self
 
-from distlib.browser._board.changes.audit import NoonShard, SplittingWriter, Timestamped, noon_audit
+from distlib.browser._board.changes.audit import NoonShard, Timestamped, clock_time, noon_audit
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Stake
+from distlib.browser._board.display import Label, Stake
 from distlib.browser._board.displays.audit import Audit, given_answers, has_committed
 from distlib.node import Map, Send, Step, World
-from distlib.transactions.isolation.sharded import CommitAt, Shard, Writer, read_finished
+from distlib.transactions.isolation.sharded import CommitAt, PreparedAt, Shard, Writer, read_finished
 
 
 class _PunctualShard(NoonShard):
@@ -21,6 +21,14 @@ class _PunctualShard(NoonShard):
     def on_read_at(self, reader: str, timestamp: int) -> Step[Self]:
         node, _ = super().on_read_at(reader, timestamp)
         return replace(node, delayed=Map()), (node.answer(reader, timestamp),)
+
+
+class _SplittingWriter(Writer):
+    """A coordinator that lets each shard commit at the timestamp that the shard proposed."""
+
+    def on_prepared_at(self, shard: str, timestamp: int) -> Step[Self]:
+        node, commits = super().on_prepared_at(shard, timestamp)
+        return node, tuple(Send(voter, CommitAt(own)) for voter, own in node.votes.items() if commits)
 
 
 class _BackdatingWriter(Writer):
@@ -32,9 +40,20 @@ class _BackdatingWriter(Writer):
 
 
 class _NoonReports(Timestamped):
-    """Judges a design by the guards' reports, which can clash even if their timestamps agree."""
+    """Shows the proposed timestamps, and judges a design by the reports, which can clash even if those agree."""
 
     triumph = "Exactly one crown"
+
+    def status(self, name: str, world: World) -> Label:
+        node = world.nodes[name]
+        if isinstance(node, Shard) and node.prepared:
+            return Label(f"ready at {clock_time(max(node.prepared))}", "wait")
+        return super().status(name, world)
+
+    def message(self, message: Any) -> Label:
+        label = super().message(message)
+        is_stamped = isinstance(message, PreparedAt | CommitAt)
+        return label._replace(detail=f"at {clock_time(message.timestamp)}") if is_stamped else label
 
     def stake(self, world: World) -> Stake:
         stake, answers = super().stake(world), given_answers(world)
@@ -123,7 +142,7 @@ _FOILED = _Attack(
     last_word="One crown, no locks, and nobody had to fib. I’m almost disappointed.",
 )
 
-_WRITERS = {"own": SplittingWriter, "earlier": _BackdatingWriter, "later": Writer}
+_WRITERS = {"own": _SplittingWriter, "earlier": _BackdatingWriter, "later": Writer}
 
 
 def _draft(timestamp: str, midway: str) -> Draft:
@@ -142,7 +161,7 @@ def _draft(timestamp: str, midway: str) -> Draft:
 BLUEPRINTS = {
     "an audit without locks": Blueprint(
         goal="The crown must move, and the auditor must count it exactly once.",
-        premise="The auditor asks where the crown was at noon, not where it is now. Each guard keeps a logbook.",
+        premise="The auditor asks where the crown was at noon. This time, each guard’s “Ready” carries a timestamp.",
         decisions=(
             Decision(
                 "timestamp",

@@ -66,7 +66,7 @@ class Audit(Story):
     goal = "Make the auditor count two crowns."
     normal = "Both guards are busy with the move, so the auditor waits, and then finds one crown in the Palace."
     prelude = ("deliver reader>x", "deliver x>reader", "deliver writer>x Prepare", "deliver x>writer")
-    opening = "The auditor counted the crown at the Tower, just before the guard there got busy. Now for the Palace."
+    opening = "The auditor counted the crown at the Tower, just before the guard there packed it. Now for the Palace."
     experiments = (
         Experiment(
             "Please hold",
@@ -117,7 +117,7 @@ class Audit(Story):
         return Label("move done", "good") if has_committed(node) else Label("on duty")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
-        """Return a picture of the Queen's day, the auditor's tally or a guard's display case."""
+        """Return a picture of the Queen's day, the auditor's tally or what a guard knows of the crown."""
         shade = [*world.nodes].index(name)
         if name == "reader":
             tally = _tally(world)
@@ -128,14 +128,15 @@ class Audit(Story):
             ]
         if name == "writer":
             if snapshots.consistent_snapshot(world):
-                return [Entry("Moving day", shade=shade, is_firm=False, symbol="parcel")]
+                return [Entry("Moving day", shade=shade, is_firm=False, symbol="suitcase")]
             return [Entry(f"Jailed for {'forgery' if counted(world) else 'theft'}", shade=shade, symbol="lock")]
-        has_left = any(map(has_committed, world.of(snapshots.Shard)))
-        if has_committed(world.nodes[name]) if name == "y" else not has_left:
+        guard: Any = world.nodes[name]
+        if guard.prepared:
+            text, symbol = ("Crown packed", "parcel") if name == "x" else ("Expecting it", "question")
+            return [Entry(text, shade=shade, is_firm=False, symbol=symbol)]
+        if has_committed(guard) == (name == "y"):
             return [Entry("The crown", shade=shade, symbol="crown")]
-        if name == "y" and has_left:
-            return [Entry("On its way", shade=shade, is_firm=False, symbol="crown")]
-        return [Entry("No crown", shade=shade, is_firm=False, symbol="cross")]
+        return [Entry("Crown gone" if name == "x" else "Empty cushion", shade=shade, is_firm=False, symbol="cross")]
 
     def message(self, message: Any) -> Label:
         """Return the label of an envelope."""
@@ -166,7 +167,7 @@ class Audit(Story):
             case snapshots.PreparedAt() if len(node.votes) < len(node.writes):
                 return "She won’t move the crown until the other guard is ready too."
             case snapshots.PreparedAt():
-                return "Both guards are ready, so she gives the order."
+                return "Both guards are ready, so she sends for the parcel and gives the order."
             case snapshots.ReadAt() if node.delayed:
                 return "“Not now, I’m busy.” The auditor will get an answer after the move."
             case snapshots.ReadAt() if has_committed(node):
@@ -174,7 +175,11 @@ class Audit(Story):
             case snapshots.ReadAt():
                 return f"The guard hasn’t heard of any move, and answers immediately: {said}."
             case snapshots.CommitAt():
-                news = "The crown leaves the Tower." if step.name == "x" else "The crown arrives at the Palace."
+                news = (
+                    "The Tower signs the crown out."
+                    if step.name == "x"
+                    else "The parcel arrives, and out comes the crown."
+                )
                 if old.delayed:
                     return f"{news} The guard is free at last, and tells the auditor {said}."
                 return news if answer is None else f"{news} Nobody tells the auditor."
