@@ -215,7 +215,7 @@ _ONE_YES = (
     Change(
         title="Take it back if need be",
         rule="Lola now has a safety rope. If “I quit!” arrives after “Go!”, the ringmaster calls “Come back!”",
-        so_far="Hugo has quit again, and Lola is ready. The ringmaster hasn’t heard from either.",
+        so_far="Hugo has quit without being nagged, and Lola is ready. The ringmaster hasn’t heard from either.",
         hint="“Come back!” works as long as Lola is on the rope. When would she take it off?",
         why=(
             "Lola acted on “Go!” before “Come back!” arrived, and a somersault can’t be undone. Nor can a commit, "
@@ -230,7 +230,7 @@ _ONE_YES = (
     Change(
         title="Count to two",
         rule="The ringmaster waits for two calls of “Ready!” Calls are numbered, and each number counts once.",
-        so_far="Lola has quit to wash her hair. Hugo has yet to answer.",
+        so_far="Lola has quit to wash her hair, so there’s nobody to nag. Hugo has yet to answer.",
         hint="A duplicate “Ready!” doesn’t count. What else could you resend, to get a new one?",
         why=(
             "Hugo was asked twice and answered twice, so the ringmaster counted two yes votes before he heard the "

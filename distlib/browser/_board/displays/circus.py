@@ -16,9 +16,9 @@ LOLA, HUGO, RINGMASTER = "p1", "p2", "coordinator"
 ACROBATS = {LOLA: "Lola", HUGO: "Hugo"}
 _PARTNER = {LOLA: "Hugo", HUGO: "Lola"}
 _CARDS = {
-    "": (Label("no promise yet"), Entry("Tea break", shade=3, symbol="cup")),
+    "": (Label("free to quit"), Entry("Tea break", shade=3, symbol="cup")),
     tpc.IN_DOUBT: (Label("has promised", "good"), Entry("Up the ladder", symbol="ladder")),
-    tpc.COMMITTED: (Label("no way back", "wait"), Entry("Hanging on", shade=1, symbol="trapeze")),
+    tpc.COMMITTED: (Label("hands full", "wait"), Entry("Hanging on", shade=1, symbol="trapeze")),
     tpc.ABORTED: (Label("has quit"), Entry("Going home", shade=4, symbol="suitcase")),
 }
 """An acrobat's status and picture in each state of two-phase commit."""
@@ -136,11 +136,11 @@ class Circus(Story):
         swinging, gone, idle = (acrobats_who_are(state, world) for state in (tpc.COMMITTED, tpc.ABORTED, ""))
         decision = state_of(RINGMASTER, world)
         if swinging:
-            return f"{ACROBATS[swinging[0]]} is hanging on for {_PARTNER[swinging[0]]}."
+            return f"{ACROBATS[swinging[0]]} won’t fall unless {_PARTNER[swinging[0]]} quits."
         if decision == tpc.COMMITTED and gone:
             return f"“Go!” is on its way, but {ACROBATS[gone[0]]} has quit!"
         if decision == tpc.COMMITTED and idle:
-            return f"{ACROBATS[idle[0]]} hasn’t promised anything yet."
+            return f"{ACROBATS[idle[0]]} hasn’t promised, and could still quit."
         if gone and not decision:
             return f"{ACROBATS[gone[0]]} has quit. The ringmaster has no idea."
         return ""
@@ -186,7 +186,17 @@ def _explain_acrobat(step: Happening, before: str, after: str) -> str:
         )
     if acrobats_who_are(tpc.ABORTED, step.after):
         return f"{person} swings out beautifully, and reaches for {partner}, who is at the bus stop."
-    return f"{person} swings out, but won’t let go while {partner} might still come. No splash!"
+    return _explain_hanging_on(step)
+
+
+def _explain_hanging_on(step: Happening) -> str:
+    """Say why an acrobat who has swung out alone is still dry, and what could change that."""
+    name, partner = ACROBATS[step.name], _PARTNER[step.name]
+    if acrobats_who_are(tpc.IN_DOUBT, step.after):
+        return f"{name} swings out and hangs on. {partner} has promised to come, so there’s no splash."
+    if any(source == step.name and isinstance(each, tpc.Ask) for source, _, each in step.after.in_flight):
+        return f"{name} swings out and hangs on, because {partner} hasn’t quit. Not yet, anyway."
+    return f"Too soon! {partner} hasn’t quit, so {name} just hangs on, with no hand free for nagging."
 
 
 def _explain_ringmaster(step: Happening, before: str, after: str) -> str:
@@ -216,7 +226,7 @@ class _OneYes(Circus):
     boast = "I designed this act myself. The custard is purely decorative."
     last_word = "One “Ready!” sounded like plenty. Has anybody got a spoon?"
     prelude = (REQUEST,)
-    opening = "The show is starting, and both acrobats are still on their tea break."
+    opening = "Both acrobats are on their tea break. An acrobat who swings out falls only if the other has quit."
     experiments = (
         Experiment(
             "Beginner’s luck",
