@@ -63,44 +63,47 @@ class _Reordered(Branches):
     goal = "Get the same $10 counted twice."
 
     def status(self, name: str, world: World) -> Label:
-        return Label("reports the $10", "bad") if name != "c" and _surplus(world) > 0 else super().status(name, world)
+        return Label("counted the $10", "bad") if name != "c" and _surplus(world) > 0 else super().status(name, world)
 
     def harm(self, world: World) -> str:
         return "" if _is_within_total(world) else "One banknote, two shops"
 
     def mistake(self, world: World) -> str:
         if self.harm(world):
-            return "Ann and Bob both reported the same $10."
+            return "Ann and Bob both counted the same $10."
         if _surplus(world) > 0:
-            return "The $10 is in two reports! Now get Cat to count."
+            return "Both counted the $10! Now get Cat’s photo."
         is_missed = _surplus(world) < 0 and "b" not in uncounted(world) and not is_open("b", world)
         return "That hid the $10. Can you get it counted twice instead?" if is_missed else ""
 
     def explain(self, step: Happening) -> str:
         if delivers_counted_payment(step) and ("b" in uncounted(step.before) or is_open("b", step.before)):
-            return "The $10 overtook the note! Bob can’t tell that Ann has already counted it."
+            return "The $10 overtook the note! Bob can’t tell that it’s already in Ann’s photo."
         if step.subject == "look":
-            return f"Ann counts ${reported(step.after.nodes['a'])} and hands her notes to two couriers."
+            return f"Click! Ann photographs ${reported(step.after.nodes['a'])} and hands her notes to two couriers."
         return super().explain(step)
 
 
 class _Impatient(Branches):
     """Shows a branch that may close its report before its payer's marker arrives. Only Bob makes a payment."""
 
-    goal = "Make $20 vanish from the reports."
+    goal = "Make $20 vanish from the final total."
     timers: ClassVar = {**Branches.timers, "patience": "Time out"}
+
+    def status(self, name: str, world: World) -> Label:
+        return Label("gave up too soon", "bad") if name == "c" and self.harm(world) else super().status(name, world)
 
     def harm(self, world: World) -> str:
         return "" if _adds_up(world) else "$20 fell off the van"
 
     def mistake(self, world: World) -> str:
-        return "The count is over, and the $20 is in no report." if self.harm(world) else ""
+        return "Everybody is done, and nobody counted the $20." if self.harm(world) else ""
 
     def explain(self, step: Happening) -> str:
         if step.subject == "patience":
-            return "Cat assumes that no more money is coming from Bob, and closes her report."
+            return "Cat assumes that no more money is coming from Bob, and stops waiting."
         if self.harm(step.before):
-            return "Too late! The $20 goes into Cat’s till, but her report is closed."
+            return "Too late! The $20 goes into Cat’s till, but she has stopped adding late cash."
         return super().explain(step)
 
     def brings_bad_news(self, target: str, message: Any) -> bool:
@@ -124,10 +127,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=1,
             rule="Every envelope gets its own courier, so the mail can arrive in any order.",
             why=(
-                "Ann counted the $10 and then mailed it. The money overtook her note, so Bob reported it too. "
+                "Ann photographed the $10 and then mailed it. The money overtook her note, so Bob counted it too. "
                 "A marker works only if mail on the same route stays in order: first in, first out (FIFO)."
             ),
-            hint="Ann has to count the $10 before mailing it. What must reach Bob first?",
+            hint="Ann has to photograph the $10 before mailing it. What must reach Bob first?",
             boast="No more queueing! The count will be over by lunchtime.",
             last_word="It was over by lunchtime, and we made a profit. What more do you want?",
             display=_Reordered(),
@@ -140,16 +143,16 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Don’t wait all day",
             star=2,
-            rule="The mail stays in order again, but Cat may time out and close her report without Bob’s note.",
+            rule="The mail stays in order again, but Cat may time out and stop waiting for late cash from Bob.",
             why=(
-                "Bob mailed the $20 before counting, and Cat closed her report before the money arrived. A timeout "
+                "Bob mailed the $20 before his photo, and Cat stopped waiting before the money arrived. A timeout "
                 "can’t tell an empty route from a slow one. Only Bob’s marker can."
             ),
-            hint="The $20 must leave Bob before Bob counts. When must it reach Cat?",
+            hint="The $20 must leave Bob before his photo. When must it reach Cat?",
             boast="If it isn’t here by five o’clock, it isn’t coming.",
             last_word="It came at one minute past five, didn’t it?",
             display=_Impatient(),
-            so_far="Ann has counted her $100 and sent out two notes.",
+            so_far="Ann has photographed her $100 and sent out two notes.",
             arguments={**_impatient_audit(), "always": {"adds up": _adds_up}},
         ),
     )

@@ -57,7 +57,7 @@ def _is_deadlocked(world: World) -> bool:
 class _Tills(Branches):
     """Shows branches whose counts are final as soon as they are made."""
 
-    triumph = "$300, all in the tills"
+    triumph = "$300, all in the photos"
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -74,53 +74,50 @@ class _Tills(Branches):
 
     def mistake(self, world: World) -> str:
         if self.harm(world):
-            return f"The count is over, and ${TOTAL - snapshot.adds_up(world)} is in no report."
+            return f"The photos are taken, and ${TOTAL - snapshot.adds_up(world)} is missing."
         return "Bob is waiting for Cat, and Cat is waiting for Bob." if _is_deadlocked(world) else ""
-
-    def suspense(self, world: World) -> str:
-        return ""
 
 
 _PAY_AND_START = (Move("timer a b"), Move("timer a look"))
-_PAID = "Ann has mailed Bob $10, counted the $90 that is left and sent out two notes."
-_STARTED = "Ann has counted her $100 and sent out two notes."
+_PAID = "Ann has mailed Bob $10, photographed the $90 that is left and sent out two notes."
+_STARTED = "Ann has photographed her $100 and sent out two notes."
 
 _ENDINGS: dict[str, dict[str, Any]] = {
     "hasty": {
         "so_far": _PAID,
         "script": (
             *_PAY_AND_START,
-            Move("deliver a>c Marker", "The engineer delays the $10. Cat counts $100 and passes the note on."),
-            Move("deliver c>b Marker", "Your old trick! Bob counts $100 while the $10 is still in the mail."),
+            Move("deliver a>c Marker", "The engineer delays the $10. Cat photographs $100 and passes the note on."),
+            Move("deliver c>b Marker", "Bob photographs $100 while the $10 is still in the mail."),
         ),
         "why": (
-            "Cat’s note said nothing about the mail from Ann, so Bob counted before the $10 arrived. "
+            "Cat’s note said nothing about the mail from Ann, so Bob took his photo before the $10 arrived. "
             "This time, he can’t add it later."
         ),
-        "last_word": "Via Cat. I learned that from you.",
+        "last_word": "I simply sent the news via Cat.",
     },
     "early": {
         "so_far": _STARTED,
         "script": (
             Move("timer a look"),
-            Move("deliver a>c Marker", "Cat doesn’t count yet, but she passes the note on immediately."),
+            Move("deliver a>c Marker", "Cat takes no photo yet, but she passes the note on immediately."),
             Move("deliver c>b Marker", "Bob still needs Ann’s note, but he passes Cat’s on."),
-            Move("deliver b>c Marker", "Cat has Bob’s note, so she expects no more money and counts $100."),
-            Move("timer b c", "Bob still hasn’t counted, and now $20 leaves his till."),
-            Move("deliver a>b Marker", "Bob counts $80. Neither Bob nor Cat has counted the $20."),
+            Move("deliver b>c Marker", "Cat has Bob’s note, so she expects no more money and photographs $100."),
+            Move("timer b c", "Bob still has no photo, and now $20 leaves his till."),
+            Move("deliver a>b Marker", "Bob photographs $80. The $20 is in neither his photo nor Cat’s."),
         ),
         "why": (
-            "Cat took Bob’s note to mean that he had counted, but he hadn’t. "
-            "The $20 left his till before his count, and will reach hers too late."
+            "Cat took Bob’s note to mean that he had taken his photo, but he hadn’t. "
+            "The $20 left his till before his photo, and will reach hers too late."
         ),
-        "last_word": "“Count!” said Bob, and went to lunch.",
+        "last_word": "“Photo!” said Bob, and went to lunch.",
     },
     "deadlock": {
         "so_far": _STARTED,
         "script": (
             Move("timer a look"),
-            Move("deliver a>b Marker", "Bob won’t count, or send a note, until Cat’s note arrives."),
-            Move("deliver a>c Marker", "Cat won’t count, or send a note, until Bob’s note arrives."),
+            Move("deliver a>b Marker", "Bob won’t take a photo, or send a note, until Cat’s note arrives."),
+            Move("deliver a>c Marker", "Cat won’t take a photo, or send a note, until Bob’s note arrives."),
         ),
         "why": (
             "Bob and Cat are each waiting for the other’s note, which is a deadlock. "
@@ -132,18 +129,18 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "so_far": _PAID,
         "script": (
             *_PAY_AND_START,
-            Move("deliver a>c Marker", "The engineer tries your old trick, but Cat waits for Bob’s note."),
+            Move("deliver a>c Marker", "The engineer tries to rush Cat, but she waits for Bob’s note."),
             Move("deliver a>b Money", "Ann’s note is behind the $10, so the money has to reach Bob first."),
-            Move("timer b c", "The engineer slips $20 out of Bob’s till just before the count."),
-            Move("deliver a>b Marker", "Bob counts $90, and his note joins the queue behind the $20."),
+            Move("timer b c", "The engineer slips $20 out of Bob’s till just before the photo."),
+            Move("deliver a>b Marker", "Bob photographs $90, and his note joins the queue behind the $20."),
             Move("deliver b>c Money", "Again, the money has to arrive first."),
-            Move("deliver b>c Marker", "Cat counts $120. Every dollar was in a till when it was counted."),
+            Move("deliver b>c Marker", "Cat photographs $120. Every dollar is in a photo."),
         ),
         "why": (
             "The payer’s note can’t overtake the cash. If you wait for that note, the cash is already in your till "
-            "when you count. Aligned checkpoints use the same idea."
+            "when you take the photo."
         ),
-        "last_word": "Every dollar in a till, just as I guaranteed. Eventually. With help.",
+        "last_word": "Every dollar in a photo, just as I guaranteed. Eventually. With help.",
     },
 }
 """Each attack and its explanation."""
@@ -168,18 +165,16 @@ def _draft(count: str, send: str) -> Draft:
 
 BLUEPRINTS = {
     "money in flight": Blueprint(
-        goal="Finish the count with all $300 in the tills.",
-        premise=(
-            "Everybody now reports only their till, and never adds late cash. As before, Ann pays Bob and Bob pays Cat."
-        ),
+        goal="Get three photos that show all $300.",
+        premise=("Now only the photos count, and nobody adds late cash. As before, Ann pays Bob and Bob pays Cat."),
         decisions=(
             Decision(
                 "count",
-                "When do Bob and Cat count?",
+                "When do Bob and Cat take their photos?",
                 (
-                    Option("first", "Count at the first note", "Anybody’s note starts the count.", "bolt"),
-                    Option("payer", "Count at the payer’s note", "Bob waits for Ann, and Cat for Bob.", "timer"),
-                    Option("both", "Count after both notes", "Each waits to hear from both of the others.", "shield"),
+                    Option("first", "Photo at the first note", "Anybody’s note will do.", "bolt"),
+                    Option("payer", "Photo at the payer’s note", "Bob waits for Ann, and Cat for Bob.", "timer"),
+                    Option("both", "Photo after both notes", "Each waits to hear from both of the others.", "shield"),
                 ),
             ),
             Decision(
@@ -189,13 +184,13 @@ BLUEPRINTS = {
                     Option(
                         "heard",
                         "Pass the note on immediately",
-                        "The news spreads even while they wait to count.",
+                        "The news spreads even before they take their photos.",
                         "send",
                     ),
                     Option(
                         "counted",
-                        "Count, then pass the note on",
-                        "They keep the others waiting until they have counted.",
+                        "Pass the note on after the photo",
+                        "They keep the others waiting until the photo is taken.",
                         "check",
                     ),
                 ),
