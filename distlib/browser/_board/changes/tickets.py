@@ -54,20 +54,20 @@ def _bob_is_next() -> dict[str, Any]:
         "start": {"ann": (nodes["ann"], (Save(0), Send(*nodes["ann"].asks))), "bob": (nodes["bob"], ())},
         "messages": "multiset",
         "crashes": {"ann": 1},
-        "repair": True,
-        "eventually_possible": {"Bob gets his turn": _bob_has_had_the_lock},
+        "always": {"Ann unlocks": _unlocks_before_leaving},
     }
 
 
-def _bob_has_had_the_lock(world: World) -> bool:
-    """The lock has passed to Bob."""
-    lock: Any = world.nodes["lock"]
-    return bool(lock.holder != "ann")
+def _unlocks_before_leaving(world: World) -> bool:
+    """Ann never finishes her job without sending “Unlock”, which is all that can give Bob his turn."""
+    ann: Any = world.nodes["ann"]
+    return ann is None or not ann.done or _is_unlocked(world)
 
 
 def _is_unlocked(world: World) -> bool:
     """Return whether Ann has sent her “Unlock”."""
-    return _bob_has_had_the_lock(world) or ("ann", "lock", office.Release(1)) in world.in_flight
+    lock: Any = world.nodes["lock"]
+    return lock.holder != "ann" or ("ann", "lock", office.Release(1)) in world.in_flight
 
 
 class _Endless(Tickets):
@@ -78,6 +78,8 @@ class _Endless(Tickets):
     def status(self, name: str, world: World) -> Label:
         if name == "bob" and self.harm(world):
             return Label("waits forever", "bad")
+        if name == "ann" and self.harm(world):
+            return Label("restarted, went home", "good")
         return Label("never expires") if name == "lock" else super().status(name, world)
 
     def figure(self, name: str, world: World) -> str:
@@ -101,7 +103,7 @@ class _Endless(Tickets):
         if step.name == "ann" and not step.is_ignored:
             return "She has two things left to do."
         if step.name == "lock" and step.source == "ann":
-            return "The lock passes to Bob, with token 2."
+            return "The lock passes to Bob, who gets turn 2."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
@@ -112,8 +114,7 @@ class _Endless(Tickets):
         return head_count(world, "Bob can’t count his rider until Ann unlocks.", "wait")
 
     def harm(self, world: World) -> str:
-        has_left = world.nodes["ann"] is not None and world.saved["ann"]
-        return "Ann goes home with the lock" if has_left and not _is_unlocked(world) else ""
+        return "" if _unlocks_before_leaving(world) else "Ann goes home with the lock"
 
 
 class _AddingCounter(mistakes.WriteDisk):  # type: ignore[misc]
@@ -164,7 +165,7 @@ class _Adding(Tickets):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "disk":
-            return Label(f"token {node.written} is used up" if node.written else "no token used yet")
+            return Label(f"turn {node.written} is used up" if node.written else "no turn used yet")
         return super().status(name, world)
 
     def value_read(self, name: str, world: World) -> int | None:
@@ -172,7 +173,7 @@ class _Adding(Tickets):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, office.Write):
-            return Label(f"Add 1 (token\N{NO-BREAK SPACE}{message.token})", "wait")
+            return Label(f"Add 1 (turn\N{NO-BREAK SPACE}{message.token})", "wait")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -180,15 +181,15 @@ class _Adding(Tickets):
         lock: Any = step.before.nodes["lock"]
         match step.subject:
             case "again":
-                return "Ann has had no reply, so she starts over and asks for the lock."
+                return "Ann has had no reply, so she starts over and asks the lock for a turn."
             case office.Acquire() if not lock.holder:
-                return f"The lock is free, so this is a new turn, with token {lock.token + 1}."
+                return f"The lock is free, so it starts turn {lock.token + 1}."
             case office.Granted(token=token) if not step.is_ignored:
-                return f"Ann sends “Add 1” for the same rider, with token {token}."
+                return f"Ann sends “Add 1” for the same rider, in turn {token}."
             case office.Write(token=token) if token == counter.written:
-                return f"Token {token} is used up, so the counter adds nothing and only repeats its reply."
+                return f"Turn {token} is used up, so the counter adds nothing and only repeats its reply."
             case office.Write(token=token) if token > counter.written and counter.count:
-                return f"Token {token} is new, so the counter takes this for a new rider."
+                return f"Turn {token} is new, so the counter takes this for a new rider."
             case office.Write(token=token) if token > counter.written:
                 return "The rider is counted, but Ann won’t know that until the reply arrives."
         return super().explain(step)
@@ -215,12 +216,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="No expiry, no trouble. If Ann crashes, she just picks up where she left off.",
             last_word="On the bright side, nobody will ever write a wrong number again.",
             star=0,
-            rule="The lock never expires, so only Ann’s “Unlock” can free it.",
+            rule="The lock never expires now, so only Ann’s “Unlock” can end her turn.",
             so_far="Ann has the lock, and Bob is next. You can’t lose messages now, but you can crash Ann once.",
             hint="Ann does two things when she hears “Rider counted”. What if she only gets to do the first?",
             why=(
-                "Ann crashed after saving “Job done” but before sending “Unlock”, so she never sent it. That’s why "
-                "distributed locks are usually leases, which expire even if the holder never comes back."
+                "Ann crashed before she sent “Unlock”. When she restarted, her disk said “Job done”, so she went "
+                "home. That’s why a distributed lock usually has a time limit, which makes it a lease."
             ),
             display=_Endless(),
             arguments=_bob_is_next(),
@@ -230,11 +231,11 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Expiry is back, and reading is banned. Go on, send me a duplicate.",
             last_word="One rider got on, and two must get off. I’m not going up there to look.",
             star=1,
-            rule="Ann just sends “Add 1”, and the counter accepts each token only once.",
+            rule="Ann just sends “Add 1”, and the counter accepts only one of those per turn.",
             so_far="Bob has the day off. Ann has sent “Add 1”, and can retry until she gets a reply.",
-            hint="Don’t let the reply reach Ann. What must happen to the lock for her retry to get a new token?",
+            hint="Don’t let the reply reach Ann. What must happen to the lock for her retry to get a new turn?",
             why=(
-                "Ann never heard that her rider was counted, so she retried, and her new turn had a new token. A "
+                "Ann never heard that her rider was counted, so she retried in a new turn. A fencing "
                 "token identifies a turn, not a rider, so it can’t detect every retry."
             ),
             display=_Adding(),

@@ -95,9 +95,15 @@ class _Designed(Tickets):
 
     triumph = "Everyone gets home"
 
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "disk" and node.newest > max(node.written, 1):
+            return Label(f"refuses turn {node.newest - 1}")
+        return super().status(name, world)
+
     def message(self, message: Any) -> Label:
         if isinstance(message, _Expired):
-            return Label(f"Token {message.token} has expired", "bad")
+            return Label(f"Turn {message.token} is over", "bad")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
@@ -116,23 +122,23 @@ def _routine(*keys: str) -> tuple[Move, ...]:
     return tuple(Move(f"deliver {key}") for key in keys)
 
 
-_ANN_READS = _routine("ann>lock Acquire", "lock>ann Granted", "ann>disk Read", "disk>ann Count")
+_ANN_READS = _routine("lock>ann Granted", "ann>disk Read", "disk>ann Count")
 _BOB_TAKES_OVER = (Move("timer lock"), *_routine("bob>lock Acquire", "lock>bob Granted"))
 
 
 def _lost_update(expiry: str, late_write: str) -> dict[str, Any]:
     """Return the first round's attack, with notes on the lock's expiry and on Ann's late write."""
     return {
-        "so_far": "Ann has the lock. She saw 0 and sent “Set to 1”. Bob wants his turn.",
+        "so_far": "Ann has the lock. She read 0 and sent “Set to 1”. Bob wants his turn.",
         "script": (
             *_ANN_READS,
             Move("timer lock", expiry),
-            Move("deliver bob>lock Acquire", "Bob gets the next turn, with token 2."),
+            Move("deliver bob>lock Acquire", "Bob gets turn 2."),
             Move("deliver lock>bob Granted", "He asks what the counter shows."),
             Move("deliver bob>disk Read", "It answers 0, just as it did for Ann."),
             Move("deliver ann>disk Write", late_write),
             Move("deliver disk>bob Count", "Bob works out 0 + 1."),
-            Move("deliver bob>disk Write", "His token is good, but his count is stale, so he erases Ann’s rider."),
+            Move("deliver bob>disk Write", "His turn is the newest, but his count is stale, so he erases Ann’s rider."),
         ),
     }
 
@@ -141,7 +147,7 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
     """Return the engineer's attack on a design, and its explanation."""
     if fence == "write":
         return {
-            **_lost_update("Ann’s lock expires.", "Token 2 hasn’t written yet, so Ann’s write gets in."),
+            **_lost_update("Ann’s lock expires.", "Turn 2 hasn’t written yet, so Ann’s write gets in."),
             "why": "Ann’s write landed after Bob’s read but before his write, so he erased it without ever seeing it.",
             "last_word": "That was my design from round 1. I’m touched.",
         }
@@ -169,22 +175,22 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
                 *_routine("bob>disk Read", "disk>bob Count", "bob>disk Write", "disk>bob Written"),
                 *_routine("disk>lock _Unlock(token 2"),
                 Move("timer ann"),
-                Move("deliver ann>disk Write", "Token 1 is too old by now, so the counter refuses it."),
+                Move("deliver ann>disk Write", "Turn 1 is too old by now, so the counter refuses it."),
                 Move("deliver disk>ann Refused", "Ann thinks that her rider was never counted, and starts over."),
-                Move("deliver ann>lock Acquire", "She gets token 3."),
+                Move("deliver ann>lock Acquire", "She gets turn 3."),
                 Move("deliver lock>ann Granted(token 3", "A new turn starts with a new read."),
                 Move("deliver ann>disk Read(token 3", "It answers 2, which already includes her rider."),
                 Move("deliver disk>ann Count(token 3", "She works out 2 + 1."),
-                Move("deliver ann>disk Write(token 3", "The counter has never seen token 3, so it accepts the write."),
+                Move("deliver ann>disk Write(token 3", "The counter has never seen turn 3, so it accepts the write."),
             ),
             "why": (
-                "Your fence stops anyone from erasing a rider. But Ann’s retry came in a new turn, with a new token, "
+                "Your fence stops anyone from erasing a rider. But Ann’s retry came in a new turn, "
                 "so the counter took it for a new rider."
             ),
             "last_word": "A lovely fence. Ghosts go straight through it.",
         }
     return {
-        "so_far": "Ann’s lock expired with her write in flight. Bob has read 0 with token 2, and sent his write too.",
+        "so_far": "Ann’s lock expired with her write in flight. Bob has read 0 in turn 2, and sent his write too.",
         "script": (
             *_ANN_READS,
             *_BOB_TAKES_OVER,
@@ -193,14 +199,14 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
             Move("deliver bob>disk Write", "Bob’s write erases nothing. That’s one rider."),
             Move("deliver disk>lock _Unlock", "His turn is over."),
             Move("deliver disk>ann Refused", "Ann drops her stale write, and starts over."),
-            Move("deliver ann>lock Acquire", "She gets token 3."),
+            Move("deliver ann>lock Acquire", "She gets turn 3."),
             Move("deliver lock>ann Granted(token 3", "A new turn starts with a new read."),
             Move("deliver ann>disk Read(token 3", "This time, she sees Bob’s rider."),
             Move("deliver disk>ann Count(token 3", "She works out 1 + 1."),
             Move("deliver ann>disk Write(token 3", "Her rider’s name is new to the counter, so that makes 2."),
         ),
         "why": (
-            "A read fences off every older token, so no late write can slip in after it. The rider’s name is a "
+            "A read fences off every older turn, so no late write can slip in after it. The rider’s name is a "
             "request ID: it stays the same in every retry, so nobody is counted twice."
         ),
         "last_word": "A fence that goes all the way round. I did supply the first half.",
@@ -209,8 +215,10 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
 
 def _draft(fence: str, repeat: str) -> Draft:
     counter = (_Counter if fence == "read" else _OpenCounter)(checks_names=repeat == "name")
+    lock = _Lock(notifies=fence == "expiry")
     arguments = {
-        "nodes": {"ann": _Desk(), "bob": _Desk(), "lock": _Lock(notifies=fence == "expiry"), "disk": counter},
+        "nodes": {"ann": _Desk(), "bob": _Desk(), "lock": lock, "disk": counter},
+        "start": {"lock": lock.on_acquire("ann", 0)},  # the desks are alike, so either may as well be first
         "always": {"nothing lost": office.nothing_lost, "nobody counted twice": _nobody_counted_twice},
     }
     return Draft(display=_Designed(), arguments=arguments, **_story(fence, repeat))
@@ -218,11 +226,11 @@ def _draft(fence: str, repeat: str) -> Draft:
 
 _FENCES = (
     Option("expiry", "Fence on expiry", "The lock sends the counter a warning when time is up.", "timer"),
-    Option("read", "Fence on reads", "Token 1 is out once token 2 has read the counter.", "lens"),
-    Option("write", "Fence on writes", "Token 1 is out once token 2 has set the counter.", "disk"),
+    Option("read", "Fence on reads", "Turn 1 is out once turn 2 has read the counter.", "lens"),
+    Option("write", "Fence on writes", "Turn 1 is out once turn 2 has set the counter.", "disk"),
 )
 _REPEATS = (
-    Option("token", "Count each token once", "It ignores a write whose token has already been used.", "ticket"),
+    Option("token", "Count each turn once", "It ignores a second write from the same turn.", "ticket"),
     Option(
         "name", "Count each name once", "It ignores a write if it has already recorded that rider’s name.", "person"
     ),
@@ -233,7 +241,7 @@ BLUEPRINTS = {
         goal="Count both riders: nobody stranded, and no ghosts.",
         premise="Ann and Bob read the counter and then set it, as in round 1. Anyone who is refused starts a new turn.",
         decisions=(
-            Decision("fence", "When should the counter fence off (refuse) an old token?", _FENCES),
+            Decision("fence", "When should the counter fence off (refuse) an old turn?", _FENCES),
             Decision("repeat", "How does the counter recognize a retry?", _REPEATS),
         ),
         draft=_draft,
