@@ -84,7 +84,7 @@ class _Attack(NamedTuple):
     last_word: str
 
 
-_FILE_LEAVES = (Move("timer directory"), Move("deliver directory>s1"))
+_FILE_LEAVES = Move("deliver directory>s1")
 _SAVE, _FORWARDED, _FILE = "deliver client>s1 Write", "deliver s1>s2 Forward", "deliver s1>s2 Take"
 _IS_FORWARDED = Move(_SAVE, "It is frozen, so it forwards the save, and promises Ann nothing.")
 _IS_LOST = Move("lose s1>s2 Forward", "The engineer loses the forwarded save.")
@@ -147,14 +147,16 @@ _ATTACKS_ON_NEW = {"return": _LOOP, "queue": _FOILED, "save": _OVERWRITTEN}
 
 def _draft(late: str, early: str) -> Draft:
     attack = _ATTACKS_ON_OLD.get(late, _ATTACKS_ON_NEW[early])
+    nodes = runs.chunk(server=_OLD_SERVERS[late]) | {"s2": _NEW_SERVERS[early](), "client": TrustingClient()}
     return Draft(
         display=_Handover(),
         arguments={
-            "nodes": runs.chunk(server=_OLD_SERVERS[late]) | {"s2": _NEW_SERVERS[early](), "client": TrustingClient()},
+            "nodes": nodes,
+            "start": {"directory": nodes["directory"].on_timer("move")},  # the network can still delay this order
             "always": {"nothing lost": sharding.nothing_lost, "no loop": no_forwarding_loop},
         },
         so_far="The blank file has just left, and Ann’s save is about to reach the old server.",
-        script=(*_FILE_LEAVES, *attack.moves),
+        script=(_FILE_LEAVES, *attack.moves),
         why=attack.why,
         last_word=attack.last_word,
     )

@@ -39,6 +39,24 @@ class _TrackedServer(sharding.Server):  # type: ignore[misc]
         return replace(self, has_ignored_save=True), ()
 
 
+@dataclass(frozen=True)
+class _TrackedClient(sharding.Client):  # type: ignore[misc]
+    """A client that records being directed to the old server while it waits, so that the board can show it there."""
+
+    is_knocking: bool = False
+
+    def on_at(self, directory: str, server: str) -> Any:
+        node, effects = super().on_at(directory, server)
+        return replace(node, is_knocking=server == "s1" and not self.written), effects
+
+    def on_answer(self, server: str, text: Any) -> Any:
+        return sharding.Client.on_answer(replace(self, is_knocking=False), server, text)
+
+
+def _is_knocking(world: World) -> bool:
+    return getattr(world.nodes["client"], "is_knocking", False)
+
+
 def _is_past_nine(world: World) -> bool:
     return getattr(world.nodes["s1"], "has_ignored_save", False)
 
@@ -287,7 +305,8 @@ class _EagerMove(TrustedSave):
     plays_on = True
     story = (
         "Ann is saving her essay. Tonight, a technician is moving her file to a new server. "
-        "Ann sees “Saved” only after a server has written her essay to its disk."
+        "Ann sees “Saved” only after a server has written her essay to its disk. "
+        "The old server sends the file first, and only then wipes its disk."
     )
     boast = "“Saved” means it’s on disk, and my disks never fail. Good luck."
     last_word = "The essay was perfectly safe until I put the only copy in the post."
@@ -365,8 +384,9 @@ class _SlowMove(CarefulMove):
     title = "A file moves slowly"
     story = (
         "Ann’s essay is due at nine. She presses Save at 8:59, just as the librarian moves her file to a new server. "
-        "To be safe, the old server keeps a frozen copy until the move is complete."
+        "To be safe, the old server keeps a frozen copy, which nobody can change, until the move is done."
     )
+    timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
     prelude = ("timer directory move",)
     opening = "Ann has pressed Save. The move is about to start."
     normal_moves = (*Essay.normal_moves, "deliver directory>s1 Drop")
@@ -397,15 +417,15 @@ class _SlowMove(CarefulMove):
             hint="A lost save doesn’t count, because it never arrives. Is there a bad moment for one to arrive?",
             headline="Ann misses her deadline",
             why=(
-                "Ann’s save arrived on time, but the old server had already sent the file. It ignores saves from then "
-                "on, because the move would leave them behind. That’s downtime, and it’s the price of this safe move."
+                "Ann’s save arrived on time, but the file had just left. The old server froze its copy, because any "
+                "later change would be left behind. That’s downtime, and it’s the price of this safe move."
             ),
             last_word="It isn’t an outage. It’s a brief, unscheduled period of reflection.",
         ),
         Guarantee(
-            "Ann is never sent to the wrong server.",
+            "Ann never receives the wrong directions.",
             _brings_stale_address,
-            hint="Once the file has left, Ann can ask where it went. Will the answer still be true when it arrives?",
+            hint="Once the file has left, Ann can ask for directions. Will the answer still be true when it arrives?",
             headline="Sent to the wrong door",
             why=(
                 "“Use old server” reached Ann after the new server had taken charge. An answer that has gone out of "
@@ -417,8 +437,8 @@ class _SlowMove(CarefulMove):
     )
     hint = "The essay could be left behind, overwritten or deleted too early. Can you make any of those happen?"
     why = (
-        "The old server keeps its copy until the file is on the new server’s disk. That copy is frozen, so Ann "
-        "can’t save anything that would be left behind, and the new server ignores a duplicate of the file."
+        "You can make Ann late, but she only has to try again. The old server keeps its copy until the new one has "
+        "the file, and never says “Saved” for a change that the move would leave behind."
     )
     boast = "Ann won’t even notice the move. I’ve already told Marketing."
     last_word = "Freeze, copy, confirm, wipe. Dull, isn’t it? I’m very proud."
@@ -426,26 +446,42 @@ class _SlowMove(CarefulMove):
     triumph = "The essay survives"
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Replace the old server with one that records that it has ignored a save."""
+        """Replace the old server and the client with ones that record Ann's misfortunes."""
         old = nodes["s1"]
-        return {**nodes, "s1": _TrackedServer(old.copy)} if type(old) is sharding.Server else nodes
+        if type(old) is not sharding.Server:
+            return nodes
+        return {**nodes, "s1": _TrackedServer(old.copy), "client": _TrackedClient(**vars(nodes["client"]))}
 
     def status(self, name: str, world: World) -> Label:
-        """Show Ann's distress once she has missed her deadline."""
-        return (
-            Label("essay overdue", "bad") if name == "client" and _is_too_late(world) else super().status(name, world)
-        )
+        """Show how Ann's evening is going, and what “frozen” means."""
+        if name == "s1" and _old_copy_state(world) == sharding.STOPPED:
+            return Label("frozen: no changes", "wait")
+        if name == "client" and _is_too_late(world):
+            return Label("essay overdue", "bad")
+        if name == "client" and _is_knocking(world):
+            return Label("at the old door", "wait")
+        if name == "client" and _is_past_nine(world) and _has_heard(world):
+            return Label("had to try again", "good")
+        return super().status(name, world)
 
     def figure(self, name: str, world: World) -> str:
         """Show Ann's screen even while she has a button."""
-        if name == "client" and not _has_heard(world):
-            return "Too late!" if _is_too_late(world) else "Saving…"
-        return super().figure(name, world)
+        ann: Any = world.nodes["client"]
+        if name != "client":
+            return super().figure(name, world)
+        if _has_heard(world):
+            return "“Saved” at last" if _is_past_nine(world) else "“Saved”"
+        if ann.place == "s2":
+            return "Trying again…"
+        if _is_knocking(world):
+            return "“Anyone home?”"
+        return "Too late!" if _is_too_late(world) else "Saving…"
 
     def stake(self, world: World) -> Stake:
         """Show the time in place of Ann's screen, which is on her card."""
         stake = super().stake(world)
-        return stake._replace(figures=[("Time", "9:00" if _is_past_nine(world) else "8:59"), stake.figures[1]])
+        time = "9:00" if _is_too_late(world) else "9:05" if _is_past_nine(world) else "8:59"
+        return stake._replace(figures=[("Time", time), stake.figures[1]])
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
         """Finish the move, and then let Ann retry until she sees “Saved”."""
@@ -454,10 +490,18 @@ class _SlowMove(CarefulMove):
         return None if _has_heard(world) else ("client", "again")
 
     def explain(self, step: Happening) -> str:
-        """Describe a near miss."""
+        """Describe a near miss, or the reason for a dead end."""
         match step.subject:
+            case sharding.Give() if _old_copy_state(step.before) == sharding.SERVES:
+                return "It sends the file and freezes its own copy, so that the two stay the same."
+            case sharding.Write() if _is_save_at_old_server(step, sharding.SERVES):
+                return "The file hasn’t left yet, so this is the right server, and it accepts the essay on time."
+            case sharding.Answer() if not _has_heard(step.before):
+                return "She sees “Saved” and goes to bed, so she won’t be needing any directions tonight."
+            case sharding.Taken() if not step.is_ignored:
+                return "From now on, the librarian gives out only the new address. The old copy can be deleted."
             case sharding.Write() if _is_save_at_old_server(step, sharding.STOPPED):
-                return "Its copy is frozen, so it ignores the save. It doesn’t even send Ann an error."
+                return "Its copy is frozen, so it ignores the save. If Ann wants to know where to go, she must ask."
             case sharding.Write() if _is_save_at_old_server(step, sharding.NONE):
                 return "It no longer has the file, so it ignores the save."
             case sharding.Write() if _is_too_late(step.before) and not step.is_ignored:
@@ -465,7 +509,7 @@ class _SlowMove(CarefulMove):
             case sharding.At() if _brings_stale_address(step):
                 return "The new server is in charge now, but Ann can’t tell. She sends her essay to the old one."
             case sharding.At(server="s1") if not step.before.saved["s2"]:
-                return "The new server doesn’t have the file yet, so this address is still correct."
+                return "Too soon! The new server doesn’t have the file yet, so these directions aren’t wrong."
             case sharding.Take() if _brings_blank_file(step) and disks_with_essay(step.before):
                 return "It is about to overwrite the essay, but notices that this file is a duplicate. So close!"
             case sharding.Drop() if disks_with_essay(step.before)[1:] and not step.is_ignored:
