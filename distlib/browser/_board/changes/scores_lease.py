@@ -164,7 +164,7 @@ def _is_fresh(world: World) -> bool:
 class Banning(Scores):
     """Shows these nodes, and who has been banned."""
 
-    goal = "Get both fans banned."
+    goal = "Get the reporter to ban both fans."
     permit = Leased.permit
     timers: ClassVar = Leased.timers
     when_stuck = "The lease is free, but no fan is allowed to have it."
@@ -172,19 +172,19 @@ class Banning(Scores):
     def status(self, name: str, world: World) -> Label:
         nodes: Any = world.nodes
         if name in nodes["cache"].banned and nodes[name].state == "waiting":
-            return Label("banned", "bad")
+            return Label("banned", "bad") if name in nodes["database"].banned else Label("not banned yet", "wait")
         if name == "database" and (banned := [FANS[fan] for fan in nodes[name].banned]):
             return Label("refuses both" if banned[1:] else f"refuses {banned[0]}")
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         nodes: Any = world.nodes
-        if name == "cache":
+        if name == "cache" and nodes[name].pages:
             return scoreboard(nodes[name].pages)
         if name in FANS and nodes[name].score == OLD and nodes[name].state == "served":
             return [Entry(f"{OLD}. Yawn.", shade=1, symbol="bench")]
-        if name in nodes["cache"].banned and nodes[name].state == "waiting":
-            return [Entry("Red card", shade=1, symbol="ban")]
+        if name in nodes["database"].banned and nodes[name].state == "waiting":
+            return [Entry("Sent off", shade=4, symbol="ban")]
         return super().entries(name, world)
 
     def message(self, message: Any) -> Label:
@@ -192,7 +192,7 @@ class Banning(Scores):
             case _Ban():
                 return Label(f"Ban {FANS[message.reader]}", "bad", symbol="ban")
             case _Refusal():
-                return Label("You’re banned", "bad")
+                return Label("Too slow", "bad", "no more turns")
         return super().message(message)
 
     def outlook(self, world: World) -> str:
@@ -210,17 +210,17 @@ class Banning(Scores):
         fan = FANS.get(step.name) or FANS.get(step.source or "")
         match step.subject:
             case "page 1":
-                return f"Red card! The scoreboard blames {FANS[node.holder]} for your delay, and tells the reporter."
+                return f"The scoreboard blames {FANS[node.holder]} for your delay, and asks the reporter for a ban."
             case _Refusal():
                 return f"{fan} only wanted the football score, and is now a known troublemaker."
             case site.Wait():
-                return f"{fan} stares at the spinner, and asks again."
+                return f"{fan} sighs, and asks again."
             case _Ban():
-                return f"From now on, the reporter will refuse {FANS[step.subject.reader]}’s calls."
+                return f"Sent off! From now on, the reporter will refuse {FANS[step.subject.reader]}’s calls."
             case site.Get() if node.pages:
                 return f"It answers with the score that it has posted: {node.pages}."
             case site.Get() | site.Fetch() if step.source in node.banned:
-                return f"{fan} is banned, and there is no appeal."
+                return f"{fan} was too slow once, and there is no appeal."
             case site.Fetch():
                 return f"The reporter gives {fan} the score."
         return super().explain(step)
@@ -239,7 +239,7 @@ class Live(Banning):
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
-        return "Reload page" if timer == "come" and node.score else self.timer(name, timer)
+        return "Check again" if timer == "come" and node.score else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -292,7 +292,7 @@ class Live(Banning):
             case _Fill():
                 return f"{fan} holds the lease, so the scoreboard posts {new.pages}."
             case site.Get() if new.lease > old.lease:
-                return f"It has no score, so it gives {fan} a new lease: number {new.lease}."
+                return f"It has no score, so it sends {fan} a new lease: number {new.lease}."
             case _Hit(score=score) if score == OLD:
                 return f"{OLD}? {fan} wonders why the neighbours are cheering."
         return super().explain(step)
@@ -326,7 +326,7 @@ _SHORTCUTS = (
         title="Ban slow fans",
         boast="No more leases wasted on slowcoaches. Quick fans have nothing to fear.",
         last_word="They weren’t slow, were they? You were.",
-        rule="A fan whose lease expires is banned for life.",
+        rule="If a lease expires, the scoreboard asks the reporter to ban that slow fan for life.",
         so_far="Both fans have asked for the score. You can only delay messages.",
         hint="A ban works only once the reporter knows. Can each ban reach the reporter before that fan does?",
         why=(

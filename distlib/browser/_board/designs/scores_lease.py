@@ -59,7 +59,7 @@ class _SentOff(_Designed):
 
 _SO_FAR = f"Ann fetched {OLD} under lease 1, and the engineer is holding it back. Then somebody scored!"
 _CANCELLATION = Move("deliver database>cache", "The scoreboard hears of the goal, and cancels lease 1.")
-_RELOAD = (Move("timer r1 come", "Ann reloads the page."), Move("deliver r1>cache Get", "Ann gets lease 2."))
+_RELOAD = (Move("timer r1 come", "Ann checks the score again."), Move("deliver r1>cache Get", "Ann gets lease 2."))
 _ANN_LEAVES = Move("timer r1 patience", "The engineer keeps Ann waiting until she leaves for pizza.")
 
 _ENDINGS: dict[str, dict[str, Any]] = {
@@ -85,21 +85,21 @@ _ENDINGS: dict[str, dict[str, Any]] = {
     "ban": {
         "display": _SentOff(),
         "script": (
-            Move("timer cache", "The engineer waits until lease 1 expires, so Ann is banned."),
+            Move("timer cache", "The engineer waits until lease 1 expires, and Ann gets the blame."),
             Move("deliver cache>database"),
             Move("timer r2 come"),
             Move("deliver r2>cache Get", "Bob gets lease 2, and the engineer holds back the news."),
-            Move("timer cache", "Time’s up, so Bob is banned too."),
+            Move("timer cache", "Time’s up, so Bob gets the blame too."),
         ),
         "why": "The network was slow, but the fans took the blame. Now no fan is allowed to fetch the score.",
         "last_word": "I learned that one from you.",
     },
     "expire": {
-        "so_far": f"A goal has cancelled lease 1, but the engineer is holding back Ann’s {OLD}. Bob has just asked.",
+        "so_far": f"A goal cancelled lease 1, but Ann’s old {OLD} is still in flight. She now has lease 2.",
         "script": (
             Move(_CANCELLATION.key),
             Move("timer r2 come"),
-            *_RELOAD,
+            *(Move(move.key) for move in _RELOAD),
             Move(
                 "deliver r1>cache _Fill", "Your old trick! But this score says lease 1, so the scoreboard refuses it."
             ),
@@ -109,6 +109,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver cache>r2"),
             Move("deliver r2>database"),
             Move("deliver database>r2", f"{NEW}! Bob has the right score."),
+            Move("deliver r2>cache _Fill", f"This score comes from the current lease, so the scoreboard posts {NEW}."),
         ),
         "why": (
             "Expiry stops a missing fan from blocking the rest, and the lease’s number shuts out old scores. Such a "

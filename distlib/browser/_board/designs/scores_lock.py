@@ -58,10 +58,10 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "display": _Abandoned(),
         "so_far": "Both fans have asked the blank scoreboard for the score.",
         "script": (
-            Move("deliver r1>cache Get", "Ann is first, so she gets the lock."),
-            Move("timer r1 patience", "The engineer holds back the news until Ann leaves for pizza."),
+            Move("deliver r1>cache Get", "Ann is first, so the scoreboard sends her the lock."),
+            Move("timer r1 patience", "The engineer holds back the lock until Ann leaves for pizza."),
         ),
-        "why": "Ann left before she had made a call, so there was nothing to retry. She still has the lock.",
+        "why": "Ann left before calling, so there was nothing to retry. The scoreboard is still waiting for her.",
         "last_word": "I learned that one from you. I even ordered her the pizza.",
     },
     "nap": {

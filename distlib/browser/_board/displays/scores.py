@@ -61,9 +61,9 @@ class Locked(Scores):
     title = "A page for two"
     plays_on = True
     story = (
-        "Ann and Bob want the football score, but the online scoreboard is blank. The reporter at the match "
-        "knows the score, but can’t take a call from every fan. The first fan to ask gets the lock: the job of "
-        "calling the reporter and posting the score, while the others wait."
+        "Ann and Bob want the football score, but the online scoreboard is blank until a fan phones the "
+        "reporter. One call is enough, so the first fan to ask is sent the only permit to call, known as the lock. "
+        "Whoever gets the lock fetches the score for both."
     )
     prelude = ("timer r1 come",)
     opening = "Ann has asked the blank scoreboard for the score."
@@ -90,10 +90,11 @@ class Locked(Scores):
     )
     hint = "Bob will wait all day for the fan with the lock. Is Ann as patient?"
     why = (
-        "Ann left with the lock, and nothing ever takes it back. On a real website, the scoreboard is a cache and "
-        "the reporter is a database. Any lock without a time limit can get stuck like this."
+        "You stopped Bob by stalling Ann: she left, and the scoreboard never takes its lock back. Any lock without "
+        "a time limit can get stuck like this. On a real website, the scoreboard is a cache and the reporter is a "
+        "database."
     )
-    boast = "One fan fetches the score while the rest wait. Everybody gets it in the end."
+    boast = "Lose Bob’s messages if you like. He’ll just ask again."
     last_word = "So fans eat pizza. Fine, that was the warm-up. Now I’ll concentrate."
 
     def outlook(self, world: World) -> str:
@@ -107,22 +108,26 @@ class Locked(Scores):
         if has_ann_walked_off(world) and node_of("r1", world).has_queried:
             return "Ann has left, but her call could still save Bob."
         if has_ann_walked_off(world):
-            return "Ann has left with the lock. Bob hasn’t found out yet."
+            return "Ann has left. What will the scoreboard tell Bob?"
         if holder_of(world) == "Bob":
-            return "Bob has the lock, so you can only delay him."
+            return "The lock is Bob’s, and he never gives up. Try Undo."
         if holder_of(world) == "Ann" and "Bob" in told(world, site.Wait):
-            return "Bob is waiting, but Ann is still here to finish the job."
+            return "While Ann is here, she can still finish the job."
         return super().outlook(world)
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        return "" if name == "r2" and self.entries(name, world) else super().action(name, timer, world)
+        return "" if self._is_doomed(name, world) else super().action(name, timer, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if name != "r2" or not (node_of(name, world).has_heard_wait and self.harm(world)):
+        if not self._is_doomed(name, world):
             return super().entries(name, world)
         if node_of("r1", world).has_queried:  # her call may still be on the board, so don't bury him yet
             return [Entry("Growing a long beard", shade=1, symbol="bench")]
         return [Entry("Here lies Bob", shade=1, symbol="tombstone")]
+
+    def _is_doomed(self, name: str, world: World) -> bool:
+        """Return whether this is Bob, and he has been told to wait for a score that will never come."""
+        return name == "r2" and node_of(name, world).has_heard_wait and bool(self.harm(world))
 
     def explain(self, step: Happening) -> str:
         if step.name == "r2" and isinstance(step.subject, site.Wait) and self.harm(step.after):
@@ -150,15 +155,15 @@ class Leased(Scores):
 
     title = "A page for two, for a while"
     story = (
-        "The reporter is trying to watch the match, which is impossible with a phone at each ear. But Ann and "
-        "Bob want the score, and the online scoreboard is blank until a fan phones for it. To call the reporter, a "
-        "fan needs the scoreboard’s only lease: a turn with a time limit."
+        "Ann and Bob want the football score, but the online scoreboard is blank until a fan phones the "
+        "reporter. The reporter hates juggling calls, so the scoreboard hands out ten-second turns, known as leases. "
+        "Only one fan at a time gets a lease to call."
     )
     prelude = ("timer r1 come", "deliver r1>cache", "deliver cache>r1", "deliver r1>database", "timer r2 come")
     opening = "Ann got the lease, and is on the phone. Now Bob wants the score too."
     stand_ins = WITH_LEASE
     permit = "lease"
-    timers: ClassVar = {**Scores.timers, "patience": "Go for pizza", "page 1": "Let time pass"}
+    timers: ClassVar = {**Scores.timers, "patience": "Go for pizza", "page 1": "Skip 10 seconds"}
     experiments = (
         Experiment(
             "Pickpocket",
@@ -215,17 +220,24 @@ class Leased(Scores):
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         has_had_reply = "Bob" in told(world, site.Wait) | told(world, site.Miss) | told(world, site.Hit)
-        if (name, timer) == ("r2", "again") and node_of("database", world).running and not has_had_reply:
+        is_opening = holder_of(world) == "Ann" and is_fetching("r1", world) and not has_had_reply
+        if is_opening and timer in ("again", "slice") and node_of("r2", world).state == "waiting":
             return ""  # keeps the opening simple
+        if timer == "again" and holder_of(world) == FANS[name] and is_fetching(name, world):
+            return ""  # the only possible reply is “Wait”
         return super().action(name, timer, world)
 
     def status(self, name: str, world: World) -> Label:
-        if name in FANS and node_of(name, world).state == "waiting":
-            if _has_expired(FANS[name], world):
-                return Label("lease expired", "wait")
-            if FANS[name] == holder_of(world):
-                return Label("has the lease", "wait")
+        if name in FANS and is_fetching(name, world) and _has_expired(FANS[name], world):
+            return Label("lease expired", "wait")
         return super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name != "cache" or node_of(name, world).pages or not told(world, site.Miss):
+            return super().entries(name, world)
+        if holder := holder_of(world):
+            return [Entry(f"{holder} has 10 seconds", shade=2, symbol="timer")]
+        return [Entry("Time’s up!", shade=4, symbol="timer")]
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
@@ -257,8 +269,10 @@ class Leased(Scores):
         for name, fan in FANS.items():
             if is_fetching(name, world) and _has_expired(fan, world):
                 return f"{fan} doesn’t know that the lease has expired."
-        if node_of("database", world).running:
-            return "With one call, the reporter can still watch."
+        if node_of("r1", world).state == "gone" and not holder_of(world):
+            return "Ann has left, and the lease is free."
+        if holder := holder_of(world):
+            return f"It’s {holder}’s turn to call."
         return super().outlook(world)
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:

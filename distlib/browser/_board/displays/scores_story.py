@@ -12,11 +12,13 @@ from distlib.node import World
 
 FANS = {"r1": "Ann", "r2": "Bob"}
 SCORE = "2–1"
-_STATES = {
-    "away": Label("not here yet"),
-    "waiting": Label("loading", "wait"),
-    "served": Label("has the score", "good"),
-    "gone": Label("has left"),
+_WAITING = {"r1": Label("getting hungry", "wait"), "r2": Label("will wait all day", "wait")}
+_STATES = {"away": Label("not here yet"), "served": Label("has the score", "good"), "gone": Label("has left")}
+_PICTURES = {
+    "away": ("Making tea", "cup"),
+    "waiting": ("Who’s winning?", "question"),
+    "served": (f"{SCORE}! Hooray!", "heart"),
+    "gone": ("Gone for pizza", "pizza"),
 }
 
 
@@ -40,10 +42,14 @@ def has_ann_walked_off(world: World) -> bool:
     return holder_of(world) == "Ann" and node_of("r1", world).state == "gone"
 
 
+def has_called(name: str, world: World) -> bool:
+    """Return whether a fan has sent a query, which happens as soon as the lock or the lease arrives."""
+    return any(name in ends and isinstance(message, site.Fetch | site.Row) for *ends, message in world.in_flight)
+
+
 def is_fetching(name: str, world: World) -> bool:
     """Return whether a fan has sent a query, and is still waiting for the score."""
-    has_queried = any(source == name and isinstance(message, site.Fetch) for source, _, message in world.in_flight)
-    return has_queried and node_of(name, world).state == "waiting"
+    return has_called(name, world) and node_of(name, world).state == "waiting"
 
 
 def is_stampede(world: World) -> bool:
@@ -52,9 +58,9 @@ def is_stampede(world: World) -> bool:
 
 
 def scoreboard(score: str) -> list[Entry]:
-    """Return the two teams' crests with their goals, or with question marks if `score` is empty."""
-    home, away = (score or "?–?").split("–")
-    return [Entry(f"Home {home}", "", 0, bool(score), "shield"), Entry(f"Away {away}", "", 3, bool(score), "crown")]
+    """Return the two teams' crests with their goals."""
+    home, away = score.split("–")
+    return [Entry(f"Home {home}", shade=0, symbol="shield"), Entry(f"Away {away}", shade=3, symbol="crown")]
 
 
 class Scores(Story):
@@ -67,8 +73,8 @@ class Scores(Story):
     names: ClassVar = {**FANS, "cache": "Scoreboard", "database": "Reporter"}
     symbols: ClassVar = dict.fromkeys((*FANS, "database"), "person")
     timers: ClassVar = {
-        "come": "Open the page",
-        "patience": "Give up",
+        "come": "Ask for the score",
+        "patience": "Keep her waiting",
         "again": "Ask again",
         "slice": "Give the score",
         "page 1": "",
@@ -76,7 +82,7 @@ class Scores(Story):
     normal_timers = (("r1", "come"), ("database", "slice"), ("r2", "come"))
     permit = "lock"
     """What the cache gives to the fan who may fetch the score."""
-    when_stuck = "Ann has walked off with the lock."
+    when_stuck = "The scoreboard will wait for Ann forever."
     stand_ins: ClassVar[Mapping[type, Any]] = {}
     """Maps each chapter class to its version with ghost fields."""
 
@@ -102,8 +108,11 @@ class Scores(Story):
         """Return what a fan, the scoreboard or the reporter is doing."""
         node = node_of(name, world)
         if name == "cache" and (holder := holder_of(world)):
-            # The board hangs a padlock on the card of the fan that this names.
-            return Label(f"locked by {holder}" if self.permit == "lock" else f"leased to {holder}", "wait")
+            # The "wait" tone makes the board hang a padlock on the card of the fan that the label names.
+            has_arrived = has_called(node.holder, world)
+            if self.permit == "lease":
+                return Label(f"leased to {holder}", "wait" if has_arrived else "calm")
+            return Label(f"locked by {holder}", "wait") if has_arrived else Label("lock sent")
         if name == "cache":
             return Label("filled" if node.pages else "blank")
         if name == "database":
@@ -111,31 +120,34 @@ class Scores(Story):
                 len(node.running)
             ]
         if name == "r2" and self.harm(world):
-            return Label("still loading", "bad")
-        return _STATES[node.state]
-
-    def figure(self, name: str, world: World) -> str:
-        """Return an unknown score for a card that has no picture. The board turns it into a waiting fan's spinner."""
-        return "" if self.entries(name, world) else "?–?"
+            return Label("still waiting", "bad")
+        if is_fetching(name, world):
+            return Label(f"has the {self.permit}" if holder_of(world) == FANS[name] else "calling", "wait")
+        return _STATES.get(node.state) or _WAITING[name]
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a picture of the scoreboard, of the reporter's calls, or of a fan who has stopped waiting."""
+        """Return a picture of what a node is doing, as far as that node knows."""
         node = node_of(name, world)
+        if name == "cache" and node.pages:
+            return scoreboard(SCORE)
+        if name == "cache" and node.holder in FANS:
+            return [Entry(f"Waiting for {holder_of(world)}", shade=2, symbol="person")]
         if name == "cache":
-            return scoreboard(SCORE if node.pages else "")
+            return [Entry("No score yet", shade=2, symbol="blank")]
+        if name == "database" and is_stampede(world):
+            return [Entry(fan, shade=shade, symbol="phone") for shade, fan in enumerate(FANS.values())]
         if name == "database":
-            calls = [Entry(self.name(query.reader), shade=3, symbol="phone") for query in node.running]
+            calls = [Entry(f"Talking to {self.name(query.reader)}", shade=3, symbol="phone") for query in node.running]
             return calls or [Entry("Watching the match", shade=3, symbol="lens")]
-        if node.state == "served":
-            return [Entry(f"{SCORE}! Hooray!", shade=2, symbol="heart")]
-        return [Entry("Gone for pizza", symbol="pizza")] if node.state == "gone" else None
+        text, symbol = ("Calling the reporter", "phone") if is_fetching(name, world) else _PICTURES[node.state]
+        return [Entry(text, shade=[*FANS].index(name), symbol=symbol)]
 
     def message(self, message: Any) -> Label:
         """Return the label of a message's envelope."""
         labels = {
             site.Get: Label("Score, please", symbol="question"),
             site.Hit: Label(f"It’s {SCORE}", "good"),
-            site.Miss: Label(f"Your {self.permit}", detail="call the reporter", symbol="lock"),
+            site.Miss: Label(f"The {self.permit}", detail="call the reporter", symbol="lock"),
             site.Wait: Label("Wait", "bad"),
             site.Fetch: Label("Call", symbol="phone"),
             site.Cancel: Label("Hang up", symbol="ban"),
@@ -160,23 +172,23 @@ class Scores(Story):
             case site.Get() if has_ann_walked_off(step.before):
                 return "It tells Bob to wait for Ann, who is busy choosing toppings."
             case site.Get() if node.holder:
-                return f"{holder_of(step.before)} has the {self.permit}, so {fan} must wait."
+                return f"It has sent its only {self.permit} to {holder_of(step.before)}, so {fan} must wait."
             case site.Get() if has_ann_walked_off(step.after):
-                return f"It can’t tell that Ann has left, so it gives her the {self.permit}."
+                return f"It can’t tell that Ann has left, so it sends her the {self.permit}."
             case site.Get():
-                return f"It has no score, so it gives {fan} the {self.permit}. Anyone else who asks must wait."
+                return f"It sends {fan} the {self.permit}, and assumes that it will arrive."
             case site.Miss() if node.state == "gone":
-                return "Ann has left, so nobody calls the reporter."
+                return f"The {self.permit} lands on an empty sofa, so nobody calls the reporter."
             case site.Miss() | site.Wait() | site.Hit() if node.state != "waiting":
                 return f"{fan} is no longer waiting, so the message goes unread."
             case site.Miss():
-                return f"It’s {fan}’s turn, so {fan} calls the reporter."
+                return f"Now that the {self.permit} has arrived, {fan} calls the reporter."
             case site.Wait() if is_fetching(step.name, step.before):
                 return f"Too late: {fan} has already called the reporter."
             case site.Wait() if step.name == "r1":
-                return "Ann stares at the spinner, and her patience wears thin."
+                return "Ann waits, and her stomach rumbles."
             case site.Wait():
-                return f"{fan} stares at the spinner, and will have to ask again."
+                return f"{fan} sighs, and will have to ask again."
             case site.Hit():
                 return f"{SCORE}! {fan} has the score at last."
             case site.Fetch() if step.is_ignored:
@@ -208,9 +220,9 @@ class Scores(Story):
             case "slice":
                 return "The caller has hung up, so there is nobody to answer."
             case "patience" if node.has_queried:
-                return "Ann gets bored, tries to hang up and goes out for pizza. She won’t be back."
+                return "Hunger wins. Ann tries to hang up, and goes out for pizza. She won’t be back."
             case "patience":
-                return "Ann gets bored and goes out for pizza, without telling anyone. She won’t be back."
+                return "Hunger wins. Ann goes out for pizza, and nobody tells the scoreboard."
         return ""
 
     def stake(self, world: World) -> Stake:
@@ -225,6 +237,8 @@ class Scores(Story):
         """Return the stake's note while Bob still has hope."""
         if node_of("cache", world).pages:
             return "The score is up, so Bob only has to ask."
-        if holder := holder_of(world):
+        if (holder := holder_of(world)) and not has_called(node_of("cache", world).holder, world):
+            return f"The scoreboard thinks {holder} has the {self.permit}."
+        if holder:
             return f"It’s {holder}’s job to fetch the score."
         return f"The next fan to ask gets the {self.permit}."
