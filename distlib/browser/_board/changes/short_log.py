@@ -26,7 +26,7 @@ from distlib.puzzles import tpc as chapter
 FIRST, SECOND = "t1", "t2"
 _AMOUNTS = {AIRLINE: -1, HOTEL: 1}
 _USED = "used"
-_SHORT_STATES = {tpc.IN_DOUBT: "on hold", tpc.COMMITTED: "paid", tpc.ABORTED: "gone"}
+_SHORT_STATES = {tpc.IN_DOUBT: "on hold", tpc.COMMITTED: "booked", tpc.ABORTED: "resold"}
 
 
 @dataclass(frozen=True)
@@ -183,14 +183,15 @@ class Numbered(Trip):
         if name != AGENT:
             return ""
         numbers = [_number(booking) for booking in (FIRST, SECOND) if booking in (saved or {})]
-        return f"{', '.join(numbers)} committed" if numbers else "empty log"
+        return f"{', '.join(numbers)} committed" if numbers else "no commits"
 
     def message(self, message: Any) -> Label:
         """Return a message's name with its booking number."""
         label = Label("No record", symbol="question") if isinstance(message, NoRecord) else super().message(message)
         if isinstance(message, tpc.Begin):
             return label
-        return label._replace(text=f"{label.text} {_number(message.transfer)}", detail="")
+        detail = label.detail if isinstance(message, tpc.Prepare) else ""
+        return label._replace(text=f"{label.text} {_number(message.transfer)}", detail=detail)
 
     def timer(self, name: str, timer: Hashable) -> str:
         """Return the label of a timeout."""
@@ -217,15 +218,15 @@ class Numbered(Trip):
                 return f"Booking {number} was still open, so it commits that one too, and charges Alice again!"
             case tpc.Vote():
                 return f"Booking {number} has both yes votes, so it commits and charges Alice."
-            case tpc.Decision(state=tpc.COMMITTED):
-                return f"The {thing} is Alice’s, with no refunds."
+            case tpc.Decision(state=tpc.COMMITTED) if tpc.COMMITTED in bookings(step.name, step.before).values():
+                return f"Alice now has a second {thing}, just for her suitcase."
             case str() if step.name == AGENT:
-                return "It times out, and calls a new vote as booking #2."
+                return "It gets tired of waiting, and asks both companies again, as booking #2."
         return super().explain(step)
 
     def warning(self, world: World) -> str:
         """Return how many bookings Alice has been charged for."""
-        return "She has paid once." if paid_for(world) else "She wants one holiday."
+        return ("She wants one holiday.", "She has paid once.", "She has been charged twice!")[len(paid_for(world))]
 
 
 class _Asking(Trip):

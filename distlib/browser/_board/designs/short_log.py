@@ -133,7 +133,7 @@ def _draft(retry: str, answer: str) -> Draft:
             Move(f"start {AGENT}", "Its disk has only the commit of #2."),
             _QUESTION._replace(note="It is still holding a room for #1, so it asks."),
             _up(HOTEL, "Ask", 1, "There’s no commit and no open vote, so #1 can never commit. It answers “Abort”."),
-            _down(HOTEL, "Decision", 1, "It frees the spare room, and Alice has exactly one holiday."),
+            _down(HOTEL, "Decision", 1, "It resells the spare room, and Alice has exactly one holiday."),
         ),
         why=(
             "This is presumed abort. Each attempt has its own transaction ID, so a closed booking can never commit "

@@ -143,8 +143,8 @@ class Trip(Story):
         return isinstance(message, tpc.Prepare | tpc.Ask | tpc.Recover)
 
     def pauses(self, step: Happening) -> bool:
-        """Pause only at the agent's timeout, where a crash can leave one company out of the abort."""
-        return step.kind is Kind.TIMER and step.name == AGENT
+        """Never pause, because crashing the agent after a step does as much harm as crashing it partway through."""
+        return False
 
     def explain(self, step: Happening) -> str:
         """Explain a step by this round's own rule if that applies, and otherwise by the rules of two-phase commit."""
@@ -173,8 +173,11 @@ class Trip(Story):
         decision, cancelled = state_of(AGENT, world), _companies_that_have(tpc.ABORTED, world)
         if decision == tpc.ABORTED:
             return "The agent has called the trip off."
+        if decision == tpc.COMMITTED and cancelled:
+            return "The agent has committed a cancelled trip!"
         if decision == tpc.COMMITTED:
-            return "The agent has committed a cancelled trip!" if cancelled else "The agent has committed."
+            is_torn = has_announced_an_abort(world)
+            return "The agent has said both “Abort” and “Commit”!" if is_torn else "The agent has committed."
         if len(cancelled) == 1:
             return f"The {cancelled[0]} has cancelled, and the agent has no idea!"
         return "Both have cancelled, and the agent has no idea!" if cancelled else "Alice needs a seat and a room."
@@ -190,13 +193,13 @@ class Trip(Story):
         return "Other people have her seat and her room."
 
     def harm(self, world: World) -> str:
-        """Return what is wrong with Alice's holiday, once she has paid twice or both companies have settled."""
+        """Return what is wrong with Alice's holiday, once both companies have settled all that she has paid for."""
         paid = paid_for(world)
-        if len(paid) > 1:
-            return _TWICE
         states = [bookings(name, world).get(booking) for booking in paid for name in COMPANIES]
         if not paid or not {*states} <= {tpc.COMMITTED, tpc.ABORTED}:
             return ""
+        if len(paid) > 1:
+            return _TWICE
         has_flight, has_bed = (state == tpc.COMMITTED for state in states)
         if has_flight != has_bed:
             return _NO_BED if has_flight else _NO_FLIGHT
@@ -213,7 +216,7 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Begin() if step.is_ignored:
             return "This trip is still in its memory, so it ignores the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or _companies_that_have(tpc.ABORTED, step.before):
-            return "It treats the retry as a new booking, so it needs two yes votes. “Resend” replays old votes."
+            return "It starts afresh, and needs two yes votes. If you’ve already used one up, “Resend” it."
         case tpc.Begin():
             return "It asks the airline and the hotel to vote."
         case tpc.Vote() if step.is_ignored:
@@ -224,14 +227,14 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
             return f"It counts this yes, and still needs one from the {missing[0]}."
     if step.kind is Kind.START:
         return (
-            "It finds its decision there."
+            "It finds its decision in the log."
             if after
-            else "It finds no record of Alice’s trip, so a retry would look new."
+            else "Its log has no record of Alice’s trip, so a retry would look new."
         )
     if step.kind is Kind.CRASH:
         if not before:
             return "It hadn’t decided anything yet, so it had no decision to forget."
-        return "The commit is safe on its disk." if after else "The abort was only in memory, so it’s gone."
+        return "The commit is safe in its log." if after else "The abort was only in memory, so it’s gone."
     if not is_decision(step):
         return ""
     return "That makes two yes votes, so it commits the trip." if after == tpc.COMMITTED else "It aborts the trip."
@@ -272,8 +275,8 @@ class _ShortLog(Trip):
     title = "A short log"
     story = (
         "Alice’s online travel agent needs a yes from both an airline and a hotel. With both votes it commits (books "
-        "the trip), but if they’re slow it aborts (cancels), and Alice may retry. The agent never saves an abort "
-        "to disk, and starts again if Alice retries a trip that it can’t remember."
+        "the trip), but if they’re slow it aborts (cancels), and Alice may retry. The agent writes commits in its log, "
+        "a diary on disk, but keeps aborts only in memory."
     )
     normal = "When nothing fails, the airline and the hotel vote yes and commit, and Alice is off to the beach."
     goal = "Book Alice only half a holiday."
@@ -323,7 +326,7 @@ class _ShortLog(Trip):
         if not is_decision(step):
             return ""
         if after == tpc.ABORTED:
-            return "It aborts the trip, and notes that in its memory. Its disk stays empty."
+            return "It calls the trip off. To keep its log short, it writes nothing to disk."
         is_reversal = _has_forgotten_an_abort(step.before)
         return "That makes two yes votes, so it commits a trip that it has already aborted!" if is_reversal else ""
 
