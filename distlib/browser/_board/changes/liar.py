@@ -8,7 +8,8 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake, Token
-from distlib.browser._board.displays.liar import BALLOTS, ITEMS, VOTERS, Liar, RememberingVoter
+from distlib.browser._board.displays.liar import BALLOTS, ITEMS, VOTERS, Liar, RememberingVoter, purchases
+from distlib.fault_tolerance.byzantine.protocol import same_decision
 from distlib.node import Message, Node, Send, Step, World
 
 
@@ -34,31 +35,28 @@ class _Forgery(Message):
 
 
 @dataclass(frozen=True)
-class _Ban(Message):
-    """The notice that its receiver has been caught voting both ways."""
-
-
-@dataclass(frozen=True)
 class _StrictVoter(RememberingVoter):
-    """A voter that bans its peer on seeing two different votes in that peer's name. A banned voter stops counting."""
+    """A voter that bans its peer, and stops counting, on seeing two different votes in that peer's name."""
 
-    has_accused: bool = False
-    is_banned: bool = False
+    has_banned: bool = False
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        if isinstance(message, _Ban):
-            return replace(self, is_banned=True), ()
-        if self.is_banned or self.has_accused or self.decided:
+        if self.has_banned or self.decided:
             return self, ()
         voter = message.voter if isinstance(message, _Forgery) else source
         if dict(self.votes).get(voter, message.value) != message.value:
-            return replace(self, has_accused=True), (Send(voter, _Ban()),)
+            return replace(self, has_banned=True), ()
         return self.on_vote(voter, message.value)
+
+
+def _banned(world: World) -> list[str]:
+    """Return the voters that their peers have banned."""
+    return [voter.peers[0] for voter in world.of(_StrictVoter) if voter.has_banned]
 
 
 def _an_honest_voter_remains(world: World) -> bool:
     """The honest voters never both ban each other."""
-    return not all(voter.has_accused for voter in world.of(_StrictVoter))
+    return len(_banned(world)) < len(world.of(_StrictVoter))
 
 
 class _Framing(Liar):
@@ -70,16 +68,19 @@ class _Framing(Liar):
         node = world.nodes[name]
         if not isinstance(node, _StrictVoter):
             return Label("the only voter left" if self.harm(world) else "good at handwriting")
-        if node.is_banned:
-            return Label("did nothing wrong", "bad")
-        return Label("feels betrayed", "wait") if node.has_accused else super().status(name, world)
+        if name in _banned(world):
+            return Label("did nothing wrong" if self.harm(world) else f"banned by {VOTERS[node.peers[0]]}", "bad")
+        return Label("feels betrayed", "wait") if node.has_banned else super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         node = world.nodes[name]
-        if isinstance(node, _StrictVoter) and node.is_banned:
-            return [Entry("Banned", shade=3, symbol="ban")]
-        if isinstance(node, _StrictVoter) and node.has_accused:
-            return [Entry(f"Saw {VOTERS[node.peers[0]]} vote both ways", shade=2, symbol="lens")]
+        if not isinstance(node, _StrictVoter):
+            return None
+        peer = VOTERS[node.peers[0]]
+        if self.harm(world):
+            return [Entry(f"Banned by {peer}", shade=3, symbol="ban")]
+        if node.has_banned:
+            return [Entry(f"Saw {peer} vote both ways", shade=2, symbol="lens")]
         return super().entries(name, world)
 
     def offer(self, source: str, target: str, message: Any) -> str:
@@ -90,41 +91,40 @@ class _Framing(Liar):
     def message(self, message: Any) -> Label:
         if isinstance(message, _Forgery):
             return Label(BALLOTS[message.value], "bad", f"in {VOTERS[message.voter]}’s name", "mask")
-        return Label("You’re banned!", symbol="ban") if isinstance(message, _Ban) else super().message(message)
+        return super().message(message)
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]
         after: Any = step.after.nodes[step.name]
         name, peer = VOTERS[step.name], VOTERS[before.peers[0]]
-        if isinstance(step.subject, _Ban):
-            if after.has_accused:
-                return f"{name} is out, without ever telling a lie."
-            return f"{name} storms off and stops counting, so now {name} will never catch {peer}."
-        if before.is_banned or before.has_accused:
+        if before.has_banned:
             return f"{name} is too upset to count any more votes."
-        if after.has_accused:
+        if after.has_banned:
             return f"{name} now has two different votes in {peer}’s name, and bans {peer} on the spot."
         if step.is_ignored:
             return super().explain(step)
+        if not same_decision(step.after):
+            return "The coin is spent twice again, but that was round 1’s goal. This time you need two bans."
         if after.decided:
             item = ITEMS[after.decided]
-            return f"{name} is fooled, but that makes two votes for the {item}, so {name} buys it and stops counting."
+            return f"That’s two votes, so {name} buys the {item} and stops counting, too soon to catch {peer} out."
         return f"{name} notes that {peer} has voted “{BALLOTS[step.subject.value]}”, and will remember it."
 
     def stake(self, world: World) -> Stake:
-        voters = world.of(_StrictVoter)
-        figures = [("Liars banned", "0"), ("Honest voters banned", str(sum(voter.is_banned for voter in voters)))]
+        banned = _banned(world)
+        figures = [("Liars banned", "0"), ("Honest voters banned", str(len(banned)))]
         if self.harm(world):
             return Stake("Mal’s own record is spotless.", "bad", figures)
-        for voter in voters:
-            if (voter.decided or voter.is_banned) and not voter.has_accused:
-                return Stake(f"{VOTERS[voter.name]} has stopped counting, and can’t ban anyone.", "good", figures)
-        if any(voter.has_accused for voter in voters):
+        if not same_decision(world):
+            return Stake("Spent twice, but this round’s goal is two bans.", "wait", figures)
+        if buyer := next(iter(purchases(world)), ""):
+            return Stake(f"{buyer} has stopped counting, and can’t ban anyone.", "wait", figures)
+        if banned:
             return Stake("A friendship is on the rocks…", "wait", figures)
         return Stake("Ann and Bob trust each other completely.", "good", figures)
 
     def harm(self, world: World) -> str:
-        return "Only the liar still has a vote" if all(voter.is_banned for voter in world.of(_StrictVoter)) else ""
+        return "" if _an_honest_voter_remains(world) else "Only the liar still has a vote"
 
 
 @dataclass(frozen=True)
@@ -221,12 +221,12 @@ class _TwoPolls(Liar):
         if isinstance(step.subject, _Poll):
             if step.is_ignored:
                 return f"Bob runs one poll at a time, and he’s still waiting for votes on the {before.item}."
-            return "Bob clears his count, and starts a poll on the jet. Who would ever sign a “Yes” to that?"
+            return "He starts a new count. Nobody will sign a “Yes” to a jet, but “Resend” can duplicate old messages."
         voter = VOTERS[str(step.source)]
         if step.is_ignored:
             return "No poll is open, so Bob ignores it." if before.has_bought else "Bob has already counted that vote."
         if not step.subject.is_yes:
-            return f"{voter} is against the jet. If only Mal had a “Yes” with her signature on it…"
+            return f"{voter} is against the jet. Has she signed anything else that you could resend?"
         if after.item == "pizza":
             return "That’s both of them, so Bob buys a pizza." if after.has_bought else f"{voter}’s signature is real."
         return f"{voter} meant the pizza, but her vote says only “Yes”, so Bob counts it for the jet."
@@ -239,7 +239,7 @@ class _TwoPolls(Liar):
         if self.harm(world):
             return Stake("Every signature was real.", "bad", figures, tokens)
         if bob.item == "jet":
-            return Stake("Ann and Cat would never vote for a jet.", "wait", figures, tokens)
+            return Stake("Nobody will vote for a jet. What could you resend?", "wait", figures, tokens)
         return Stake("Lunch is sorted." if is_fed else "First, there’s a poll on lunch.", "good", figures, tokens)
 
     def harm(self, world: World) -> str:

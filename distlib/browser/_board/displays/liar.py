@@ -119,10 +119,10 @@ class Liar(Story):
         return Label(f"votes: {backers}", "bad" if self.harm(world) else "good")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return the votes that a voter has counted for each item, or only the item that the voter has bought."""
+        """Return a voter's count for each item, or the item that the voter has bought, or the liar's winnings."""
         node = world.nodes[name]
         if not isinstance(node, Voter):
-            return None
+            return [_picture("x", "Rides off with the pizza")] if name == "liar" and self.harm(world) else None
         if node.decided:
             return [_picture(node.decided, f"Bought the {ITEMS[node.decided]}")]
         tally = {value: count(node.votes, value) for value in ITEMS}
@@ -157,7 +157,7 @@ class Liar(Story):
     def stake(self, world: World) -> Stake:
         bought = purchases(world)
         items = {*bought.values()}
-        figures = [("Coins", "1"), ("Things bought", str(len(items)))]
+        figures = [("Coins owned", "1"), ("Coins spent", str(len(items)))]
         tokens = [Token(item, is_missing=item not in items) for item in ITEMS.values()]
         if self.harm(world):
             return Stake("Two majorities, and Mal is in both.", "bad", figures, tokens)
