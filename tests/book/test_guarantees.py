@@ -60,7 +60,7 @@ def test_a_guarantee_cannot_be_broken_before_the_engineer_has_made_it(page):
     board = open_puzzle(page, SHOP)
     deliver_after_failing(board)
     board.locator("[aria-busy=false]").wait_for()
-    expect(board.locator(".db-wording")).to_have_text("Once you’ve paid, we won’t forget your bike.")
+    expect(board.locator(".db-wording")).to_have_text("If Mia pays, we send “Ship #1”.")
     assert not board.locator(".db-verdict").count()
 
 

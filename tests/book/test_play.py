@@ -9,9 +9,13 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from distlib import explore
+from distlib.browser._board import games
 from distlib.browser._board.cell_to_board import PUZZLE
+from distlib.browser._board.display import Stake
 from distlib.browser._board.displays.puzzles import DISPLAYS
+from distlib.browser._board.scene import pack
 from distlib.puzzles import puzzle
+from distlib.transactions.log_based import outbox
 from tests.book.firefox import PATIENCE_SECONDS
 from tests.book.playing import (
     SHORTEST,
@@ -120,7 +124,15 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
     expect(board.locator(".db-verdict")).to_have_text("Lola in custard")
 
 
-def test_the_stake_counts_a_payment_as_soon_as_the_to_do_list_has_saved_it(page):
+def test_the_stake_counts_a_payment_as_soon_as_the_to_do_list_has_saved_it(page, monkeypatch):
+    def count_orders(world):
+        orders, _ = outbox.saved(world)
+        return Stake("", figures=[("Paid for", str(len(orders)))])
+
+    name = "a shop and its warehouse"
+    monkeypatch.setattr(DISPLAYS[name], "stake", count_orders)
+    script = f"book.levels['a-shop-and-its-warehouse'] = dsBoard.unpack({pack(next(games.levels(name)))});"
+    page.route("**/boards/a-shop-and-its-warehouse.js", lambda route: route.fulfill(body=script))
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-shop-and-its-warehouse]")
     board.scroll_into_view_if_needed()
@@ -275,7 +287,7 @@ def test_the_essay_is_gone_only_once_the_player_has_lost_its_envelope(page: Page
         ("a-file-moves", "iF_sykTY05mL", "Ann’s essay is gone"),
         ("a-page-for-two", "TOnS7MiVD", "Bob is locked out"),
         ("vote-then-save", "Pj0ed6pOxgXVPeU", "$40 vanished"),
-        ("everyone-has-acknowledged", "MJT6YiSlqDnc", "The friends split up"),
+        ("everyone-has-acknowledged", "MJT6YiSlqDnc", "Two tables for one"),
     ],
 )
 def test_a_stored_link_that_stops_at_the_violation_still_plays_out_its_harm(page, name, run, harm):

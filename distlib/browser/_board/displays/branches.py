@@ -120,13 +120,13 @@ class Branches(Story):
         if node.recorded is None:
             return [Entry("No photo yet", shade=shade, is_firm=False, symbol="blank")]
         text = f"${node.recorded} + ${node.in_flight} late" if node.in_flight else f"Photo: ${node.recorded}"
-        return [Entry(text, shade=shade, symbol="shop")]
+        return [Entry(text, shade=shade, symbol="camera")]
 
     def message(self, message: Any) -> Label:
         """Return the label of a payment or a marker."""
         if isinstance(message, snapshot.Money):
             return Label(f"${message.amount}", "good")
-        return Label("Photo!", symbol="photo")
+        return Label("Photo!", symbol="camera")
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the markers that return to Ann, because nobody pays her."""

@@ -305,8 +305,7 @@ class _EagerMove(TrustedSave):
     plays_on = True
     story = (
         "Ann is saving her essay. Tonight, a technician is moving her file to a new server. "
-        "Ann sees “Saved” only after a server has written her essay to its disk. "
-        "The old server sends the file first, and only then wipes its disk."
+        "Ann sees “Saved” only after a server has written her essay to its disk."
     )
     boast = "“Saved” means it’s on disk, and my disks never fail. Good luck."
     last_word = "The essay was perfectly safe until I put the only copy in the post."

@@ -175,7 +175,7 @@ class BikeShop(Story):
         if name == "warehouse":
             return [Entry(_STOCK[shipped], shade=2, is_firm=shipped < 2, symbol="bike")]
         if self.is_abandoned(world):
-            return [Entry("Waiting by the door, for ever", shade=3, symbol="bench")]
+            return [Entry("Waiting by the door forever", shade=3, symbol="bench")]
         if not shipped:
             return [Entry("No bike yet", is_firm=False, symbol="bike")]
         own = Entry("Surprise! A bike" if _has_bike_despite_failure(world) else "Mia’s bike", symbol="bike")

@@ -77,9 +77,9 @@ TAKEAWAYS = {
     ),
     "money in flight": Takeaway(
         "Consistent snapshots",
-        "Round 1 was the Chandy–Lamport algorithm, which records a running system’s state without stopping it. "
-        "Replace the shops with the stages of a data pipeline, and the final round’s fix is the idea behind Apache "
-        "Flink’s aligned checkpoints.",
+        "Round 1 was the Chandy–Lamport algorithm, which photographs a running system without stopping it. The set of "
+        "photos is called a snapshot. Apache Flink saves its progress much as your final design does, so that after a "
+        "crash it can restart with nothing lost or counted twice.",
     ),
     "a short log": Takeaway(
         "Presumed abort",
@@ -101,9 +101,9 @@ TAKEAWAYS = {
     ),
     "everyone has acknowledged": Takeaway(
         "Total-order broadcast",
-        "The friends are the replicas of a database, and their ideas are updates. Choosing a restaurant is choosing "
-        "which update comes next. Replicas that apply the same updates in the same order stay identical. ZooKeeper "
-        "and etcd rely on this, but have a leader choose the order.",
+        "The friends are the replicas of a database, choosing which update comes next. Replicas that apply the same "
+        "updates in the same order stay identical. ZooKeeper and etcd rely on this, but use a leader and a majority, "
+        "so that one silent replica can’t keep the others waiting.",
     ),
     "an audit without locks": Takeaway(
         "Snapshot reads",

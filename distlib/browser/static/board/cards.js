@@ -43,9 +43,7 @@
       const others = [buttons ?? []].flat(2).filter(Boolean);
       const plug = others.at(-1)?.matches(".db-crash") && others.pop();
       fill(head, dsBoard.badge(node), el(".who", {}, el("span.name", {}, node.name), pill(status)), plug);
-      // A person who is waiting for an unknown figure sees a spinner.
-      const isLoading = node.symbol === "person" && status.tone === "wait" && node.figure?.startsWith("?");
-      fill(controls, node.figure && el(isLoading ? "span.figure.loading" : "span.figure", {}, node.figure), others);
+      fill(controls, node.figure && el("span.figure", {}, node.figure), others);
       // The row keeps its height when its button goes, so that the card doesn't jump about.
       if (controls.querySelector(".db-button")) controls.classList.add("db-used");
       if (isLively && this.figure !== node.figure && node.figure) flash(controls.firstChild);

@@ -219,7 +219,7 @@ dsBoard.WORDS = {
   onLastStep: "Let’s not do anything hasty.",
   onAnotherLastStep: "Whatever you’re about to do, please don’t.",
   onYetAnotherLastStep: "Is it too late to offer you a job?",
-  onDeadEnd: "See? Not a scratch. Care to try again?",
+  onDeadEnd: "You won’t beat me like that. Care to try again?",
   onFlaw: "Wait. That isn’t supposed to be possible.",
   onEscape: "Phew. I don’t think anybody saw that.",
   onVerdict: "Thank you. Now watch it tidy up after you.",
