@@ -234,7 +234,7 @@ class Timestamped(Audit):
             return ""  # only a design gets here, and its script has the caption
         if not isinstance(step.subject, CommitAt):
             return f"The logbook says that the crown moved at {time}, so the guard reports {said}."
-        logged = f"The guard logs the crown {'out' if step.name == 'x' else 'in'} at {time}"
+        logged = f"The guard signs the crown {'out' if step.name == 'x' else 'in'} at {time}"
         if old.delayed:
             return f"{logged}, and can now say where it was at noon: {said}."
         return f"{logged}. That’s called the move’s timestamp."

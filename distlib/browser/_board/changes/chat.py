@@ -229,7 +229,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "everyone has acknowledged": (
         Change(
             title="Let the majority decide",
-            rule="Friends vote for the best idea they’ve seen. Two votes out of three win.",
+            rule="Friends vote for the best idea they’ve seen. It takes two votes to win.",
             hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
             why=(
                 "Order still mattered: one friend saw sushi before pizza, voted for each in turn, and so counted in "

@@ -131,11 +131,11 @@ _DEAF_BANK = (
     Change(
         title="Skip the forms",
         star=1,
-        rule="If Bob asks about an order that the bank hasn’t had, the manager just says “Cancel”.",
-        so_far="Bob has baked the pizzas, and is getting impatient. The bank hasn’t had Alice’s order yet.",
+        rule="If Bob asks about an order that the bank hasn’t seen, the manager just says “Cancel”.",
+        so_far="Bob has baked the pizzas, and is getting impatient. Alice’s order hasn’t reached the bank yet.",
         hint="Suppose the manager tells Bob to cancel. What stops him from telling Alice “Ready” afterwards?",
         why=(
-            "Bob cancelled on the word of the manager, who wrote nothing down and then told Alice “Ready”. A server "
+            "The manager told Bob to cancel, but wrote nothing down and then told Alice “Ready”. A server "
             "must save a decision before it tells anybody else."
         ),
         boast="Bob gets a quick answer, and there’s no form to fill in!",

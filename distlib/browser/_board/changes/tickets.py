@@ -59,7 +59,7 @@ def _bob_is_next() -> dict[str, Any]:
 
 
 def _unlocks_before_leaving(world: World) -> bool:
-    """Ann never finishes her job without sending “Unlock”, which is all that can give Bob his turn."""
+    """Ann never finishes her job without sending “Unlock”, the only way for Bob to get his turn."""
     ann: Any = world.nodes["ann"]
     return ann is None or not ann.done or _is_unlocked(world)
 
@@ -189,7 +189,7 @@ class _Adding(Tickets):
             case office.Write(token=token) if token == counter.written:
                 return f"Turn {token} is used up, so the counter adds nothing and only repeats its reply."
             case office.Write(token=token) if token > counter.written and counter.count:
-                return f"Turn {token} is new, so the counter takes this for a new rider."
+                return f"Turn {token} is new, so the counter assumes the rider is too."
             case office.Write(token=token) if token > counter.written:
                 return "The rider is counted, but Ann won’t know that until the reply arrives."
         return super().explain(step)

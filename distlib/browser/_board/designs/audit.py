@@ -40,7 +40,7 @@ class _BackdatingWriter(Writer):
 
 
 class _NoonReports(Timestamped):
-    """Shows the proposed timestamps, and judges a design by the reports, which can clash even if those agree."""
+    """Shows the proposed timestamps, and judges a design by the reports, which can clash even if timestamps agree."""
 
     triumph = "Exactly one crown"
 

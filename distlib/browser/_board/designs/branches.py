@@ -79,7 +79,7 @@ class _Tills(Branches):
 
 
 _PAY_AND_START = (Move("timer a b"), Move("timer a look"))
-_PAID = "Ann has mailed Bob $10, photographed the $90 that is left and sent out two notes."
+_PAID = "Ann has mailed Bob $10, photographed the remaining $90 and sent out two notes."
 _STARTED = "Ann has photographed her $100 and sent out two notes."
 
 _ENDINGS: dict[str, dict[str, Any]] = {
@@ -108,7 +108,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "Cat took Bob’s note to mean that he had taken his photo, but he hadn’t. "
-            "The $20 left his till before his photo, and will reach hers too late."
+            "The $20 left his till before his photo, and will reach Cat’s too late."
         ),
         "last_word": "“Photo!” said Bob, and went to lunch.",
     },
@@ -137,8 +137,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver b>c Marker", "Cat photographs $120. Every dollar is in a photo."),
         ),
         "why": (
-            "The payer’s note can’t overtake the cash. If you wait for that note, the cash is already in your till "
-            "when you take the photo."
+            "The payer’s note can’t overtake the cash, so waiting for it gets the cash into the photo. "
+            "Flink calls this barrier alignment."
         ),
         "last_word": "Every dollar in a photo, just as I guaranteed. Eventually. With help.",
     },

@@ -194,7 +194,7 @@ BLUEPRINTS = {
                     Option(
                         "shared",
                         "One count for the whole chat",
-                        "A phone adds 1 to the highest number that it has seen.",
+                        "A phone adds 1 to the highest number it has seen.",
                         "hub",
                     ),
                     Option(

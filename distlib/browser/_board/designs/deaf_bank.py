@@ -99,7 +99,7 @@ class _ListeningManager(PizzaOrder):
 
     def stake(self, world: World) -> Stake:
         if self.harm(world):
-            return Stake("He got “Cancel”, and still counted every penny.", "bad")
+            return Stake("He got “Cancel” but still counted every penny.", "bad")
         if state_of(MANAGER, world) == tpc.ABORTED:
             return Stake("The manager knows that the order is off.")
         return Stake("The manager doesn’t know that the order is off.", "wait")
@@ -207,13 +207,13 @@ BLUEPRINTS = {
                 "What if “Cancel” arrives before the order?",
                 (
                     Option("memory", "Make a mental note", "No money is involved yet, so skip the form.", "memory"),
-                    Option("disk", "Write “Cancel” down", "File a note about an order he hasn’t had.", "page"),
+                    Option("disk", "Write “Cancel” down", "File a note about an order he hasn’t seen.", "page"),
                     Option("reply", "Refuse immediately", "Tell Alice, and keep no record.", "send"),
                 ),
             ),
             Decision(
                 "forget",
-                "When may he forget a cancelled order?",
+                "When can he forget a cancelled order?",
                 (
                     Option("refusal", "Forget after refusing", "The order has come and gone.", "ban"),
                     Option("never", "Keep the note forever", "Old cancellations pile up forever.", "lock"),

@@ -95,7 +95,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "last_word": "I learned that one from you.",
     },
     "expire": {
-        "so_far": f"A goal cancelled lease 1, but Ann’s old {OLD} is still in flight. She now has lease 2.",
+        "so_far": f"A goal cancelled lease 1, but Ann’s stale {OLD} is still in flight. She now has lease 2.",
         "script": (
             Move(_CANCELLATION.key),
             Move("timer r2 come"),

@@ -167,7 +167,7 @@ class Audit(Story):
             case snapshots.PreparedAt() if len(node.votes) < len(node.writes):
                 return "She won’t move the crown until the other guard is ready too."
             case snapshots.PreparedAt():
-                return "Both guards are ready, so she sends for the parcel and gives the order."
+                return "Both guards are ready, so she calls the courier and gives the order."
             case snapshots.ReadAt() if node.delayed:
                 return "“Not now, I’m busy.” The auditor will get an answer after the move."
             case snapshots.ReadAt() if has_committed(node):

@@ -39,7 +39,7 @@ def delivers_counted_payment(step: Happening) -> bool:
 
 
 def is_open(name: str, world: World) -> bool:
-    """Return whether a branch has recorded its balance, and is still recording the channel on which it is paid."""
+    """Return whether a branch has recorded its balance, and is still recording the channel from its payer."""
     node: Any = world.nodes[name]
     payer = PAYERS.get(name, "")
     return payer in node.awaiting_marker and bool(getattr(world.nodes[payer], "pays", ()))
@@ -66,7 +66,7 @@ def _payments(world: World) -> dict[str, int]:
 
 
 def _hidden(world: World) -> dict[str, int]:
-    """Return those payments in flight that are in no recorded balance, once every branch has one."""
+    """Return the in-flight payments that no recorded balance includes, once every branch has one."""
     payments = _payments(world) if _missed(world) else {}
     return {payee: each for payee, each in payments.items() if not _has_counted_payment(world.nodes[PAYERS[payee]])}
 
@@ -198,7 +198,7 @@ class _Contest(Branches):
     experiments = (
         Experiment(
             "Nothing to declare",
-            "Get both payments into the photos of the shops that they were sent to.",
+            "Get each payment into the photo of the shop that receives it.",
             "All the money arrived in time, so nobody had anything to add.",
             lambda step: _photos(step.after) == [90, 90, 120] != _photos(step.before),
         ),
@@ -281,7 +281,7 @@ class _Contest(Branches):
     def stake(self, world: World) -> Stake:
         """Say how the crown is won, and compare the tills if it has gone to the wrong shop."""
         if uncounted(world):
-            return super().stake(world)._replace(note="The shop that counts the most cash wins the crown.")
+            return super().stake(world)._replace(note="The shop that reports the most cash wins the crown.")
         if not _is_wrongly_crowned(world):
             return super().stake(world)
         _, bob, cat = world.of(snapshot.Branch)

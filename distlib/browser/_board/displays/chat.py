@@ -84,7 +84,7 @@ class Chat(Story):
     )
     hint = "Can Ann hear from Bob without hearing about pizza?"
     why = (
-        "Bob’s “Got it” overtook his “Pizza”, so Ann thought that he had suggested nothing. Waiting to hear from "
+        "Bob’s “Got it” overtook his “Pizza”, so Ann thought he hadn’t suggested anything. Waiting to hear from "
         "everyone is safe only if each friend’s texts arrive in order."
     )
     boast = "Once you’ve heard from everyone, you’ve heard everything. Dinner is solved."

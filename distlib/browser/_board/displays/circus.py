@@ -140,7 +140,7 @@ class Circus(Story):
         if decision == tpc.COMMITTED and gone:
             return f"“Go!” is on its way, but {ACROBATS[gone[0]]} has quit!"
         if decision == tpc.COMMITTED and idle:
-            return f"{ACROBATS[idle[0]]} hasn’t promised, and could still quit."
+            return f"{ACROBATS[idle[0]]} hasn’t promised yet and could still quit."
         if gone and not decision:
             return f"{ACROBATS[gone[0]]} has quit. The ringmaster has no idea."
         return ""

@@ -42,7 +42,7 @@ def ignores_decision(step: Happening) -> bool:
 
 
 def _presumes_abort(step: Happening) -> bool:
-    """Return whether a question makes Alice abort."""
+    """Return whether a query makes Alice presume abort."""
     return step.name == ALICE and isinstance(step.subject, tpc.Ask) and change_in(step) == ("", tpc.ABORTED)
 
 
@@ -128,7 +128,7 @@ def _explain_alice(step: Happening, before: str, after: str) -> str:
     if step.kind is Kind.TIMER:
         return "She is tired of waiting, and will have toast instead."
     if _presumes_abort(step):
-        return "She can’t remember any pizzas, so she plays safe and cancels."
+        return "She can’t remember any pizzas, so she plays it safe and cancels."
     if before != after:
         return "Both are ready, so she tells them to go ahead." if after == tpc.COMMITTED else "She cancels the order."
     if isinstance(step.subject, tpc.Ask):
@@ -158,7 +158,7 @@ def _explain_participant(step: Happening, before: str, after: str) -> str:
 
 def _explain_decision(name: str, before: str, decision: str) -> str:
     if not before:
-        return "“Cancel what?” He has had no order, so this goes in the bin."
+        return "“Cancel what?” He hasn’t seen an order, so this goes in the bin."
     if before != tpc.IN_DOUBT:
         return "He knew that already." if before == decision else "Too late: the pizzas have been eaten."
     if name == BOB:
@@ -239,7 +239,7 @@ class _DeafManager(PizzaOrder):
         Guarantee(
             "Nobody does any work after getting “Cancel”.",
             lambda step: _has_wasted_work(step.after) and not _has_wasted_work(step.before),
-            hint="Letters needn’t arrive in the order in which they were sent. What if there’s nothing to cancel yet?",
+            hint="Letters can overtake each other on the way. What if there’s nothing to cancel yet?",
             headline="100,000 pennies for nothing",
             why=(
                 "“Cancel” overtook the order, so the manager binned it, and then the order looked brand new. Networks "

@@ -41,7 +41,7 @@ class _TrackedServer(sharding.Server):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class _TrackedClient(sharding.Client):  # type: ignore[misc]
-    """A client that records being directed to the old server while it waits, so that the board can show it there."""
+    """A client that records whether it is waiting at the old server, so that the board can show it there."""
 
     is_knocking: bool = False
 
@@ -500,7 +500,7 @@ class _SlowMove(CarefulMove):
             case sharding.Taken() if not step.is_ignored:
                 return "From now on, the librarian gives out only the new address. The old copy can be deleted."
             case sharding.Write() if _is_save_at_old_server(step, sharding.STOPPED):
-                return "Its copy is frozen, so it ignores the save. If Ann wants to know where to go, she must ask."
+                return "Its copy is frozen, so it ignores the save. Ann will have to ask for directions."
             case sharding.Write() if _is_save_at_old_server(step, sharding.NONE):
                 return "It no longer has the file, so it ignores the save."
             case sharding.Write() if _is_too_late(step.before) and not step.is_ignored:

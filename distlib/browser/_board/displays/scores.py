@@ -270,7 +270,7 @@ class Leased(Scores):
             if is_fetching(name, world) and _has_expired(fan, world):
                 return f"{fan} doesn’t know that the lease has expired."
         if node_of("r1", world).state == "gone" and not holder_of(world):
-            return "Ann has left, and the lease is free."
+            return "Ann has left, and no one has the lease."
         if holder := holder_of(world):
             return f"It’s {holder}’s turn to call."
         return super().outlook(world)

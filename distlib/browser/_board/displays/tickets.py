@@ -65,7 +65,7 @@ class Tickets(Story):
         if node.done:
             return Label("finished", "good")
         if not _has_token(node):
-            return Label("waits for a turn")
+            return Label("waiting for a turn")
         return Label(f"turn {node.token} is over" if _has_expired(name, world) else f"has turn {node.token}")
 
     def figure(self, name: str, world: World) -> str:
@@ -191,7 +191,7 @@ class _LateWrite(Tickets):
 
 
 def head_count(world: World, note: str, tone: str = "good") -> Stake:
-    """Return a stake that compares the counter with the riders, of whom there is one for each desk."""
+    """Return a stake that compares the counter with the number of riders (one per desk)."""
     riders, count = len(_OTHER.keys() & world.nodes.keys()), _count(world)
     people = [Token("person", is_missing=n >= count, is_extra=n >= riders) for n in range(max(riders, count))]
     return Stake(note, tone, [("On the wheel", str(riders)), ("Counted", str(count))], people)
@@ -258,7 +258,7 @@ def _explain_counter(step: Happening) -> str:
     if request.count <= counter.count:
         return f"{clerk}’s turn is the newest, so the write gets in, right on top of the other rider."
     if _has_expired(str(step.source), step.before):
-        return f"It checks the turn: nothing newer has written, so {clerk}’s late write gets in."
+        return f"No newer turn has written yet, so {clerk}’s late write gets in."
     return f"{clerk}’s rider is counted, and no older turn can overwrite that."
 
 
