@@ -193,13 +193,13 @@ BLUEPRINTS = {
                 (
                     Option(
                         "shared",
-                        "One count for the whole chat",
+                        "One counter for the whole chat",
                         "A phone adds 1 to the highest number it has seen.",
                         "hub",
                     ),
                     Option(
                         "own",
-                        "One count for each friend",
+                        "One counter for each friend",
                         "Bob’s texts go 1, 2, 3. So do Ann’s, and so do Cat’s.",
                         "phone",
                     ),

@@ -248,7 +248,7 @@ class _DeafManager(PizzaOrder):
             last_word="He needed the exercise. And he’s so well informed! Bob can always ask him.",
         ),
         Guarantee(
-            "If Alice crashes, the bank can answer Bob.",
+            "If Alice crashes, the bank can advise Bob.",
             lambda step: _is_blocked(step.after) and not _is_blocked(step.before),
             hint="Until the manager says “Ready”, he can always answer “Cancel”. What can he tell Bob afterwards?",
             headline="100 pizzas go cold",

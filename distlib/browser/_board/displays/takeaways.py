@@ -95,7 +95,7 @@ TAKEAWAYS = {
     ),
     "a promise in memory": Takeaway(
         "Paxos",
-        "Paxos is how a group of servers agrees on one value, such as who gets a seat. It uses three or five box "
+        "Paxos is how a group of servers agrees on one value, such as who gets a seat. It typically has three or five box "
         "offices, called acceptors, and a decision needs a majority of them. That works only if every acceptor "
         "saves its promise to disk before sending it.",
     ),
