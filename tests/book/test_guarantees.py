@@ -137,3 +137,12 @@ def test_no_hint_can_displace_the_model_checker_at_the_last_guarantee(page):
     break_the_false_guarantees(board)
     expect(board.get_by_role("button", name="Send in the model checker")).to_be_visible()
     expect(board.locator("[data-do=hint]")).to_have_count(0)
+
+
+def test_no_empty_box_is_left_where_the_stake_was_once_the_last_guarantee_holds(page):
+    board = open_puzzle(page, "a-deaf-bank")
+    expect(board.locator(".db-stake")).to_be_visible()
+    break_the_false_guarantees(board)
+    press(board, "declare")
+    board.locator(".db-stamp .db-held").wait_for()
+    expect(board.locator(".db-stake")).to_be_hidden()

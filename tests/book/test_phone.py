@@ -231,3 +231,13 @@ def test_a_photo_does_not_cover_the_button_on_its_card(phone):
         board.get_by_role("button", name=name).click()
     expect(board.get_by_role("group", name="Laptop", exact=True)).to_contain_text("has the photo")
     assert not board.locator(".db-stage").evaluate(COVERED_BUTTONS)
+
+
+def test_a_returning_reader_sees_the_goal_of_the_covers_third_round_before_the_first_move(page):
+    page.set_viewport_size({"width": 390, "height": 760})
+    page.goto("/book/index.html")
+    page.evaluate("book.store.set('solved cover-hasty', true)")
+    page.reload()
+    page.get_by_role("button", name="Round 3").click()
+    expect(page.locator("dialog[open] .db-guarantee")).to_be_in_viewport(ratio=1)
+    expect(page.locator("dialog[open] [data-do=hint]")).to_be_in_viewport(ratio=1)

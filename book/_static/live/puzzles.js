@@ -62,8 +62,10 @@ book.levels = {};
       const button = Object.assign(document.createElement("button"), { textContent: ["Rounds 1–2", "Round 3"][number] });
       button.ariaCurrent = name === current;
       button.onclick = async () => {
-        (await show(place, name))?.view.bringIntoView();
-        place.querySelector(".board-levels [aria-current=true]").focus({ preventScroll: true });
+        const game = await show(place, name);
+        if (screens.has(place)) return screens.get(place).open(); // in the page, the goal and the board don't both fit
+        game?.view.bringIntoView();
+        return place.querySelector(".board-levels [aria-current=true]").focus({ preventScroll: true });
       };
       list.append(button);
     });

@@ -41,12 +41,13 @@
     }
 
     /* Return the sentences that describe the event of a frame, which `isChosen` if it is the player's own move. */
-    narrate({ event, scene }, isChosen = false) {
+    narrate({ event, scene, isAftermath }, isChosen = false) {
       const fields = { node: this.name(event.node), ...(event.envelope && this.about(event.envelope)) };
       if (event.missed) return this.failedStart(event.missed);
       if (event.done !== undefined) return say("cut", fields);
       if (event.timer?.isNamed && event.timer.text) return [say(isChosen ? "chose" : "acted", { ...fields, timer: event.timer.text }), " ", event.note || this.result(event)];
       let key = SENTENCES.get(event.kind);
+      if (event.kind === "duplicate" && isAftermath) key = "resentForYou";
       if (event.kind === "duplicate" && event.envelope.offer) key = event.isBroadcast ? "broadcast" : "offered";
       if (event.kind === "deliver") key = event.isIgnored && !event.note ? "ignored" : "delivered";
       if (event.kind === "lose") key = scene.nodes.find(({ id }) => id === event.node).isUp ? "lost" : "lostToCrash";

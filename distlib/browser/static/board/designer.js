@@ -3,7 +3,7 @@
 "use strict";
 (() => {
   const { el, icon, button, say, text, fill, least } = dsBoard;
-  const DARES = ["beforeDesign", "beforeAnotherDesign", "beforeYetAnotherDesign"]; // each puzzle always uses the same one
+  const DARES = ["beforeDesign", "beforeAnotherDesign", "beforeYetAnotherDesign"];
 
   dsBoard.Designer = class {
     constructor(rounds, blueprint) {
@@ -84,7 +84,7 @@
       const latest = this.shipped.at(-1);
       if (latest?.verdict === "holds") return { mood: "sheepish", words: text("onRedesign") };
       if (this.design && !this.shipped.includes(this.design)) return { mood: "suspicious", words: text(latest ? "onNewDesign" : "onFirstDesign") };
-      return { mood: "smug", words: text(latest ? "onFailedDesign" : DARES[this.blueprint.goal.length % DARES.length]) };
+      return { mood: "smug", words: text(latest ? "onFailedDesign" : dsBoard.variantFor(this.blueprint, DARES)) };
     }
 
     /* The mood of the characters, who are hopeful about a new design until they have seen it attacked. */

@@ -20,7 +20,12 @@
   /* What the engineer says on playing those tricks against the player. */
   const GLOATS = { lose: "onOwnLoss", crash: "onOwnCrash", duplicate: "onOwnDuplicate", overtake: "onOwnOvertaking" };
 
-  const PLEAS = ["onLastStep", "onAnotherLastStep", "onYetAnotherLastStep"]; // each level always uses the same one
+  const PLEAS = ["onLastStep", "onAnotherLastStep", "onYetAnotherLastStep"];
+  const SECOND_BOASTS = ["secondBoast", "anotherSecondBoast", "yetAnotherSecondBoast"];
+  const THIRD_BOASTS = ["thirdBoast", "anotherThirdBoast", "yetAnotherThirdBoast"];
+
+  /* Choose among equivalent sentences, so that they vary between levels but each level always uses the same one. */
+  dsBoard.variantFor = ({ story }, keys) => keys[story.length % keys.length];
 
   const remark = (mood, key) => ({ mood, words: text(key) });
 
@@ -54,12 +59,12 @@
     if (won || scene.flaw) return remark("shocked", "onFlaw");
     if (run.flawedFrame) return remark("sheepish", "onEscape");
     if (game.message && game.isRefuted) return remark("sheepish", "onWrongVerdict");
-    if (game.isAtLastGuarantee) return remark("worried", "thirdBoast");
+    if (game.isAtLastGuarantee) return remark("worried", dsBoard.variantFor(level, THIRD_BOASTS));
     if (run.job) return remark("worried", "onToDoList");
     const { isKnownBreakable, distance } = game;
     if (isKnownBreakable ? distance === null : game.isPlayedOut) return remark("happy", "onDeadEnd");
-    if (isKnownBreakable && run.length && distance <= CLOSE_CALL_STEPS) return remark("worried", distance === 1 ? PLEAS[level.story.length % PLEAS.length] : "onCloseCall");
-    const boasts = [level.boast, text("secondBoast"), text("thirdBoast")];
+    if (isKnownBreakable && run.length && distance <= CLOSE_CALL_STEPS) return remark("worried", distance === 1 ? dsBoard.variantFor(level, PLEAS) : "onCloseCall");
+    const boasts = [level.boast, ...[SECOND_BOASTS, THIRD_BOASTS].map((keys) => text(dsBoard.variantFor(level, keys)))];
     return complaint(game) ?? { mood: "smug", words: boasts[game.guarantees.brokenCount] };
   };
 

@@ -63,12 +63,12 @@
     const looks = { look: "lose", symbol: "cross", label: text("lose", about) };
     const isCoached = run.isAtStart && !isOff && run.now.flying[0].id === id && !game.options.par && (run.now.flying.length === 1 || !game.experiments.list.length);
     const [oldest, ...later] = run.picture.flying.filter(({ from, to }) => from === message.from && to === message.to);
-    const rival = game.level.network === "multiset" && oldest.id === id && later.find((other) => other.id !== id);
+    const canBeOvertaken = game.level.network === "multiset" && oldest.id === id && later.some((other) => other.id !== id);
     return [
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
       mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
       isOff && !run.isMidway && run.isOrdered && oldest.id !== id && el("span.queued", { "aria-hidden": true }, text("inLine", view.cast.about(oldest))),
-      rival && el("span.queued", { "aria-hidden": true }, text("sentBefore", view.cast.about(rival))),
+      canBeOvertaken && el("span.queued", { "aria-hidden": true }, text("sentEarlier")),
       run.isDuplicate(message) && el("span.queued", { "aria-hidden": true }, text("duplicateTag")),
       isCoached && el("span.coach", { "aria-hidden": true }, text("coach")),
     ];
@@ -221,7 +221,7 @@
     const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
     const item = (symbol, word) => {
       const [before, after] = dsBoard.WORDS[word].split("{symbol}");
-      return el(`span.${word}`, {}, before, icon(symbol), after);
+      return el(`span.${word}`, { "aria-hidden": true }, before, icon(symbol), after); // the buttons have labels of their own
     };
     const hasMail = run.now.flying.length > 0;
     const mayLose = hasMail && (run.keepsMessages || has("lose"));
@@ -267,7 +267,11 @@
       const shortcut = game.isDecided && game.rounds && el(".actions", {}, secondRound(game));
       return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || key(game)];
     }
-    if (now.finale) return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(now.finale.event.kind === "lose" ? "fatalLoss" : "finale"))];
+    if (now.finale) {
+      const isContinued = run.frames.at(-2).finale;
+      const request = now.finale.event.kind === "lose" ? "fatalLoss" : isContinued ? "nextFinale" : "finale";
+      return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(request))];
+    }
     const { effects, done } = now.event;
     const step = !now.isAftermath && [counter(game), " "];
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
