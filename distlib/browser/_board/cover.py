@@ -124,7 +124,7 @@ class CarefulBanks(Banks):
 
     def timer(self, name: str, timer: Hashable) -> str:
         """Return what a node does when it times out."""
-        return "Time out: ask" if name in OWNERS else "Time out: abort"
+        return "Ask for news" if name in OWNERS else "Time out: abort"
 
     def pauses(self, step: Happening) -> bool:
         """Return whether the coordinator decides in this step, which is where the first game paused."""

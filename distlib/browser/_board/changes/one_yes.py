@@ -199,7 +199,7 @@ class _Undoing(Circus):
 
     def warning(self, world: World) -> str:
         if _has_unclipped(world):
-            return "Lola is in mid-air, and nobody has told her about Hugo!"
+            return "Lola won’t fall until she looks down. Call her back?"
         if state_of(LOLA, world) == tpc.COMMITTED:
             return "Hugo has quit, but Lola still has her rope."
         return super().warning(world)
@@ -216,7 +216,7 @@ _ONE_YES = (
         title="Take it back if need be",
         rule="Lola now has a safety rope. If “I quit!” arrives after “Go!”, the ringmaster calls “Come back!”",
         so_far="Hugo has quit without being nagged, and Lola is ready. The ringmaster hasn’t heard from either.",
-        hint="“Come back!” works as long as Lola is on the rope. When would she take it off?",
+        hint="“Come back!” works as long as Lola is on the rope. What if it reaches her after she unclips it?",
         why=(
             "Lola acted on “Go!” before “Come back!” arrived, and a somersault can’t be undone. Nor can a commit, "
             "once somebody has relied on it, so the ringmaster must hear every yes before he commits."

@@ -174,8 +174,8 @@ _HOTFIXES = (
         boast="New plan. Hoard all the old syncs you like: the phone now reads the date.",
         last_word="An old photo in a new envelope? That’s laundering.",
         star=1,
-        rule="The phone refuses any sync with an old postmark. “Old” means sent before the sender deleted its copy.",
-        so_far="Both devices have the photo. The tombstone will be tidied away once both have deleted it.",
+        rule="Once a device has deleted the photo, its syncs get a new postmark. The phone refuses old postmarks.",
+        so_far="Both devices have the photo. Once both have deleted it, neither will keep a tombstone.",
         why=(
             "A stale sync gave the laptop the photo again, and the laptop passed it on with a new postmark. "
             "A timestamp on the envelope says nothing about the age of the data inside."

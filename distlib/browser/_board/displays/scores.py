@@ -112,7 +112,7 @@ class Locked(Scores):
         if holder_of(world) == "Bob":
             return "The lock is Bob’s, and he never gives up. Try Undo."
         if holder_of(world) == "Ann" and "Bob" in told(world, site.Wait):
-            return "While Ann is here, she can still finish the job."
+            return "While Ann is here, a late message can still reach her."
         return super().outlook(world)
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -163,7 +163,7 @@ class Leased(Scores):
     opening = "Ann got the lease, and is on the phone. Now Bob wants the score too."
     stand_ins = WITH_LEASE
     permit = "lease"
-    timers: ClassVar = {**Scores.timers, "patience": "Go for pizza", "page 1": "Skip 10 seconds"}
+    timers: ClassVar = {**Scores.timers, "page 1": "Skip 10 seconds"}
     experiments = (
         Experiment(
             "Pickpocket",
@@ -207,7 +207,7 @@ class Leased(Scores):
             ),
             last_word="She isn’t even here, and she’s my best customer.",
         ),
-        Guarantee("Bob is never locked out for good."),
+        Guarantee("Once you stop meddling, Bob gets the score."),
     )
     hint = "Stalling Bob isn’t a win. If you walked away now, and every timer ran out, would he still be stuck?"
     why = (

@@ -74,7 +74,7 @@ class Scores(Story):
     symbols: ClassVar = dict.fromkeys((*FANS, "database"), "person")
     timers: ClassVar = {
         "come": "Ask for the score",
-        "patience": "Keep her waiting",
+        "patience": "Go for pizza",
         "again": "Ask again",
         "slice": "Give the score",
         "page 1": "",

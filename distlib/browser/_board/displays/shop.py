@@ -287,7 +287,7 @@ class _FirstRound(BikeShop):
     def outlook(self, world: World) -> tuple[str, str]:
         _, parcels = outbox.saved(world)
         if _is_on_its_way(world) and not parcels:
-            return "Lost or not, “Ship #1” was sent.", "good"
+            return "The shop has sent “Ship #1”, as promised.", "good"
         return super().outlook(world)
 
 
