@@ -9,7 +9,7 @@ from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -53,14 +53,13 @@ class Tickets(Story):
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        is_stranded = not office.nothing_lost(world)
         if name == "lock":
             return Label(f"turn {node.token}" if node.holder else "between turns")
-        if name == "disk" and is_stranded:
+        if name == "disk" and not office.nothing_lost(world):
             return Label("one rider short", "bad")
         if name == "disk":
             return Label(f"set in turn {node.written}" if node.written else "not set yet")
-        if is_stranded and name != _last_writer(world):
+        if _is_erased(name, world):
             return Label("rider stranded", "bad")
         if node.done:
             return Label("finished", "good")
@@ -137,13 +136,13 @@ class _LateWrite(Tickets):
     title = "A lock with fencing tokens"
     story = (
         "Ann and Bob have each let one rider onto the Ferris wheel. Only counted riders are let off at closing time, "
-        "so they must each read the counter and add 1. A lock makes them take turns: Ann has turn 1, and Bob has "
-        "turn 2. An older turn can never overwrite a newer one."
+        "so each must read the counter and add 1. A lock makes them take turns, and they keep trying until they "
+        "hear “Rider counted”. An older turn can never overwrite a newer one."
     )
-    goal = "Erase a rider from the counter, and leave them on the wheel all night."
+    goal = "Strand a rider: make Ann and Bob both hear “Rider counted” with the counter at 1."
     prelude = (*_ANNS_TURN, *_BOB_TAKES_OVER)
     offstage: Sequence[str] = ("lock",)
-    opening = "Ann read 0 and sent “Set to 1”, but her turn ran out before it arrived. Now it’s Bob’s turn."
+    opening = "Ann read 0 and sent “Set to 1”, but her turn ran out before it arrived. Now Bob has the lock."
     normal = "Ann’s turn runs out with her write still on its way. Watch the counter stop it from erasing Bob’s rider."
     normal_moves = (
         *prelude,
@@ -172,22 +171,66 @@ class _LateWrite(Tickets):
     )
     hint = "Ann can’t overwrite Bob, but Bob can overwrite Ann. What if he never sees her rider?"
     why = (
-        "Bob never saw Ann’s 1, so his 1 replaced it: a lost update. Turn numbers are called fencing tokens, because "
-        "they fence off old turns. The counter should have shut Ann out as soon as Bob read it."
+        "Bob’s 1 replaced Ann’s 1: a lost update. Both heard “Rider counted”, so neither will try again. Turn numbers "
+        "are called fencing tokens, and Bob’s should have fenced Ann out as soon as he read the counter."
     )
-    boast = "Go on, save Ann’s “Set to 1” for last. I love watching it bounce."
+    boast = "My counter checks the turn number on every write. I’ve never lost a rider."
     last_word = "I put a guard on the writes. Who knew that reading could be dangerous?"
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the lock's mail, because no win or medal needs a third turn."""
         return target == "lock" or isinstance(message, office.Granted)
 
+    def status(self, name: str, world: World) -> Label:
+        """Say whether a desk will try again, which is what separates a delay from a stranded rider."""
+        if name not in _OTHER:
+            return super().status(name, world)
+        desk: Any = world.nodes[name]
+        if desk.done:
+            return Label("has gone home", "good")
+        return Label("will retry in turn 3" if name == "ann" and _is_ann_fenced(world) else "will keep trying")
+
+    def figure(self, name: str, world: World) -> str:
+        return "Told “Counted”" if getattr(world.nodes[name], "done", 0) else super().figure(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Show a desk's rider and, since the lock has no card, the desk's turn with it."""
+        if name not in _OTHER:
+            return None
+        desk: Any = world.nodes[name]
+        if not _has_token(desk):
+            return [self._rider(name, world)]
+        is_over = _has_expired(name, world)
+        turn = Entry(f"Turn {desk.token}{' over' if is_over else ''}", shade=3, is_firm=not is_over, symbol="lock")
+        return [self._rider(name, world), turn]
+
+    def _rider(self, name: str, world: World) -> Entry:
+        if _is_erased(name, world):
+            return Entry("Rider stranded" if self.harm(world) else "Rider erased", shade=4, symbol="person")
+        if _has_written(name, world):
+            return Entry("Rider counted", shade=2, symbol="person")
+        return Entry("Rider waiting", is_firm=False, symbol="person")
+
+    def explain(self, step: Happening) -> str:
+        if step.is_ignored or not isinstance(step.subject, office.Written):
+            return super().explain(step)
+        if _is_ann_fenced(step.after):
+            return "He goes home. Ann hasn’t heard that, so she’ll stay until her rider is counted too."
+        truth = "That’s no longer true, but " if _is_erased(step.name, step.after) else ""
+        return f"{truth}{step.name.title()} goes home and won’t try again."
+
     def stake(self, world: World) -> Stake:
-        """Say so if the fence has done its job."""
-        counter: Any = world.nodes["disk"]
-        if (counter.count, counter.written, counter.writes) == (1, 2, 1):
-            return head_count(world, "One rider is safe. The other just needs a new turn.")
+        if self.harm(world):
+            return head_count(world, "Both have gone home, so nobody will try again.", "bad")
+        if not office.nothing_lost(world):
+            return head_count(world, "A rider has been erased, and nobody has noticed.", "wait")
+        if _is_ann_fenced(world):
+            return head_count(world, "Ann hasn’t heard “Rider counted”, so she’ll try again.")
         return super().stake(world)
+
+    def harm(self, world: World) -> str:
+        """Wait until both desks have their replies, because until then one of them could still try again."""
+        return super().harm(world) if office.all_done(world) else ""
 
 
 def head_count(world: World, note: str, tone: str = "good") -> Stake:
@@ -212,6 +255,21 @@ def _has_expired(name: str, world: World) -> bool:
 def _last_writer(world: World) -> str:
     counter: Any = world.nodes["disk"]
     return next(target for _, target, message in world.in_flight if message == office.Written(counter.written))
+
+
+def _has_written(name: str, world: World) -> bool:
+    """Return whether the counter has accepted a write from this desk."""
+    return any(target == name and isinstance(message, office.Written) for _, target, message in world.in_flight)
+
+
+def _is_ann_fenced(world: World) -> bool:
+    """Return whether Bob has written first, so that Ann needs a new turn."""
+    return _has_written("bob", world) and not _has_written("ann", world)
+
+
+def _is_erased(name: str, world: World) -> bool:
+    """Return whether the other desk's write has replaced this desk's."""
+    return not office.nothing_lost(world) and name != _last_writer(world)
 
 
 def _explain_lock(step: Happening) -> str:
