@@ -9,7 +9,7 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import adds_up, voting
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.banks import OPENING, TRANSFER, state_of, tpc
-from distlib.browser._board.displays.deaf_bank import BOB, CARDS, MANAGER, Card, PizzaOrder, ignores_decision
+from distlib.browser._board.displays.deaf_bank import BOB, CARDS, MANAGER, PENNIES, Card, PizzaOrder, ignores_decision
 from distlib.node import Map, Save, World
 from distlib.puzzles import banks as mistakes
 
@@ -47,9 +47,9 @@ class _Tidy(PizzaOrder):
         if name == BOB:
             return CARDS[BOB][tpc.COMMITTED]
         if self.harm(world):
-            return Label("a job well done", "good"), Entry("$2,000 paid", shade=4, symbol="suitcase")
+            return Label("a job well done", "good"), Entry("$2,000 paid", shade=4, symbol=PENNIES)
         if state_of(name, world):
-            return Label("ready again", "wait"), Entry("100,000 more pennies", shade=3, symbol="suitcase")
+            return Label("ready again", "wait"), Entry("100,000 more pennies", shade=3, symbol=PENNIES)
         return Label("“What order?”"), Entry("Paid and shredded", is_firm=False, symbol="blank")
 
     def twist(self, step: Happening, before: str, after: str) -> str:

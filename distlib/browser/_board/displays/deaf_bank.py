@@ -15,12 +15,14 @@ from distlib.puzzles import banks as mistakes
 from distlib.runtimes.trace import Kind
 
 ALICE, MANAGER, BOB = "coordinator", "p1", "p2"
+PENNIES = "disk"
+"""The icon for the pennies, which looks like a stack of coins."""
 Card = tuple[Label, Entry]
 """A participant's status and picture."""
 CARDS: dict[str, dict[str, Card]] = {
     MANAGER: {
         "": (Label("no order yet"), Entry("Doing the crossword", is_firm=False, symbol="page")),
-        tpc.IN_DOUBT: (Label("ready, waiting"), Entry("100,000 pennies", shade=3, symbol="suitcase")),
+        tpc.IN_DOUBT: (Label("ready, waiting"), Entry("100,000 pennies", shade=3, symbol=PENNIES)),
         tpc.COMMITTED: (Label("has paid Bob", "good"), Entry("$1,000 paid", shade=2, symbol="check")),
         tpc.ABORTED: (Label("has cancelled"), Entry("Pennies in the vault", symbol="bank")),
     },
@@ -32,7 +34,7 @@ CARDS: dict[str, dict[str, Card]] = {
     },
 }
 """Each participant's card in each state of two-phase commit."""
-WASTED_WORK = Label("sore fingers", "bad"), Entry("100,000 unwanted pennies", shade=4, symbol="suitcase")
+WASTED_WORK = Label("sore fingers", "bad"), Entry("100,000 unwanted pennies", shade=4, symbol=PENNIES)
 """The manager's card if he prepares after he has received an abort."""
 
 
@@ -81,7 +83,7 @@ class PizzaOrder(Story):
     def message(self, message: Any) -> Label:
         match message:
             case tpc.Prepare() if message.amount < 0:
-                return Label("Count my pennies", symbol="bank")
+                return Label("Count my pennies", symbol=PENNIES)
             case tpc.Prepare():
                 return Label("Bake 100 pizzas", symbol="pizza")
             case tpc.Vote(answer="yes"):
@@ -93,7 +95,7 @@ class PizzaOrder(Story):
             case tpc.Decision():
                 return Label("Cancel", "bad", symbol="ban")
             case tpc.Ask():
-                return Label("Any news?", "wait", symbol="question")
+                return Label("What do I do?", "wait", symbol="question")
         return Label("We’re hungry" if isinstance(message, tpc.Begin) else "I’m back")
 
     def timer(self, name: str, timer: Hashable) -> str:
@@ -138,7 +140,7 @@ def _explain_alice(step: Happening, before: str, after: str) -> str:
 
 def _explain_participant(step: Happening, before: str, after: str) -> str:
     if step.kind is not Kind.DELIVER:
-        return "Is the deal on or off? He has to know." if step.kind is Kind.TIMER else ""
+        return "Is it “Go ahead” or “Cancel”? He has to know." if step.kind is Kind.TIMER else ""
     match step.subject:
         case tpc.Prepare() if after == tpc.ABORTED:
             return "He has written down that this order is cancelled, so he refuses."
@@ -203,7 +205,8 @@ class _DeafManager(PizzaOrder):
     title = "A deaf bank"
     story = (
         "Alice is buying 100 pizzas, and paying in pennies. She sends one order to Bob, who bakes, and one to the bank "
-        "manager, who counts. Alice’s “Cancel” stops any order that they’re working on."
+        "manager, who counts. Alice’s “Cancel” stops any work in progress, and if she crashes, Bob can ask the bank "
+        "what to do."
     )
     normal = "Both say “Ready”, Alice says “Go ahead”, and the pennies are swapped for the pizzas."
     goal = "Make Alice pay for a cancelled order."
@@ -213,7 +216,7 @@ class _DeafManager(PizzaOrder):
     prelude = (REQUEST, "deliver coordinator>p2 Prepare", "deliver p2>coordinator Vote")
     opening = "Bob has baked the pizzas. Once the bank is ready too, Alice will say “Go ahead”."
     without_plug = (MANAGER, BOB)
-    buttons: ClassVar = {ALICE: "Cancel the order", MANAGER: "Ask for news", BOB: "Ask for news"}
+    buttons: ClassVar = {ALICE: "Cancel the order", MANAGER: "Ask what to do", BOB: "Ask what to do"}
     asked = (ALICE, MANAGER)
     experiments = (
         Experiment(
@@ -245,10 +248,10 @@ class _DeafManager(PizzaOrder):
                 "“Cancel” overtook the order, so the manager binned it, and then the order looked brand new. Networks "
                 "do this to computers too. It’s called message reordering."
             ),
-            last_word="He needed the exercise. And he’s so well informed! Bob can always ask him.",
+            last_word="He needed the exercise. And he can always tell Bob “Go ahead” or “Cancel”.",
         ),
         Guarantee(
-            "If Alice crashes, the bank can advise Bob.",
+            "Alice crashed? The bank tells Bob what to do.",
             lambda step: _is_blocked(step.after) and not _is_blocked(step.before),
             hint="Until the manager says “Ready”, he can always answer “Cancel”. What can he tell Bob afterwards?",
             headline="100 pizzas go cold",
@@ -297,7 +300,7 @@ class _DeafManager(PizzaOrder):
         if state_of(MANAGER, world) == tpc.ABORTED:
             return Stake("The deal is off, and Alice has paid nothing.")
         if world.nodes[ALICE] is None and state_of(BOB, world) == tpc.IN_DOUBT:
-            return Stake("Bob is waiting for an answer.", "wait")
+            return Stake("Should Bob serve the pizzas, or bin them?", "wait")
         if state_of(MANAGER, world):
             return Stake("The pennies are counted.")
         return Stake("Not a penny counted yet.")
