@@ -120,8 +120,8 @@ class OpenServer(ForwardingServer):
         return node, (*effects, Send("s2", Forward(word))) if self.has_sent_chunk and node != self else effects
 
 
-class _WaitingServer(sharding.Server):  # type: ignore[misc]
-    """A new server that treats a forwarded write like any other, so it ignores one that overtakes the chunk."""
+class _NewServer(sharding.Server):  # type: ignore[misc]
+    """A new server that treats a forwarded write like any other."""
 
     def on_forward(self, server: str, word: str, hops: int) -> Any:
         return self.on_write("client", word)
@@ -141,10 +141,13 @@ def _not_left_behind(world: World) -> bool:
     return sharding.nothing_lost(world) or _hops(world) > 0
 
 
-def _move_is_ordered(old: Any, new: Any) -> dict[str, Any]:
-    """Return a game in which the directory's order and the client's write are both on their way to the old server."""
+def _mid_move(old: Any, new: Any, *, has_arrived: bool) -> dict[str, Any]:
+    """Return a game in which the old server has sent the blank chunk, and the client's write is on its way there."""
     nodes = runs.chunk(server=old) | {"s2": new()}
-    start = {"directory": nodes["directory"].on_timer("move")}
+    sender, sending = nodes["s1"].on_give("directory", 1, "s2")
+    start = {"directory": (nodes["directory"], ()), "s1": (sender, sending)}
+    if has_arrived:
+        start |= {"s1": (sender, ()), "s2": nodes["s2"].on_take("s1", 1, ())}
     return {"nodes": nodes, "start": start, "messages": "multiset", "timers": 0}
 
 
@@ -158,6 +161,10 @@ class _ImpatientMove(TrustedSave):
 
     def message(self, message: Any) -> Label:
         return Label("Receipt") if isinstance(message, sharding.Taken) else super().message(message)
+
+    def disk(self, name: str, saved: Any) -> str:
+        is_unfrozen = name == "s1" and saved == sharding.Copy(sharding.SERVES)
+        return "“file unfrozen”" if is_unfrozen else super().disk(name, saved)
 
     def outlook(self, world: World) -> tuple[str, str]:
         if disks_with_essay(world) == ("s1",):
@@ -281,27 +288,18 @@ class _LeftBehind(Forwarded):
                 return "The old server will never find out that this copy didn’t arrive."
             case _ if step.kind is Kind.LOSE:
                 return ""
-            case sharding.Give():
-                return "It sends the file as it is now, and stays open for saves."
             case sharding.Write() if not disks_with_essay(step.after):
                 return "It has deleted the file, so it only forwards the save, and promises Ann nothing."
             case sharding.Write() if _hops(step.after):
                 return "The file has left, but it saves the essay, tells Ann that it’s safe, and forwards a copy."
-            case Forward() if step.is_ignored:
-                return "It has no file to write to yet, so it ignores the forwarded save."
             case Forward():
                 return "It saves the essay into the file. This time, forwarding worked."
-            case sharding.Take():
-                return "It takes charge of the file, although the old server is still in charge too."
             case sharding.Drop() if disks_with_essay(step.before) == ("s1",):
                 return "It wipes its disk, including the essay that the new server doesn’t have."
         return super().explain(step)
 
     def harm(self, world: World) -> str:
         return "" if _not_left_behind(world) else "Left behind in the move"
-
-    def is_last_copy(self, message: Any) -> bool:
-        return False  # the old server keeps its copy while the file is in flight
 
 
 # The changes ----------------------------------------------------------------------------------------------------------
@@ -354,7 +352,7 @@ _SHORTCUTS = (
         last_word="Zero downtime! Both servers have never been busier.",
         star=2,
         rule="A server that isn’t in charge forwards Ann’s save to the other server.",
-        so_far="The librarian has ordered the move, and Ann has just pressed Save.",
+        so_far="The blank file has just left the old server, and Ann has pressed Save.",
         why=(
             "The essay overtook the file, so neither server was in charge, and each passed the save to the other. "
             "That’s a forwarding loop, and it lasts for as long as you delay the file."
@@ -362,7 +360,7 @@ _SHORTCUTS = (
         hint="Is there a moment when neither server is in charge?",
         display=_Looping(),
         arguments={
-            **_move_is_ordered(ForwardingServer, ForwardingServer),
+            **_mid_move(ForwardingServer, ForwardingServer, has_arrived=False),
             "always": {"no loop": no_forwarding_loop},
         },
     ),
@@ -372,15 +370,15 @@ _SHORTCUTS = (
         last_word="The service was up the whole time it was losing her essay.",
         star=0,
         rule="The old server never freezes. If the file has left, it still accepts Ann’s save, and forwards a copy.",
-        so_far="The librarian has ordered the move, and Ann has just pressed Save.",
+        so_far="The new server already has the blank file. Ann hasn’t heard, and is saving to the old one.",
         why=(
             "The file left without the essay, and the forwarded copy never got into it. The old server had said "
             "“Saved” on the strength of a disk that was about to be wiped."
         ),
-        hint="The essay has two ways to reach the new server: in the file, or forwarded. Can you block both?",
+        hint="The file left without the essay. How else can the essay reach the new server, and can you stop it?",
         display=_LeftBehind(),
         arguments={
-            **_move_is_ordered(OpenServer, _WaitingServer),
+            **_mid_move(OpenServer, _NewServer, has_arrived=True),
             "losses": 1,
             "always": {"nothing lost": _not_left_behind},
         },

@@ -54,7 +54,8 @@ class _TrackedClient(sharding.Client):  # type: ignore[misc]
 
 
 def _is_knocking(world: World) -> bool:
-    return getattr(world.nodes["client"], "is_knocking", False)
+    """Return whether Ann has been sent to the old server, and it is no longer in charge."""
+    return getattr(world.nodes["client"], "is_knocking", False) and _old_copy_state(world) != sharding.SERVES
 
 
 def _is_past_nine(world: World) -> bool:
@@ -422,12 +423,12 @@ class _SlowMove(CarefulMove):
             last_word="It isn’t an outage. It’s a brief, unscheduled period of reflection.",
         ),
         Guarantee(
-            "Ann never receives the wrong directions.",
+            "If the new server is ready, Ann is sent there.",
             _brings_stale_address,
-            hint="Once the file has left, Ann can ask for directions. Will the answer still be true when it arrives?",
+            hint="Let Ann ask for directions. What could change while the librarian’s answer is on its way?",
             headline="Sent to the wrong door",
             why=(
-                "“Use old server” reached Ann after the new server had taken charge. An answer that has gone out of "
+                "“Use old server” reached Ann although the new server was ready. An answer that has gone out of "
                 "date is called stale, and it looks exactly like a fresh one."
             ),
             last_word="It’s a perfectly good address. The file lived there for years.",
@@ -451,8 +452,16 @@ class _SlowMove(CarefulMove):
             return nodes
         return {**nodes, "s1": _TrackedServer(old.copy), "client": _TrackedClient(**vars(nodes["client"]))}
 
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Let Ann ask for directions from the start, so that a true answer can go stale on its way to her."""
+        if name == "client" and not _has_heard(world):
+            return self.timer(name, timer)
+        return super().action(name, timer, world)
+
     def status(self, name: str, world: World) -> Label:
-        """Show how Ann's evening is going, and what “frozen” means."""
+        """Show how Ann's evening is going, and what “frozen” and “ready” mean."""
+        if name == "s2":
+            return Label("ready, in charge", "good") if world.saved[name] else Label("not ready")
         if name == "s1" and _old_copy_state(world) == sharding.STOPPED:
             return Label("frozen: no changes", "wait")
         if name == "client" and _is_too_late(world):
@@ -474,7 +483,7 @@ class _SlowMove(CarefulMove):
             return "Trying again…"
         if _is_knocking(world):
             return "“Anyone home?”"
-        return "Too late!" if _is_too_late(world) else "Saving…"
+        return "Not saved!" if _is_too_late(world) else "Saving…"
 
     def stake(self, world: World) -> Stake:
         """Show the time in place of Ann's screen, which is on her card."""
@@ -506,9 +515,13 @@ class _SlowMove(CarefulMove):
             case sharding.Write() if _is_too_late(step.before) and not step.is_ignored:
                 return "Better late than never: the essay is on its disk, so it tells Ann that her work is safe."
             case sharding.At() if _brings_stale_address(step):
-                return "The new server is in charge now, but Ann can’t tell. She sends her essay to the old one."
+                return "The new server is ready, but Ann can’t tell. She sends her essay to the old one."
+            case sharding.At(server="s1") if _old_copy_state(step.before) == sharding.SERVES:
+                return "The old server is still in charge, so these directions are right, for now."
             case sharding.At(server="s1") if not step.before.saved["s2"]:
-                return "Too soon! The new server doesn’t have the file yet, so these directions aren’t wrong."
+                return "A frozen server is no use to her, but the new one isn’t ready yet. She can ask again."
+            case sharding.Take() if not step.before.saved["s2"]:
+                return "With the file on its disk, it is ready for saves, and sends word to the librarian."
             case sharding.Take() if _brings_blank_file(step) and disks_with_essay(step.before):
                 return "It is about to overwrite the essay, but notices that this file is a duplicate. So close!"
             case sharding.Drop() if disks_with_essay(step.before)[1:] and not step.is_ignored:
@@ -519,7 +532,9 @@ class _SlowMove(CarefulMove):
         """Describe the essay's status as the move proceeds."""
         holders = disks_with_essay(world)
         if _is_too_late(world):
-            return "Ann’s essay is late, but she can still save it.", "wait"
+            return "It’s nine o’clock, so Ann’s essay will be late.", "wait"
+        if not holders and world.saved["s2"] and not world.saved["directory"]:
+            return "The new server is ready. Who knows that yet?", "wait"
         if not holders:
             return "Ann’s essay is due at nine.", "wait"
         if holders == _SERVERS:
