@@ -116,7 +116,7 @@ def _just_restarted() -> dict[str, Any]:
 class _CautiousSeat(Seat):
     """Shows what the box office assumes after a crash, and which fans it has turned away."""
 
-    goal = "Make sure that nobody can ever buy the seat."
+    goal = "Get both fans turned away for good."
 
     def status(self, name: str, world: World) -> Label:
         if _is_slip_imaginary(world) and name in world.of(_CautiousOffice)[0].refused:
@@ -142,12 +142,16 @@ class _CautiousSeat(Seat):
         if _is_slip_imaginary(world):
             return "Bob’s slip was never issued."
         if is_slip_sent(world) and not world.saved["a1"]:
-            return "Bob’s slip has been issued."
+            return "Bob’s slip is real, so he can still buy the seat."
         return ""
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        return stake if _seat_can_be_sold(world) else stake._replace(note="Two fans outside, one empty seat inside.")
+        if not _seat_can_be_sold(world):
+            return stake._replace(note="Two fans outside, one empty seat inside.")
+        if self.warning(world) or world.saved["a1"]:
+            return stake
+        return stake._replace(note="Only the box office can turn a fan away.")
 
     def harm(self, world: World) -> str:
         return super().harm(world) if _seat_can_be_sold(world) else "The seat stays empty"
@@ -197,7 +201,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="You must admit that I didn’t sell it twice.",
             star=0,
             rule="If a crash leaves the seat unsold, the box office assumes Bob has a slip, and won’t issue another.",
-            so_far="Ann has sent her booking, and Bob is asking for a hold slip.",
+            so_far="Ann is booking, and Bob wants a slip. Losing their messages won’t do, because they can be resent.",
             hint="Assuming that Bob has a slip keeps Ann out. When would that be wrong?",
             why=(
                 "The box office crashed before Bob’s request arrived, so it held the seat for a slip it never issued. "
@@ -211,7 +215,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="No more guessing. The customers will tell us what we said.",
             last_word="Everybody told the truth. My promise was just still in the post.",
             star=2,
-            rule="After a crash, the box office asks Ann and Bob what it told them, and stays closed until both reply.",
+            rule=(
+                "After a crash, the box office stays closed until Ann and Bob say what it told them. It still takes a "
+                "slip as proof that the seat is free."
+            ),
             hint="Bob always tells the truth. What does he know, and when does he learn it?",
             why=(
                 "Bob truthfully said “Nothing yet”, because his hold slip was still in flight. A message can "

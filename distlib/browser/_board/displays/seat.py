@@ -40,8 +40,8 @@ class Seat(Story):
     title = "A promise in memory"
     story = (
         "Ann and Bob both want the last seat. Bob is in the fan club, so if the seat is free he can get a hold slip: a "
-        "promise that Ann will be turned away. The box office saves every booking, and takes a slip as proof that the "
-        "seat is free."
+        "promise that Ann will be turned away. The box office saves the buyer’s name, and takes a slip as proof that "
+        "the seat is free."
     )
     goal = "Sell the seat to both Ann and Bob."
     prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")
@@ -241,7 +241,7 @@ def _explain_booking(step: Happening) -> str:
     if step.source == "p" and _is_forgotten(step.before):
         return "Promise? What promise? It cheerfully sells the seat to Ann."
     if office.accepted[0]:
-        return "A slip means that the seat was kept free, so it writes Bob’s booking over Ann’s without looking."
+        return "It trusts the slip and doesn’t check its disk, so Bob’s name replaces Ann’s. She still has her ticket!"
     if step.source == "p":
         return "Ann got there first, so the seat is hers."
     return "Bob has a slip, so it sells him the seat without checking."
