@@ -145,7 +145,7 @@ _EVERYBODY_IN_DOUBT = (
         so_far="The registrar has Ann’s “I do”, and has made a mental note to wait for Bob’s.",
         why=(
             "The crash erased the registrar’s memory of the missing answer, so an unfinished wedding looked like a "
-            "finished one. A coordinator that presumes a commit must first record on disk that a vote has begun."
+            "finished one. To assume the best safely, the registrar must first write down “Waiting for Bob”."
         ),
         hint="The registrar is waiting for Bob, but hasn’t written that down. What would a crash do?",
         boast="No more cold feet. Most weddings go ahead, so I’ve made that the default.",
@@ -160,7 +160,7 @@ _EVERYBODY_IN_DOUBT = (
             "The registrar now sticks to the facts: “Married” or “Not yet”. Anyone who is told “Not yet” is officially "
             "single, and free to marry somebody else."
         ),
-        so_far="Both have said “I do”, but Ann’s is still in the post. If she’s single, she’ll marry her old flame Dan.",
+        so_far="Both have said “I do”, but Ann’s is in the post. If she’s single, she’ll marry her old flame Dan.",
         why=(
             "“Not yet” was true when it was sent, but the registrar went on to marry them. An answer describes the "
             "past, so it is safe to act on only if it can’t change."

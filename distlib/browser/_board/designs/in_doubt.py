@@ -159,8 +159,8 @@ _TERMINATION: dict[str, Any] = {
         Move("deliver coordinator>p2 Decision", "Bob still has the ring. The engineer catches the bouquet."),
     ),
     "why": (
-        "Once both have said yes, they must wait for the registrar. Had Bob not been asked yet, he could safely have "
-        "called it off and spared Ann the wait. This is called cooperative termination."
+        "Both had said “I do”, so only the registrar could decide, and they were right to wait. Your other rule wasn’t "
+        "needed this time. If Bob hasn’t been asked, they can’t be married yet, so calling it off is safe."
     ),
     "last_word": "I came to object, and stayed for the cake.",
 }
