@@ -176,7 +176,7 @@ class _Votes(Chat):
     headline = "Two winners, one dinner"
 
     def status_at_home(self, phone: Any) -> Label:
-        return Label("voted twice", "wait") if len(phone.votes) > 1 else Label("at home")
+        return Label("voted twice", "wait") if len(phone.votes) > 1 else Label("waiting for a text")
 
     def entries_at_home(self, phone: Any) -> Sequence[Entry]:
         votes = [picture(author, f"Voted {DISHES[author].lower()}") for author in phone.votes]
@@ -201,8 +201,10 @@ class _Votes(Chat):
             return f"{voters} both voted for it, and you can’t argue with a majority. Off {friend} goes."
         if favourite(step.after.nodes[step.name]) != author:
             return f"Pizza beats sushi, so {friend} doesn’t vote for sushi."
-        vote = f"Pizza beats sushi, so {friend} votes again." if old.held else f"{friend} votes for it."
-        return f"{vote} With {author.title()}, that’s 2 of 3, so she texts “{dish} wins!”"
+        result = f"With {author.title()}, that’s 2 of 3, so she texts “{dish} wins!”"
+        if old.held:
+            return f"Pizza beats sushi, so {friend} votes again. {result}"
+        return f"{friend} votes for it. {result} She hates arriving first, so she waits for a friend’s text."
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
@@ -240,7 +242,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=2,
             display=_Votes(),
             arguments=_once_bob_has_sushi(group(_VotingMember, RACE)),
-            so_far="Cat is awake, and pizza still beats sushi. A friend sets off as soon as a text names the winner.",
+            so_far="Cat is awake, and pizza still beats sushi. Nobody leaves until another friend texts them a winner.",
         ),
         Change(
             title="Appoint an organizer",
