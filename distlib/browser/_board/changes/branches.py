@@ -1,4 +1,4 @@
-"""Two shortcuts that break the Chandy-Lamport snapshot of the three shops."""
+"""Two shortcuts that break the Chandy-Lamport snapshot of the three friends' savings."""
 
 from __future__ import annotations
 
@@ -63,24 +63,24 @@ class _Reordered(Branches):
     goal = "Get the same $10 counted twice."
 
     def status(self, name: str, world: World) -> Label:
-        return Label("counted the $10", "bad") if name != "c" and _surplus(world) > 0 else super().status(name, world)
+        return Label("counted Ann’s $10", "bad") if name == "b" and _surplus(world) > 0 else super().status(name, world)
 
     def harm(self, world: World) -> str:
-        return "" if _is_within_total(world) else "One banknote, two shops"
+        return "" if _is_within_total(world) else "The pony is back"
 
     def mistake(self, world: World) -> str:
         if self.harm(world):
             return "Ann and Bob both counted the same $10."
         if _surplus(world) > 0:
-            return "Both counted the $10! Now get Cat’s photo."
+            return "Both counted the $10! Now get Cat to count."
         is_missed = _surplus(world) < 0 and "b" not in uncounted(world) and not is_open("b", world)
         return "That hid the $10. Can you get it counted twice instead?" if is_missed else ""
 
     def explain(self, step: Happening) -> str:
         if delivers_counted_payment(step) and ("b" in uncounted(step.before) or is_open("b", step.before)):
-            return "The $10 overtook the note! Bob can’t tell that it’s already in Ann’s photo."
+            return "The $10 overtook Ann’s “Count!”, so Bob can’t tell that she has counted it."
         if step.subject == "look":
-            return f"Click! Ann photographs ${reported(step.after.nodes['a'])} and hands her notes to two couriers."
+            return f"Ann counts ${reported(step.after.nodes['a'])} and hands her letters to two couriers."
         return super().explain(step)
 
 
@@ -88,7 +88,7 @@ class _Impatient(Branches):
     """Shows a branch that may close its report before its payer's marker arrives. Only Bob makes a payment."""
 
     goal = "Make $20 vanish from the final total."
-    timers: ClassVar = {**Branches.timers, "patience": "Time out"}
+    timers: ClassVar = {**Branches.timers, "patience": "Stop waiting"}
 
     def status(self, name: str, world: World) -> Label:
         return Label("gave up too soon", "bad") if name == "c" and self.harm(world) else super().status(name, world)
@@ -103,7 +103,7 @@ class _Impatient(Branches):
         if step.subject == "patience":
             return "Cat assumes that no more money is coming from Bob, and stops waiting."
         if self.harm(step.before):
-            return "Too late! The $20 goes into Cat’s till, but she has stopped adding late cash."
+            return "Too late! Cat gets the $20, but she has already finished her count."
         return super().explain(step)
 
     def brings_bad_news(self, target: str, message: Any) -> bool:
@@ -127,10 +127,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=1,
             rule="Every envelope gets its own courier, so the mail can arrive in any order.",
             why=(
-                "Ann photographed the $10 and then mailed it. The money overtook her note, so Bob counted it too. "
+                "Ann counted the $10 and then mailed it. The money overtook her “Count!”, so Bob counted it too. "
                 "A marker works only if mail on the same route stays in order: first in, first out (FIFO)."
             ),
-            hint="Ann has to photograph the $10 before mailing it. What must reach Bob first?",
+            hint="Ann has to count the $10 before mailing it. What must reach Bob first?",
             boast="No more queueing! The count will be over by lunchtime.",
             last_word="It was over by lunchtime, and we made a profit. What more do you want?",
             display=_Reordered(),
@@ -143,16 +143,16 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Don’t wait all day",
             star=2,
-            rule="The mail stays in order again, but Cat may time out and stop waiting for late cash from Bob.",
+            rule="The mail stays in order again. After counting, Cat may give up waiting for late money from Bob.",
             why=(
-                "Bob mailed the $20 before his photo, and Cat stopped waiting before the money arrived. A timeout "
+                "Bob mailed the $20 before he counted, and Cat stopped waiting before the money arrived. A timeout "
                 "can’t tell an empty route from a slow one. Only Bob’s marker can."
             ),
-            hint="The $20 must leave Bob before his photo. When must it reach Cat?",
+            hint="The $20 must leave Bob before he counts. When must it reach Cat?",
             boast="If it isn’t here by five o’clock, it isn’t coming.",
             last_word="It came at one minute past five, didn’t it?",
             display=_Impatient(),
-            so_far="Ann has photographed her $100 and sent out two notes.",
+            so_far="Ann has counted her $100 and told the others to count.",
             arguments={**_impatient_audit(), "always": {"adds up": _adds_up}},
         ),
     )

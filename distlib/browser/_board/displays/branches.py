@@ -1,4 +1,4 @@
-"""The puzzle about the Chandy-Lamport snapshot, told as three shops that photograph their tills to win a crown."""
+"""The puzzle about the Chandy-Lamport snapshot, told as three friends who count their savings for a puppy."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def uncounted(world: World) -> list[str]:
 
 
 def reported(branch: Any) -> int:
-    """Return a branch's recorded balance plus its late cash."""
+    """Return a branch's recorded balance plus the in-flight payments that it has recorded."""
     return int((branch.recorded or 0) + branch.in_flight)
 
 
@@ -50,14 +50,9 @@ def is_finished(world: World) -> bool:
     return not uncounted(world) and not any(is_open(name, world) for name in PAYERS)
 
 
-def _photos(world: World) -> list[int]:
+def _balances(world: World) -> list[int]:
     """Return each branch's recorded balance, or 0 if it has none."""
     return [each.recorded or 0 for each in world.of(snapshot.Branch)]
-
-
-def _missed(world: World) -> int:
-    """Return the money that is in no recorded balance, once every branch has one."""
-    return 0 if uncounted(world) else TOTAL - sum(_photos(world))
 
 
 def _payments(world: World) -> dict[str, int]:
@@ -65,183 +60,180 @@ def _payments(world: World) -> dict[str, int]:
     return {payee: each.amount for _, payee, each in world.in_flight if isinstance(each, snapshot.Money)}
 
 
-def _hidden(world: World) -> dict[str, int]:
+def _missed(world: World) -> dict[str, int]:
     """Return the in-flight payments that no recorded balance includes, once every branch has one."""
-    payments = _payments(world) if _missed(world) else {}
+    payments = {} if uncounted(world) else _payments(world)
     return {payee: each for payee, each in payments.items() if not _has_counted_payment(world.nodes[PAYERS[payee]])}
 
 
-def _winner(world: World) -> str:
-    """Return the branch that has reported the most, or an empty string if there is a tie or no final total."""
-    *_, second, first = sorted(world.nodes, key=lambda name: reported(world.nodes[name]))
-    return first if is_finished(world) and reported(world.nodes[first]) > reported(world.nodes[second]) else ""
-
-
-def _is_wrongly_crowned(world: World) -> bool:
-    """Return whether Bob has won with money that is on its way to Cat, who is already richer than he is."""
-    _, bob, cat = world.of(snapshot.Branch)
-    return _winner(world) == "b" and "c" in _payments(world) and bob.balance < cat.balance
+def _doubled(world: World) -> int:
+    """Return the money that is both in flight and in a recorded balance, once every branch has one."""
+    return 0 if uncounted(world) else sum(_payments(world).values()) - sum(_missed(world).values())
 
 
 class Branches(Story):
-    """Shows each recorded balance as a photo of a till, and each recorded channel as late cash."""
+    """Shows one number for each friend, and on Ann's card the pet that the total will buy."""
 
     scenery = "countryside"
     top = ("a",)
     names: ClassVar = {"a": "Ann", "b": "Bob", "c": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "person")
     timers: ClassVar[Mapping[Hashable, str]] = {
-        "look": "Take a photo",
+        "look": "Start the count",
         ("b", 10): "Pay Bob $10",
         ("c", 20): "Pay Cat $20",
     }
 
-    def status(self, name: str, world: World) -> Label:
-        """Return whether a branch's photo has missed a payment, or else whether its count can still change."""
-        if missed := _hidden(world).get(name):
-            return Label(f"photo is ${missed} short", "bad")
-        if name in uncounted(world):
-            return Label("open for business")
-        if is_open(name, world):
-            return Label(f"needs {self.name(PAYERS[name])}’s note", "wait")
-        return Label("done counting", "good")
+    def error(self, world: World) -> int:
+        """Return how much too high Ann's total is, which is negative if it is too low."""
+        return int(snapshot.adds_up(world) - TOTAL) if self.harm(world) else 0
 
-    def figure(self, name: str, world: World) -> str:
-        """Return a branch's balance. To save space, Ann's card shows her photo once she has taken it."""
-        node: Any = world.nodes[name]
-        return f"Photo: ${node.recorded}" if name == "a" and node.recorded else f"${node.balance}"
+    def status(self, name: str, world: World) -> Label:
+        """Return how Ann takes the total, or whether a payee's count can still change."""
+        if name in uncounted(world):
+            return Label("hasn’t counted")
+        if name != "a":
+            return Label("watching the mail", "wait") if is_open(name, world) else Label("done counting", "good")
+        if error := self.error(world):
+            return Label(f"spends ${error} too much" if error > 0 else f"thinks they’re ${-error} short", "bad")
+        return Label("choosing a name", "good") if is_finished(world) else Label("adding up the counts")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a payee's photo, with any late cash."""
-        if name == "a":
-            return None
+        """Return a friend's balance until it has been recorded, and then the count. Ann also has the pet."""
         node: Any = world.nodes[name]
         shade = [*self.names].index(name)
         if node.recorded is None:
-            return [Entry("No photo yet", shade=shade, is_firm=False, symbol="blank")]
-        text = f"${node.recorded} + ${node.in_flight} late" if node.in_flight else f"Photo: ${node.recorded}"
-        return [Entry(text, shade=shade, symbol="camera")]
+            money = Entry(f"Has ${node.balance}", shade=shade, is_firm=False, symbol="piggy")
+        else:
+            money = Entry(f"Counted ${reported(node)}", shade=shade, symbol="piggy")
+        return [money, self._pet(world)] if name == "a" else [money]
+
+    def _pet(self, world: World) -> Entry:
+        if (error := self.error(world)) > 0:
+            return Entry(f"Pony: ${TOTAL + error}", shade=4, symbol="pony")
+        if error:
+            return Entry("Just a goldfish", shade=3, symbol="fish")
+        return Entry(f"Puppy: ${TOTAL}", shade=3, is_firm=is_finished(world), symbol="puppy")
 
     def message(self, message: Any) -> Label:
         """Return the label of a payment or a marker."""
-        if isinstance(message, snapshot.Money):
-            return Label(f"${message.amount}", "good")
-        return Label("Photo!", symbol="camera")
+        return Label(f"${message.amount}", "good") if isinstance(message, snapshot.Money) else Label("Count!")
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the markers that return to Ann, because nobody pays her."""
         return target == "a"
 
     def explain(self, step: Happening) -> str:
-        """Return what a step does to the photos and the late cash."""
+        """Return what a step does to the counts."""
         node: Any = step.before.nodes[step.name]
-        branch = self.name(step.name)
+        friend, sender = self.name(step.name), self.name(step.source or step.name)
         match step.subject:
             case snapshot.Money(amount=amount) if node.recorded is None:
-                return f"The ${amount} is in the till in time for {branch}’s photo."
+                return f"The ${amount} is in time for {friend}’s count."
             case snapshot.Money(amount=amount) if is_open(step.name, step.before):
-                return f"The ${amount} missed the photo, so {branch} adds it as late cash."
+                return f"The ${amount} is late, but it came before {sender}’s “Count!”, so {friend} adds it."
             case snapshot.Money(amount=amount):
-                return f"{branch} has stopped adding late cash, so the ${amount} just goes into the till."
+                return f"It came after {sender}’s “Count!”, so {friend} knows that {sender} has counted it already."
             case snapshot.Marker() | "look" if node.recorded is None:
-                return f"Click! {branch} photographs ${node.balance} and sends the other shops a note."
+                return f"{friend} counts ${node.balance} and passes the word on."
             case snapshot.Marker() if is_open(step.name, step.before) and not is_open(step.name, step.after):
-                return f"That’s the payer’s note, so {branch} stops waiting for late cash."
+                return f"{friend} now knows that {sender} has counted, and stops watching for late money."
             case snapshot.Marker():
-                return f"{branch} already has a photo, so this note changes nothing."
+                return f"{friend} has already counted, so this letter changes nothing."
             case (_, amount) if node.recorded is None:
-                return f"The ${amount} leaves the till, so it won’t be in {branch}’s photo."
+                return f"The ${amount} has left, so it won’t be in {friend}’s count."
             case (_, amount):
-                return f"The ${amount} leaves the till, but {branch}’s photo still shows ${node.recorded}."
+                return f"{friend} mails the ${amount}, but it’s still in {friend}’s count."
         return ""
 
     def stake(self, world: World) -> Stake:
         """Return how much of the money the snapshot has found."""
         found = snapshot.adds_up(world)
-        late = found - sum(_photos(world))
-        rest = ("Late", f"${late}") if late else ("In the mail", f"${sum(_payments(world).values())}")
-        figures = [("In the photos", f"${found - late} of ${TOTAL}"), rest]
-        if is_finished(world) and found == TOTAL:
-            caption = "Photos + late cash" if late else "In the photos"
-            return Stake("Every dollar is counted.", "good", [(caption, f"${found} of ${TOTAL}")])
-        if len(uncounted(world)) == len(self.names):
-            return Stake("Nobody has taken a photo yet.", "good", figures)
+        figures = [("Counted", f"${found} of ${TOTAL}"), ("In the mail", f"${sum(_payments(world).values())}")]
+        if is_finished(world) and found == TOTAL and not self.error(world):
+            return Stake("Every dollar is counted, so they get the puppy.", "good", figures)
         return Stake(self.mistake(world) or self._still_to_do(world), "bad" if self.harm(world) else "wait", figures)
 
     def mistake(self, world: World) -> str:
-        """Describe a payment that has been missed for good or counted twice. Only a faulty protocol does that."""
+        """Describe a payment that has been missed or counted twice, or say why that can no longer happen."""
         return ""
 
     def _still_to_do(self, world: World) -> str:
-        if waiting := uncounted(world):
-            return f"No photo yet from {' or '.join(map(self.name, waiting))}."
+        if uncounted(world):
+            return "No puppy until all three have counted."
         name = next(name for name in PAYERS if is_open(name, world))
-        return f"{self.name(name)} adds late cash until {self.name(PAYERS[name])}’s note comes."
+        return f"{self.name(name)} is watching for late money from {self.name(PAYERS[name])}."
 
 
-class _Contest(Branches):
-    """Round 1 shows that a snapshot is of the past, and then that balances alone miss the money in flight.
+class _Savings(Branches):
+    """Round 1 shows why a snapshot needs markers: balances alone are too low, and adding all the mail is too high.
 
-    The second guarantee breaks while the snapshot is unfinished, which leaves the player something to attack.
+    Both guarantees are shortcuts to the total, so the protocol's own rule is revealed only once they have failed.
     """
 
     title = "Money in flight"
     story = (
-        "Three shops have $300 between them, and the richest will win a crown. But the cash keeps moving, because Ann "
-        "pays Bob and Bob pays Cat by mail. A shop photographs its till at the first “Photo!” note, then adds late "
-        "cash until its payer’s note comes."
+        "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but they keep "
+        "mailing money to each other. Each friend counts their own money when the first “Count!” letter arrives, "
+        "and passes the word on."
     )
     goal = "Get a final total that isn’t $300."
     prelude = ("timer a b", "timer a look")
-    opening = "Ann paid Bob $10, took her photo and sent two notes. Mail on the same route stays in order."
-    normal = "The shops keep paying each other, and Ann still finds all $300."
+    opening = "Ann mailed Bob $10, counted her own $90, and told the others to count. Letters on a route stay in order."
+    normal = "The money keeps moving, and the friends still count all $300."
     experiments = (
         Experiment(
             "Nothing to declare",
-            "Get each payment into the photo of the shop that receives it.",
+            "Deliver both payments before their receivers count.",
             "All the money arrived in time, so nobody had anything to add.",
-            lambda step: _photos(step.after) == [90, 90, 120] != _photos(step.before),
+            lambda step: _balances(step.after) == [90, 90, 120] != _balances(step.before),
         ),
         Experiment(
             "Hide and seek",
-            "Keep the $20 out of all three photos. Then deliver it.",
-            "Found you! Late cash still gets counted.",
-            lambda step: "c" in _hidden(step.before) and "c" not in _hidden(step.after),
+            "Keep the $20 out of all three counts. Then deliver it.",
+            "Found you! Late money still gets counted.",
+            lambda step: "c" in _missed(step.before) and "c" not in _missed(step.after),
         ),
         Experiment(
             "The $30 heist",
-            "Keep both payments out of the photos.",
-            "Cat’s note reached Bob before the $10 did, so all three photos missed the money.",
-            lambda step: _photos(step.after) == [90, 80, 100] != _photos(step.before),
+            "Make everybody’s first count miss both payments.",
+            "Cat’s “Count!” reached Bob before the $10 did, so both payments were in the mail.",
+            lambda step: _balances(step.after) == [90, 80, 100] != _balances(step.before),
         ),
     )
     guarantees = (
         Guarantee(
-            "The richest shop always wins the crown.",
-            lambda step: _is_wrongly_crowned(step.after) and not is_finished(step.before),
-            hint="When does Bob’s till look its best? A photo doesn’t change if he spends the money afterwards.",
-            headline="The wrong shop is crowned",
-            why="Bob paid Cat after his photo, so he won with money that he no longer had. A photo shows the past.",
-            last_word="He was the richest. It was a lovely few seconds.",
+            "The three counts always add up to $300.",
+            lambda step: _missed(step.after) and uncounted(step.before),
+            hint="The friends count only what’s in their piggy banks. Where else could some money be?",
+            headline="Ann settles for a goldfish",
+            why=(
+                "Nobody counted the money that was in the mail, or “in flight”. "
+                "So can Ann simply add whatever is in the mail?"
+            ),
+            last_word="Just add the mail. What could go wrong?",
         ),
         Guarantee(
-            "Every dollar shows up in one of the photos.",
-            lambda step: _missed(step.after) > _missed(step.before),
-            hint="The cameras see only tills. Where else could the cash be while Bob and Cat take their photos?",
-            headline="The cash missed the photo",
-            why="The cash was in the mail, where no camera could see it. That’s why the shops add late cash.",
-            last_word="Some money is just camera-shy.",
+            "The counts plus the mail always make $300.",
+            lambda step: _doubled(step.after) > _doubled(step.before),
+            hint="This time, make the total too high. Could the same money be in a count and in the mail?",
+            headline="Ann orders a pony",
+            why=(
+                "Bob counted the $20 and then mailed it, so Ann added it twice. She should leave it to Cat, "
+                "who adds late money only if it arrives before Bob’s “Count!”."
+            ),
+            last_word="Think of it as a very tall puppy.",
         ),
-        Guarantee("Photos plus late cash always come to $300."),
+        Guarantee("After the mail arrives, the counts make $300."),
     )
-    hint = "A shop stops adding late cash at its payer’s note. Can that note ever overtake the cash?"
+    hint = "Late money is added only if it arrives before its sender’s “Count!”. Can either overtake the other?"
     why = (
-        "A note can’t overtake the cash ahead of it, so waiting for the note catches every late dollar. "
-        "This is a Chandy–Lamport snapshot, and the note is called a marker."
+        "Letters on a route stay in order, so Bob’s “Count!” shows Cat which money he mailed before counting, and "
+        "which after. That letter is called a marker, and the whole count is a snapshot."
     )
-    triumph = "Every dollar is found"
-    boast = "I can count every dollar without closing a single shop."
-    last_word = "All $300. You can put the cushions back, Ann."
+    triumph = "They get the puppy"
+    boast = "It’s three piggy banks. How hard can counting be?"
+    last_word = "Exactly $300. I trust you’ll name it after me."
     normal_moves = (
         "timer a b",
         "timer b c",
@@ -253,44 +245,44 @@ class _Contest(Branches):
         "deliver b>c Marker",
     )
 
+    def error(self, world: World) -> int:
+        """Return the error of the shortcut that has failed, if either has."""
+        return _doubled(world) or -sum(_missed(world).values())
+
     def status(self, name: str, world: World) -> Label:
-        """Return who has the crown, and what Ann is doing in the meantime."""
-        if name != "a" and _is_wrongly_crowned(world):
-            return Label("crowned by mistake" if name == "b" else "richer, but no crown", "bad")
-        if name == _winner(world):
-            return Label("wins the crown", "good")
-        if name == "a" and not is_finished(world):
-            return Label("searching the sofa", "bad") if _hidden(world) else Label("polishing the crown")
-        return super().status(name, world)
+        """Point out whose count is behind the error."""
+        if _doubled(world):
+            return Label("counted it, then mailed it", "bad") if name == "b" else super().status(name, world)
+        missed = _missed(world).get(name)
+        return Label(f"missed the ${missed}", "bad") if missed else super().status(name, world)
 
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Put the crown on the winner's photo."""
-        photos = super().entries(name, world)
-        return [photos[0]._replace(symbol="crown")] if photos and name == _winner(world) else photos
-
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Offer no payments once the contest is over, because they can no longer make its result unfair."""
-        return "" if is_finished(world) else super().action(name, timer, world)
-
-    def explain(self, step: Happening) -> str:
-        """Announce the winner as well."""
-        winner = "" if is_finished(step.before) else _winner(step.after)
-        result = f" {self.name(winner)} wins with ${reported(step.after.nodes[winner])}." if winner else ""
-        return super().explain(step) + result
+    def mistake(self, world: World) -> str:
+        """Say which shortcut has failed, or else which can no longer fail, so that every dead end has a reason."""
+        _, bob, _ = world.of(snapshot.Branch)
+        error, mail = self.error(world), _payments(world)
+        if error > 0:
+            return f"The ${error} is in Bob’s count and in the mail."
+        if error:
+            return f"The counts are ${-error} short. With the mail, it’s $300."
+        if _has_counted_payment(bob):
+            return "" if "b" in mail else "Bob counted before paying, so nothing gets missed."
+        if bob.balance >= OPENING:
+            return ""
+        return (
+            "Bob paid before counting, so nothing counts twice."
+            if mail
+            else "The money has all arrived, so nothing gets missed."
+        )
 
     def stake(self, world: World) -> Stake:
-        """Say how the crown is won, and compare the tills if it has gone to the wrong shop."""
-        if uncounted(world):
-            return super().stake(world)._replace(note="The shop that reports the most cash wins the crown.")
-        if not _is_wrongly_crowned(world):
-            return super().stake(world)
-        _, bob, cat = world.of(snapshot.Branch)
-        tills = [("Bob has", f"${bob.balance}"), ("Cat has", f"${cat.balance}")]
-        return Stake("Bob’s photo is out of date.", "wait", tills)
+        """Show Ann's sum if it includes a payment twice."""
+        stake, extra = super().stake(world), _doubled(world)
+        sums = [("Counts + mail", f"${TOTAL + extra}"), ("Really saved", f"${TOTAL}")]
+        return stake._replace(figures=sums) if extra else stake
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
         """Finish the snapshot without making any more payments."""
         return ("a", "look") if "a" in uncounted(world) else None
 
 
-DISPLAYS: dict[str, Display] = {"money in flight": _Contest()}
+DISPLAYS: dict[str, Display] = {"money in flight": _Savings()}
