@@ -95,7 +95,7 @@ def test_the_deaf_banks_recovery_restarts_the_coordinator_and_has_the_bank_ask(p
     expect(board.locator(".db-card .db-pill")).to_have_text(["has cancelled"] * 3)
     press(board, "replay")
     board.get_by_role("slider").press("End")
-    expect(board.locator(".db-diagram")).to_contain_text("Any news?")
+    expect(board.locator(".db-diagram")).to_contain_text("What do I do?")
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])

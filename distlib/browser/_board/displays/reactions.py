@@ -94,7 +94,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     ],
     "Bob eats alone": [("Bob", "I’ve ordered for everyone. Where is everyone?")],
     "Nobody eats alone": [("Cat", "Same restaurant! Now for the bill.")],
-    "$10 vanished": [("Bob", "Can we take that one again? I wasn’t ready.")],
+    "$10 vanished": [("Bob", "Can we count again? I wasn’t ready.")],
     "Alice pays twice": [("Alice", "I like Bob, but not twice as much.")],
     "Round and round it goes": [("Ann", "My essay has travelled more than I have.")],
     "Left behind in the move": [("Ann", "You packed the blank page and binned the essay?")],
@@ -134,7 +134,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Exactly one crown": [("Auditor", "One. Seven years of training, and the answer is one.")],
     "Ann misses her deadline": [("Ann", "I had a whole minute to spare. That’s early, for me!")],
     "One banknote, two shops": [("Ann", "We’ve just paid tax on $10 that doesn’t exist.")],
-    "The count never ends": [("Ann", "Will one of you please just take the photo?")],
+    "The count never ends": [("Ann", "Will one of you please just count? The puppy is growing up.")],
     "The scoreboard is haunted": [("Bob", "Ann is out for pizza, and she got the lease instead of me?")],
     "An endless pizza break": [("Bob", "How big is that pizza?")],
     "One call feeds the crowd": [("Bob", "Is it in yet? Is it in yet? Oh, 2–1!")],
@@ -160,6 +160,11 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "$300, all in the photos": [("Bob", "Every dollar is in the picture, and nobody blinked.")],
     "Refunded, but delivered": [("Mia", "Five stars. Would not pay again.")],
     "Buy one, get one free": [("Mia", "Lovely! One for each foot.")],
+    "Ann settles for a goldfish": [("Cat", "I threw it a stick. It just looked at me.")],
+    "Ann orders a pony": [("Bob", "We’re $20 in debt, and it’s eating the sofa.")],
+    "They get the puppy": [("Ann", "All $300! We’re calling him Marker.")],
+    "The pony is back": [("Cat", "We counted one $10 twice, and now I can’t get to the fridge.")],
+    "$300 at the first count": [("Bob", "Not a dollar was late. Who’s walking the puppy?")],
 }
 """The (speaker, words) pairs for each headline. Games that share a headline take turns with its remarks."""
 

@@ -77,8 +77,8 @@ TAKEAWAYS = {
     ),
     "money in flight": Takeaway(
         "Consistent snapshots",
-        "Round 1 was the Chandy–Lamport algorithm, which photographs a running system without stopping it. The set of "
-        "photos is called a snapshot. Apache Flink saves its progress much as your final design does, so that after a "
+        "Round 1 was the Chandy–Lamport algorithm, which records a running system without stopping it. The result is "
+        "called a snapshot. Apache Flink saves its progress much as your final design does, so that after a "
         "crash it can restart with nothing lost or counted twice.",
     ),
     "a short log": Takeaway(
