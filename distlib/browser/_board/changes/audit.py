@@ -285,8 +285,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="Each guard logs the time when “Move it” arrives, and tells the auditor where the crown was at noon.",
             so_far="The Queen has said “Move it”. Each guard has a clock, and you decide when it strikes noon.",
             why=(
-                "One move got two timestamps, so only one of the noon reports included it. No two clocks "
-                "agree exactly (that’s clock skew), and no two messages take exactly the same time."
+                "One guard logged the move before noon and the other after it, so only one report included it. Even "
+                "perfect clocks can give a move two timestamps, because one “Move it” can arrive later than the other."
             ),
             hint="What if one guard gets “Move it” before noon, and the other gets it after noon?",
             display=Timestamped(),

@@ -44,6 +44,12 @@ def has_committed(guard: Any) -> bool:
     return len(guard.versions) > 1
 
 
+def _is_ordered(world: World) -> bool:
+    """Return whether the Queen has said “Move it”, which is when her courier takes the crown from the Tower."""
+    (queen,) = world.of(snapshots.Writer)
+    return len(queen.votes) == len(_PLACES)
+
+
 def in_words(crowns: int) -> str:
     """Return a guard's answer as a quotation."""
     return "“It’s here”" if crowns else "“Not here”"
@@ -63,10 +69,8 @@ class Audit(Story):
         "“Move it”. Meanwhile, an auditor is counting crowns. "
         "Guards won’t answer while busy with the move."
     )
-    goal = "Make the auditor count two crowns."
+    goal = "Make the auditor miscount the crowns."
     normal = "Both guards are busy with the move, so the auditor waits, and then finds one crown in the Palace."
-    prelude = ("deliver reader>x", "deliver x>reader", "deliver writer>x Prepare", "deliver x>writer")
-    opening = "The auditor counted the crown at the Tower, just before the guard there packed it. Now for the Palace."
     experiments = (
         Experiment(
             "Please hold",
@@ -87,7 +91,7 @@ class Audit(Story):
             lambda step: _is_right_but_stale(step.after) and not _is_right_but_stale(step.before),
         ),
     )
-    hint = "The auditor has already counted the crown once. Can it reach the Palace before the guard there answers?"
+    hint = "The total is right if both guards answer before the move, or both after it. What else could happen?"
     why = (
         "One guard answered before the move and the other after it. Both told the truth, but about different moments. "
         "When a database adds up answers like these, the error is called read skew."
@@ -95,7 +99,7 @@ class Audit(Story):
     top = ("writer", "reader")
     boast = "No guard answers mid-move, so the crown can’t be counted twice."
     last_word = "Each answer was true. I never said they were true at the same time."
-    scenery = "city"
+    scenery = "castle"
     names: ClassVar = {"writer": "Queen", "reader": "Auditor", "x": "Tower guard", "y": "Palace guard"}
     symbols: ClassVar = dict.fromkeys(names, "person")
 
@@ -106,7 +110,7 @@ class Audit(Story):
         if name == "writer":
             if is_wrong:
                 return Label("not amused", "bad")
-            return Label("said “Move it”", "good") if len(node.votes) == len(_PLACES) else Label("waiting for “Ready”")
+            return Label("said “Move it”", "good") if _is_ordered(world) else Label("waiting for “Ready”")
         if name == "reader":
             if snapshots.read_finished(world):
                 return Label("calling the police", "bad") if is_wrong else Label("satisfied", "good")
@@ -117,7 +121,7 @@ class Audit(Story):
         return Label("move done", "good") if has_committed(node) else Label("on duty")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
-        """Return a picture of the Queen's day, the auditor's tally or what a guard knows of the crown."""
+        """Return a picture of the Queen's day, the auditor's tally or the crown, which is never in both places."""
         shade = [*world.nodes].index(name)
         if name == "reader":
             tally = _tally(world)
@@ -131,12 +135,14 @@ class Audit(Story):
                 return [Entry("Moving day", shade=shade, is_firm=False, symbol="suitcase")]
             return [Entry(f"Jailed for {'forgery' if counted(world) else 'theft'}", shade=shade, symbol="lock")]
         guard: Any = world.nodes[name]
+        if name == "x" and _is_ordered(world):
+            return [Entry("Crown gone", shade=shade, is_firm=False, symbol="cross")]
         if guard.prepared:
             text, symbol = ("Crown packed", "parcel") if name == "x" else ("Expecting it", "question")
             return [Entry(text, shade=shade, is_firm=False, symbol=symbol)]
-        if has_committed(guard) == (name == "y"):
-            return [Entry("The crown", shade=shade, symbol="crown")]
-        return [Entry("Crown gone" if name == "x" else "Empty cushion", shade=shade, is_firm=False, symbol="cross")]
+        if name == "x" or has_committed(guard):
+            return [Entry("The only crown", shade=shade, symbol="crown")]
+        return [Entry("Empty cushion", shade=shade, is_firm=False, symbol="cross")]
 
     def message(self, message: Any) -> Label:
         """Return the label of an envelope."""
@@ -167,7 +173,7 @@ class Audit(Story):
             case snapshots.PreparedAt() if len(node.votes) < len(node.writes):
                 return "She won’t move the crown until the other guard is ready too."
             case snapshots.PreparedAt():
-                return "Both guards are ready, so she calls the courier and gives the order."
+                return "Both guards are ready, so she gives the order, and her courier takes the crown from the Tower."
             case snapshots.ReadAt() if node.delayed:
                 return "“Not now, I’m busy.” The auditor will get an answer after the move."
             case snapshots.ReadAt() if has_committed(node):
@@ -176,7 +182,7 @@ class Audit(Story):
                 return f"The guard hasn’t heard of any move, and answers immediately: {said}."
             case snapshots.CommitAt():
                 news = (
-                    "The Tower signs the crown out."
+                    "The guard signs the crown out."
                     if step.name == "x"
                     else "The parcel arrives, and out comes the crown."
                 )
@@ -185,7 +191,9 @@ class Audit(Story):
                 return news if answer is None else f"{news} Nobody tells the auditor."
         if not snapshots.read_finished(step.after):
             return "The auditor writes it down, in ink."
-        return ("No crown anywhere!", "One crown, as it should be.", "One plus one is two crowns!")[counted(step.after)]
+        return ("No crown anywhere!", "One crown, as it should be.", "That’s the same crown again!")[
+            counted(step.after)
+        ]
 
     def stake(self, world: World) -> Stake:
         """Return the auditor's total, beside the correct one."""
@@ -208,6 +216,8 @@ def _outlook(world: World) -> tuple[str, str]:
             return "That adds up to one crown. Try another order.", "good"
         return f"Both guards have said {in_words(answers['x'])}…", "wait"
     if not answers:
+        if all(guard.prepared or has_committed(guard) for guard in world.of(snapshots.Shard)):
+            return "Both answers will now come after the move.", "good"
         return "Neither guard has answered the auditor yet.", "good"
     ((guard, crowns),) = answers.items()
     if guard == "x" and crowns and has_committed(world.nodes["y"]):

@@ -73,6 +73,7 @@
     fill("pale", "M2-16v-92q38 42 46 92z"), fill(paint, "M-3-16v-76l-36 76z"), fill("deep", "M-46-11h100l-16 17h-72z"), line("pale", 2, "M-34 14h66M-16 23h34"));
   const cactus = (x, y, size) => at(x, y, size, line("green", 15, "M0 0v-84"), line("green", 10, "M0-30q-23 2-23-16v-16M0-44q22 2 22-14v-14"));
   const sheep = (x, y) => at(x, y, 1, line("deep", 2, "M-5 0v9M5 0v9"), fill("pale", disc(0, 0, 11, 7)), fill("deep", disc(11, -3, 4, 3)));
+  const pennant = (x, y) => at(x, y, 1, line("deep", 2, "M0 0v-40"), fill("red", "M0-41l28 9l-28 9z"));
   const bunting = (y) => {
     const sag = (x) => y + 44 * Math.abs(Math.sin((x * Math.PI) / 520));
     return [line("near", 1.5, "M", across(26, (x) => `${x} ${sag(x)} `)), motley(across(26, (x) => `M${x + 3} ${sag(x + 3)}l10 25L${x + 23} ${sag(x + 23)}z`))];
@@ -142,6 +143,15 @@
       fill("ground", below(0)), line("glow", 2, times(30, (i) => `M${noise(i) * 800 - 400} ${44 + i * 6}h30`)),
       fill("deep", across(90, (x) => `M${x} -10h91v46h-9a36 32 0 0 0-73 0h-9z`)),
       fill("red", times(3, (i) => box(i * 62 - 170, -12, 59, 20)), "M16-12v-20q26 0 36 20z"), fill("glow", times(12, (i) => box(i * 15.5 - 166, -20, 9, 7))),
+    ],
+    castle: () => [
+      sky(10, -240, 24), birds(-40, -190), fill("far", hills(110, 150, 90, 130, 100)), fill("mid", box(-150, 0, 300, 62), times(13, (i) => box(i * 24 - 150, -62, 13, 11))),
+      at(-150, 0, 1, fill("near", box(-44, 0, 88, 170), box(-54, -160, 108, 24), times(5, (i) => box(i * 23.5 - 54, -184, 14, 14))),
+        fill("deep", arch(-16, 0, 32, 52)), fill("glow", arch(-7, -112, 14, 30), arch(-7, -68, 14, 26)), pennant(0, -184)),
+      at(140, 0, 1, fill("gold", box(-70, 0, 140, 104)), fill("red", arch(-34, -104, 68, 48), arch(-15, 0, 30, 48)), pennant(0, -152),
+        fill("glow", times(5, (i) => arch(i * 23 - 52, -62, 12, 26))),
+        mirrored(() => [fill("pale", box(64, 0, 32, 134)), fill("blue", gable(58, -134, 44, 56)), fill("lit", arch(75, -96, 10, 22))])),
+      fill("ground", below(0)), line("sand", 24, "M-150 12Q0 80 140 12"), [-350, -262, 300, 390].map((x) => tree(x, 6, 1.1)),
     ],
     countryside: () => [
       sky(150, -220), birds(-60, -210), fill("far", hills(120, 190, 130, 170, 110)), fill("mid", hills(130, 80, 130, 70, 120, 90)),
