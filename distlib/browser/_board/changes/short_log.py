@@ -215,18 +215,16 @@ class Numbered(Trip):
             case tpc.Vote() if booking not in paid_for(step.after):
                 return f"It counts this yes for booking {number}, and needs one more."
             case tpc.Vote() if paid_for(step.before):
-                return f"Booking {number} was still open, so it commits that one too, and charges Alice again!"
+                return f"Booking {number} was still open, so it commits that too. Alice’s suitcase gets its own room!"
             case tpc.Vote():
                 return f"Booking {number} has both yes votes, so it commits and charges Alice."
-            case tpc.Decision(state=tpc.COMMITTED) if tpc.COMMITTED in bookings(step.name, step.before).values():
-                return f"Alice now has a second {thing}, just for her suitcase."
             case str() if step.name == AGENT:
                 return "It gets tired of waiting, and asks both companies again, as booking #2."
         return super().explain(step)
 
     def warning(self, world: World) -> str:
-        """Return how many bookings Alice has been charged for."""
-        return ("She wants one holiday.", "She has paid once.", "She has been charged twice!")[len(paid_for(world))]
+        """Return whether Alice has been charged yet."""
+        return "She has paid once." if paid_for(world) else "She wants one holiday."
 
 
 class _Asking(Trip):
@@ -243,7 +241,7 @@ class _Asking(Trip):
             case tpc.Ask() if before:
                 return "The commit is on its disk by now, so it answers “Commit”."
             case tpc.Ask():
-                return "Its disk has no commit yet, so it says “Abort”. But in its memory, the vote is still open!"
+                return "Its disk has no commit yet, so it says “Abort”. But it’s still counting the votes!"
             case tpc.Vote() if after and not before and has_announced_an_abort(step.before):
                 return "That makes two yes votes, so it commits and charges Alice, although it has said “Abort”!"
             case str():
@@ -281,7 +279,7 @@ _SHORT_LOG = (
         hint="An aborted trip leaves the disk empty. When else is the disk empty?",
         why=(
             "The hotel’s question overtook its vote. The disk was empty because the agent hadn’t decided yet, so it "
-            "said “Abort” and then committed. An empty disk means abort only once the vote is closed."
+            "said “Abort” and then committed. An empty disk means abort only once voting has ended."
         ),
         boast="I save every commit. So an empty disk can mean only one thing.",
         last_word="No flight and no bed. At least they match.",

@@ -74,7 +74,7 @@ def _draft(retry: str, answer: str) -> Draft:
             script=(
                 *_ONE_VOTE_SHORT,
                 _QUESTION._replace(note="The engineer copies your trick, and has the hotel ask early."),
-                _up(HOTEL, "Ask", 1, "Its disk has no commit yet, so it says “Abort” while the vote is still open."),
+                _up(HOTEL, "Ask", 1, "Its disk has no commit yet, so it says “Abort” while it’s still counting votes."),
                 *(_down(name, "Decision", 1) for name in COMPANIES),
                 _up(HOTEL, "Vote", 1, "That makes two yes votes, so it commits and charges Alice."),
             ),
@@ -132,12 +132,14 @@ def _draft(retry: str, answer: str) -> Draft:
             Move(f"crash {AGENT}", "Now your crash, which erases the abort of #1."),
             Move(f"start {AGENT}", "Its disk has only the commit of #2."),
             _QUESTION._replace(note="It is still holding a room for #1, so it asks."),
-            _up(HOTEL, "Ask", 1, "There’s no commit and no open vote, so #1 can never commit. It answers “Abort”."),
+            _up(
+                HOTEL, "Ask", 1, "Voting on #1 has ended, and the disk has no commit for it, so the answer is “Abort”."
+            ),
             _down(HOTEL, "Decision", 1, "It resells the spare room, and Alice has exactly one holiday."),
         ),
         why=(
-            "This is presumed abort. Each attempt has its own transaction ID, so a closed booking can never commit "
-            "later. That makes it safe to answer “Abort” about a booking that the agent has forgotten."
+            "Each attempt gets its own booking number, called a transaction ID, so a late yes can’t count for a retry. "
+            "A forgotten booking can never commit, so it’s safe to answer “Abort”. That rule is called presumed abort."
         ),
         last_word="So I was right not to save aborts. I think I’ve earned a holiday.",
     )
@@ -146,7 +148,7 @@ def _draft(retry: str, answer: str) -> Draft:
 BLUEPRINTS = {
     "a short log": Blueprint(
         goal="Book Alice one whole holiday, and leave no room on hold.",
-        premise="The agent still saves only its commits. A crash erases its aborts and its open votes.",
+        premise="Commits are safe on disk. A crash erases the agent’s aborts, and any votes that it is still counting.",
         decisions=(
             Decision(
                 "retry",
@@ -155,7 +157,12 @@ BLUEPRINTS = {
                     Option(
                         "same", "Abort, and reuse the number", "It’s the same trip, so it stays booking #1.", "undo"
                     ),
-                    Option("new", "Abort, and use a new number", "No number is reused, even after a crash.", "ticket"),
+                    Option(
+                        "new",
+                        "Abort, and use a new number",
+                        "The retry is #2. A counter on disk tracks the numbers.",
+                        "ticket",
+                    ),
                     Option("open", "Keep #1 open, and start #2", "A slow yes never goes to waste.", "timer"),
                 ),
             ),
@@ -174,8 +181,8 @@ BLUEPRINTS = {
                     ),
                     Option(
                         "closed",
-                        "Check the disk and the open votes",
-                        "If it finds neither, it says “Abort”.",
+                        "Check the disk once voting ends",
+                        "The hotel waits until then. No commit means “Abort”.",
                         "question",
                     ),
                 ),

@@ -174,10 +174,10 @@ class Trip(Story):
         if decision == tpc.ABORTED:
             return "The agent has called the trip off."
         if decision == tpc.COMMITTED and cancelled:
-            return "The agent has committed a cancelled trip!"
+            return "A cancelled trip is now committed!"
         if decision == tpc.COMMITTED:
             is_torn = has_announced_an_abort(world)
-            return "The agent has said both “Abort” and “Commit”!" if is_torn else "The agent has committed."
+            return "First “Abort”, and now “Commit”!" if is_torn else "The agent has committed."
         if len(cancelled) == 1:
             return f"The {cancelled[0]} has cancelled, and the agent has no idea!"
         return "Both have cancelled, and the agent has no idea!" if cancelled else "Alice needs a seat and a room."
@@ -187,19 +187,18 @@ class Trip(Story):
         booking, *others = paid_for(world)
         if others:
             return "She has paid twice, and there are no refunds."
-        booked, cancelled = (_companies_that_have(state, world, booking) for state in (tpc.COMMITTED, tpc.ABORTED))
-        if booked:
-            return f"The {cancelled[0]} got “Abort”, and the {booked[0]} got “Commit”."
-        return "Other people have her seat and her room."
+        if _companies_that_have(tpc.COMMITTED, world, booking):
+            return "One got “Abort”, the other “Commit”."
+        return "Strangers have her seat and her room."
 
     def harm(self, world: World) -> str:
-        """Return what is wrong with Alice's holiday, once both companies have settled all that she has paid for."""
+        """Return what is wrong with Alice's holiday, once she has paid twice or both companies have settled it."""
         paid = paid_for(world)
+        if len(paid) > 1:
+            return _TWICE
         states = [bookings(name, world).get(booking) for booking in paid for name in COMPANIES]
         if not paid or not {*states} <= {tpc.COMMITTED, tpc.ABORTED}:
             return ""
-        if len(paid) > 1:
-            return _TWICE
         has_flight, has_bed = (state == tpc.COMMITTED for state in states)
         if has_flight != has_bed:
             return _NO_BED if has_flight else _NO_FLIGHT
@@ -275,8 +274,8 @@ class _ShortLog(Trip):
     title = "A short log"
     story = (
         "Alice’s online travel agent needs a yes from both an airline and a hotel. With both votes it commits (books "
-        "the trip), but if they’re slow it aborts (cancels), and Alice may retry. The agent writes commits in its log, "
-        "a diary on disk, but keeps aborts only in memory."
+        "the trip), but if they’re slow it aborts (cancels), and Alice may retry. Its log is a diary on disk. "
+        "The agent logs commits, but keeps aborts in memory."
     )
     normal = "When nothing fails, the airline and the hotel vote yes and commit, and Alice is off to the beach."
     goal = "Book Alice only half a holiday."
