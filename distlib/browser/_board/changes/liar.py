@@ -219,9 +219,11 @@ class _TwoPolls(Liar):
         if step.name != "b":
             return f"{VOTERS[step.name]} laughs, and signs a “No”."
         if isinstance(step.subject, _Poll):
-            if step.is_ignored:
-                return f"Bob runs one poll at a time, and he’s still waiting for votes on the {before.item}."
-            return "He starts a new count. Nobody will sign a “Yes” to a jet, but “Resend” can duplicate old messages."
+            if not step.is_ignored:
+                return "He starts a new count, and asks Ann and Cat about the jet."
+            if before.item == "jet":
+                return "Bob is already holding a poll on the jet."
+            return "Bob runs one poll at a time, so he throws the request away. Ask again once he has bought the pizza."
         voter = VOTERS[str(step.source)]
         if step.is_ignored:
             return "No poll is open, so Bob ignores it." if before.has_bought else "Bob has already counted that vote."
@@ -239,7 +241,9 @@ class _TwoPolls(Liar):
         if self.harm(world):
             return Stake("Every signature was real.", "bad", figures, tokens)
         if bob.item == "jet":
-            return Stake("Nobody will vote for a jet. What could you resend?", "wait", figures, tokens)
+            is_stuck = not all(is_yes for _, is_yes in bob.votes) or all(each.was_asked for each in world.of(_Signer))
+            note = "Nobody wants a jet. What could you resend?" if is_stuck else "The poll on the jet is open."
+            return Stake(note, "wait", figures, tokens)
         return Stake("Lunch is sorted." if is_fed else "First, there’s a poll on lunch.", "good", figures, tokens)
 
     def harm(self, world: World) -> str:

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any, Self
 
 from distlib.browser._board.changes.liar import Sender
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Label, Stake
+from distlib.browser._board.display import Entry, Label, Stake
 from distlib.browser._board.displays.liar import BALLOTS, ITEMS, VOTERS, Liar, RememberingVoter, purchases
 from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, all_decided
 from distlib.node import Message, Send, Step, World
@@ -66,6 +66,13 @@ def _nodes(election: str, signed: str) -> dict[str, Any]:
     return nodes
 
 
+def _has_lost(name: str, world: World) -> bool:
+    """Return whether a voter has counted every vote without finding a quorum, although another voter has found one."""
+    node = world.nodes[name]
+    is_short = isinstance(node, Voter) and not node.decided and len(node.votes) == len(world.nodes)
+    return is_short and bool(purchases(world))
+
+
 class _SignedVotes(Liar):
     """Shows any of the designs."""
 
@@ -75,7 +82,14 @@ class _SignedVotes(Liar):
         self.top = ("liar", *_ELECTIONS[election][0][2:])
 
     def status(self, name: str, world: World) -> Label:
+        if _has_lost(name, world):
+            return Label("spends nothing", "good")
         return Label(f"voted “{BALLOTS[_CHOICES[name]]}”") if name == "c" else super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if _has_lost(name, world):
+            return [Entry(f"Too few votes for a {ITEMS[_CHOICES[name]]}", shade=1, is_firm=False, symbol="ban")]
+        return super().entries(name, world)
 
     def offer(self, source: str, target: str, message: Any) -> str:
         return "Fake a vote" if isinstance(message, _Fake) else super().offer(source, target, message)
@@ -174,12 +188,15 @@ def _draft(election: str, signed: str) -> Draft:
             *script,
             _fake("b", "c", "forged", "He writes Cat’s name on a vote, but he can’t fake her signature."),
             _fake("b", "c", "old", "He resends one of Cat’s old votes, but it has last week’s poll number."),
-            Move("deliver c>b", "The real Cat tells everyone the same thing, so the pizza is stuck on two votes."),
+            Move(
+                "deliver c>b",
+                "Cat’s real vote is “Bike”. The pizza can’t reach three votes, so only Ann spends the coin.",
+            ),
         ),
         why=(
-            "The signature stops forgeries, and the poll number stops replays. Two different "
-            "winners need six votes, and even "
-            "if Mal votes twice, there are only five. Three out of four is called a Byzantine quorum."
+            "The signature stops forgeries, and the poll number stops replays. Even with Mal’s vote, a winner needs "
+            "two of the three honest friends, so there can’t be two winners. Three out of four is called a Byzantine "
+            "quorum."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design.",
         **protocol,
