@@ -370,7 +370,7 @@ _SHORTCUTS = (
         last_word="The service was up the whole time it was losing her essay.",
         star=0,
         rule="The old server never freezes. If the file has left, it still accepts Ann’s save, and forwards a copy.",
-        so_far="The new server already has the blank file. Ann hasn’t heard, and is saving to the old one.",
+        so_far="The new server already has the blank file. Ann doesn’t know, and is saving to the old one.",
         why=(
             "The file left without the essay, and the forwarded copy never got into it. The old server had said "
             "“Saved” on the strength of a disk that was about to be wiped."

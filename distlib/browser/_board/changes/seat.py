@@ -201,7 +201,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="You must admit that I didn’t sell it twice.",
             star=0,
             rule="If a crash leaves the seat unsold, the box office assumes Bob has a slip, and won’t issue another.",
-            so_far="Ann is booking, and Bob wants a slip. Losing their messages won’t do, because they can be resent.",
+            so_far="Ann is booking, and Bob wants a slip. Messages can be resent, so losing them won’t help.",
             hint="Assuming that Bob has a slip keeps Ann out. When would that be wrong?",
             why=(
                 "The box office crashed before Bob’s request arrived, so it held the seat for a slip it never issued. "
@@ -216,8 +216,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="Everybody told the truth. My promise was just still in the post.",
             star=2,
             rule=(
-                "After a crash, the box office stays closed until Ann and Bob say what it told them. It still takes a "
-                "slip as proof that the seat is free."
+                "After a crash, the box office stays closed until Ann and Bob report what it told them. It still takes "
+                "a slip as proof that the seat is free."
             ),
             hint="Bob always tells the truth. What does he know, and when does he learn it?",
             why=(

@@ -279,7 +279,7 @@ _SHORT_LOG = (
         hint="An aborted trip leaves the disk empty. When else is the disk empty?",
         why=(
             "The hotel’s question overtook its vote. The disk was empty because the agent hadn’t decided yet, so it "
-            "said “Abort” and then committed. An empty disk means abort only once voting has ended."
+            "said “Abort” and then committed. An empty disk means “Abort” only after voting has ended."
         ),
         boast="I save every commit. So an empty disk can mean only one thing.",
         last_word="No flight and no bed. At least they match.",

@@ -137,7 +137,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver b>c Marker", "Cat counts $120. That makes $300."),
         ),
         "why": (
-            "The payer’s “Count!” can’t overtake the money, so waiting for it gets the money into the count. "
+            "The payer’s “Count!” can’t overtake the money, so waiting for that letter means nothing is missed. "
             "Flink calls this barrier alignment."
         ),
         "last_word": "Every dollar counted, just as I guaranteed. Eventually. With help.",

@@ -74,7 +74,7 @@ class _Banks(HastyBanks):
             case Kind.DELIVER, _Report(has_committed=False):
                 return "It concludes that it never sent “Commit”, so it aborts."
             case Kind.DELIVER, tpc.Decision() if not before and after == tpc.COMMITTED:
-                return "Commit what? Only “Prepare” carries the amount, and it hasn’t arrived, so it moves $0."
+                return "Commit what? The amount is in “Prepare”, which hasn’t arrived, so the bank moves $0."
         return super().explain(step)
 
     def warning(self, world: World) -> str:

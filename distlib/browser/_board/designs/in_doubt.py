@@ -160,7 +160,7 @@ _TERMINATION: dict[str, Any] = {
     ),
     "why": (
         "Both had said “I do”, so only the registrar could decide, and they were right to wait. Your other rule wasn’t "
-        "needed this time. If Bob hasn’t been asked, they can’t be married yet, so calling it off is safe."
+        "needed this time: if Bob hasn’t been asked, they can’t be married yet, so calling it off is safe."
     ),
     "last_word": "I came to object, and stayed for the cake.",
 }

@@ -85,11 +85,11 @@ class Branches(Story):
     }
 
     def error(self, world: World) -> int:
-        """Return how much too high Ann's total is, which is negative if it is too low."""
+        """Return the error in Ann's total: positive if too high, negative if too low."""
         return int(snapshot.adds_up(world) - TOTAL) if self.harm(world) else 0
 
     def status(self, name: str, world: World) -> Label:
-        """Return how Ann takes the total, or whether a payee's count can still change."""
+        """Return Ann's reaction to the total, or whether a payee's count can still change."""
         if name in uncounted(world):
             return Label("hasn’t counted")
         if name != "a":
@@ -129,7 +129,7 @@ class Branches(Story):
         friend, sender = self.name(step.name), self.name(step.source or step.name)
         match step.subject:
             case snapshot.Money(amount=amount) if node.recorded is None:
-                return f"The ${amount} is in time for {friend}’s count."
+                return f"The ${amount} arrives in time for {friend}’s count."
             case snapshot.Money(amount=amount) if is_open(step.name, step.before):
                 return f"The ${amount} is late, but it came before {sender}’s “Count!”, so {friend} adds it."
             case snapshot.Money(amount=amount):
@@ -184,7 +184,7 @@ class _Savings(Branches):
     experiments = (
         Experiment(
             "Nothing to declare",
-            "Deliver both payments before their receivers count.",
+            "Deliver each payment before its recipient counts.",
             "All the money arrived in time, so nobody had anything to add.",
             lambda step: _balances(step.after) == [90, 90, 120] != _balances(step.before),
         ),
@@ -219,8 +219,8 @@ class _Savings(Branches):
             hint="This time, make the total too high. Could the same money be in a count and in the mail?",
             headline="Ann orders a pony",
             why=(
-                "Bob counted the $20 and then mailed it, so Ann added it twice. She should leave it to Cat, "
-                "who adds late money only if it arrives before Bob’s “Count!”."
+                "Bob counted the $20 and then mailed it, so Ann added it twice. Instead, Cat should add "
+                "Bob’s late money, but only if it arrives before his “Count!”."
             ),
             last_word="Think of it as a very tall puppy.",
         ),
@@ -269,7 +269,7 @@ class _Savings(Branches):
         if bob.balance >= OPENING:
             return ""
         return (
-            "Bob paid before counting, so nothing counts twice."
+            "Bob paid before counting, so nothing is counted twice."
             if mail
             else "The money has all arrived, so nothing gets missed."
         )

@@ -54,7 +54,7 @@ class _TrackedClient(sharding.Client):  # type: ignore[misc]
 
 
 def _is_knocking(world: World) -> bool:
-    """Return whether Ann has been sent to the old server, and it is no longer in charge."""
+    """Return whether Ann has been sent to an old server that is no longer in charge."""
     return getattr(world.nodes["client"], "is_knocking", False) and _old_copy_state(world) != sharding.SERVES
 
 
@@ -521,7 +521,7 @@ class _SlowMove(CarefulMove):
             case sharding.At(server="s1") if not step.before.saved["s2"]:
                 return "A frozen server is no use to her, but the new one isn’t ready yet. She can ask again."
             case sharding.Take() if not step.before.saved["s2"]:
-                return "With the file on its disk, it is ready for saves, and sends word to the librarian."
+                return "With the file on its disk, it is ready to accept saves, and tells the librarian."
             case sharding.Take() if _brings_blank_file(step) and disks_with_essay(step.before):
                 return "It is about to overwrite the essay, but notices that this file is a duplicate. So close!"
             case sharding.Drop() if disks_with_essay(step.before)[1:] and not step.is_ignored:

@@ -77,8 +77,8 @@ TAKEAWAYS = {
     ),
     "money in flight": Takeaway(
         "Consistent snapshots",
-        "Round 1 was the Chandy–Lamport algorithm, which records a running system without stopping it. The result is "
-        "called a snapshot. Apache Flink saves its progress much as your final design does, so that after a "
+        "Round 1 used the Chandy–Lamport algorithm, which records a running system without stopping it. The result is "
+        "a consistent snapshot. Apache Flink takes checkpoints much as your final design does, so that after a "
         "crash it can restart with nothing lost or counted twice.",
     ),
     "a short log": Takeaway(
@@ -95,8 +95,8 @@ TAKEAWAYS = {
     ),
     "a promise in memory": Takeaway(
         "Paxos",
-        "Paxos is how a group of servers agrees on one value, such as who gets a seat. It typically has three or five box "
-        "offices, called acceptors, and a decision needs a majority of them. That works only if every acceptor "
+        "Paxos is how a group of servers agrees on one value, such as who gets a seat. It typically has three or five "
+        "box offices, called acceptors, and a decision needs a majority of them. That works only if every acceptor "
         "saves its promise to disk before sending it.",
     ),
     "everyone has acknowledged": Takeaway(

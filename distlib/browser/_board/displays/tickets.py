@@ -136,7 +136,7 @@ class _LateWrite(Tickets):
     title = "A lock with fencing tokens"
     story = (
         "Ann and Bob have each let one rider onto the Ferris wheel. Only counted riders are let off at closing time, "
-        "so each must read the counter and add 1. A lock makes them take turns, and they keep trying until they "
+        "so Ann and Bob each read the counter and add 1. A lock makes them take turns, and they retry until they "
         "hear “Rider counted”. An older turn can never overwrite a newer one."
     )
     goal = "Strand a rider: make Ann and Bob both hear “Rider counted” with the counter at 1."
@@ -172,7 +172,7 @@ class _LateWrite(Tickets):
     hint = "Ann can’t overwrite Bob, but Bob can overwrite Ann. What if he never sees her rider?"
     why = (
         "Bob’s 1 replaced Ann’s 1: a lost update. Both heard “Rider counted”, so neither will try again. Turn numbers "
-        "are called fencing tokens, and Bob’s should have fenced Ann out as soon as he read the counter."
+        "are called fencing tokens. Bob’s token should have fenced Ann out as soon as he read the counter."
     )
     boast = "My counter checks the turn number on every write. I’ve never lost a rider."
     last_word = "I put a guard on the writes. Who knew that reading could be dangerous?"
@@ -215,7 +215,7 @@ class _LateWrite(Tickets):
         if step.is_ignored or not isinstance(step.subject, office.Written):
             return super().explain(step)
         if _is_ann_fenced(step.after):
-            return "He goes home. Ann hasn’t heard that, so she’ll stay until her rider is counted too."
+            return "He goes home. Ann hasn’t heard “Rider counted”, so she’ll stay and try again."
         truth = "That’s no longer true, but " if _is_erased(step.name, step.after) else ""
         return f"{truth}{step.name.title()} goes home and won’t try again."
 
@@ -229,7 +229,7 @@ class _LateWrite(Tickets):
         return super().stake(world)
 
     def harm(self, world: World) -> str:
-        """Wait until both desks have their replies, because until then one of them could still try again."""
+        """Report harm only once both desks have their replies, because until then one could still retry."""
         return super().harm(world) if office.all_done(world) else ""
 
 

@@ -274,8 +274,8 @@ class _ShortLog(Trip):
     title = "A short log"
     story = (
         "Alice’s online travel agent needs a yes from both an airline and a hotel. With both votes it commits (books "
-        "the trip), but if they’re slow it aborts (cancels), and Alice may retry. Its log is a diary on disk. "
-        "The agent logs commits, but keeps aborts in memory."
+        "the trip), but if they’re slow it aborts (cancels), and Alice may retry. "
+        "The agent writes commits to its log, a diary on disk, but keeps aborts in memory."
     )
     normal = "When nothing fails, the airline and the hotel vote yes and commit, and Alice is off to the beach."
     goal = "Book Alice only half a holiday."
