@@ -441,3 +441,18 @@ def test_the_legend_explains_how_to_lose_a_message_only_if_one_is_in_flight(page
         board = board_of(page, name)
         board.locator(".db-opening").wait_for()
         expect(board.locator(".db-keyLose")).to_have_count(count)
+
+
+def test_the_replay_of_a_prelude_does_not_call_a_hidden_message_a_duplicate(page):
+    page.goto("/book/puzzles.html")
+    board = board_of(page, "a short log")
+    win_by_keyboard(board)
+    press(board, "replay")
+    slider = board.get_by_role("slider")
+    slider.press("Home")
+    captions = []
+    while "Before your first move" in (caption := board.locator(".db-note").text_content()):
+        captions.append(caption)
+        slider.press("ArrowRight")
+    assert any("Hotel gets" in caption for caption in captions)
+    assert not any("duplicate" in caption for caption in captions)

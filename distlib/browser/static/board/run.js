@@ -239,7 +239,8 @@
         if (!found) continue;
         const event = { ...this.eventOf(found.move, found.outcome), done: found.cut?.done };
         const scene = await this.source.scene(this.now.run + step);
-        if (this.now.old.includes(event.envelope?.id)) this.resend(event.envelope);
+        // A redundant message counts as old as soon as it is sent, so its first delivery mustn't look like a duplicate.
+        if (this.now.old.includes(event.envelope?.id) && !event.envelope.isRedundant) this.resend(event.envelope);
         this.push(event, scene, step);
       }
     }
