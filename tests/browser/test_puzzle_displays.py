@@ -237,3 +237,9 @@ def test_the_audits_normal_run_catches_a_payment_in_flight():
     to_hull = [envelope["id"] for kind, node, envelope in events if (kind, node) == ("deliver", "c")]
     assert [name.split()[1].partition("(")[0] for name in to_hull] == ["Marker", "Money", "Marker"]
     assert frames[-1]["scene"]["stake"]["tone"] == "good"
+
+
+def test_the_deliveries_that_the_deaf_banks_stored_links_contain_are_still_steps():
+    restart = ("crash coordinator", "start coordinator")
+    notices = ("deliver coordinator>p1 Recover", "deliver coordinator>p2 Recover")
+    assert run_of(tour("a deaf bank").board, *restart, *notices).endswith("umTqUz")

@@ -177,11 +177,10 @@ class _TrackedBank(mistakes.DeafBank):  # type: ignore[misc]
 
     def on_message(self, source: str, message: Any) -> Any:
         node, effects = super().on_message(source, message)
-        if node.log and not node.in_doubt():
-            return replace(node, has_ignored_abort=False, has_ignored_question=False), effects
-        if isinstance(message, tpc.Decision):
-            return replace(node, has_ignored_abort=True), effects
-        return (replace(node, has_ignored_question=True) if isinstance(message, tpc.Ask) else node), effects
+        is_open = not node.log or bool(node.in_doubt())
+        abort = is_open and (self.has_ignored_abort or isinstance(message, tpc.Decision))
+        question = is_open and (self.has_ignored_question or isinstance(message, tpc.Ask))
+        return replace(node, has_ignored_abort=abort, has_ignored_question=question), effects
 
 
 def _has_ignored_abort(world: World) -> bool:
@@ -270,9 +269,11 @@ class _DeafManager(PizzaOrder):
     )
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Replace the manager with one who records what he has ignored."""
-        bank = nodes[MANAGER]
-        return {**nodes, MANAGER: _TrackedBank(**vars(bank))} if type(bank) is mistakes.DeafBank else nodes
+        """Make both participants record what they have ignored. Stored links include such steps by Bob too."""
+        return {
+            name: _TrackedBank(**vars(node)) if type(node) is mistakes.DeafBank else node
+            for name, node in nodes.items()
+        }
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Hide the manager's button until Bob has settled, since only a recovery needs it."""
