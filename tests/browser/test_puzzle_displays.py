@@ -243,3 +243,12 @@ def test_the_deliveries_that_the_deaf_banks_stored_links_contain_are_still_steps
     restart = ("crash coordinator", "start coordinator")
     notices = ("deliver coordinator>p1 Recover", "deliver coordinator>p2 Recover")
     assert run_of(tour("a deaf bank").board, *restart, *notices).endswith("umTqUz")
+
+
+def test_a_win_does_not_tell_bob_to_wait_if_he_has_heard_that_already():
+    board = tour("a page for two").board
+    refusal = ("timer r1 come", "deliver r1>cache", "timer r2 come", "deliver r2>cache")
+    unheard, heard = (
+        board.scene(run_of(board, *refusal, *news, "timer r1 patience"))["won"] for news in ((), ["deliver cache>r2"])
+    )
+    assert (len(unheard["aftermath"]), len(heard["aftermath"])) == (1, 0)

@@ -441,8 +441,9 @@ class Board(Game):
                 yield {"scene": self._picture_of(state), "event": event}
 
     def _bad_news(self, state: int) -> list[Step]:
-        """Return the delivery that tells the victim about the harm, if there is one."""
-        deliveries = (step for step in self._steps(state) if step.move.event is Kind.DELIVER and not _is_cut(step.move))
+        """Return the delivery that tells the victim about the harm, unless the victim has heard it already."""
+        changes = (step for step in self._steps(state) if step.state != state)
+        deliveries = (step for step in changes if step.move.event is Kind.DELIVER and not _is_cut(step.move))
         news = [step for step in deliveries if self.display.brings_bad_news(step.name, self._message_of(step.move)[1])]
         return news[:1]
 

@@ -93,7 +93,7 @@ class _Locked(Audit):
             return [Entry("Locked by audit", shade=[*world.nodes].index("reader"), symbol="lock")]
         if node.prepared:
             return [Entry("Locked by move", shade=[*world.nodes].index("writer"), symbol="lock")]
-        return [Entry("Unlocked", is_firm=False, symbol="lock")]
+        return [Entry("Unlocked", is_firm=False, symbol="blank")]
 
     def message(self, message: Any) -> Label:
         return Label("Audit over", "good") if isinstance(message, _Release) else super().message(message)

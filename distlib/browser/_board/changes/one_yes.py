@@ -146,12 +146,17 @@ def _yes_and_no() -> dict[str, Any]:
     return game
 
 
-def _every_undo_works(world: World) -> bool:
-    return not any(acrobat.has_failed_to_undo for acrobat in world.of(_RopedAcrobat))
+def _has_failed_to_undo(world: World) -> bool:
+    return any(acrobat.has_failed_to_undo for acrobat in world.of(_RopedAcrobat))
 
 
 def _has_unclipped(world: World) -> bool:
     return any(acrobat.has_unclipped for acrobat in world.of(_RopedAcrobat))
+
+
+def _can_be_undone(world: World) -> bool:
+    """Nobody has acted irreversibly on the commit, which Hugo's no has doomed."""
+    return not _has_unclipped(world)
 
 
 class _Undoing(Circus):
@@ -159,7 +164,7 @@ class _Undoing(Circus):
     can_nag = False
 
     def victim(self, world: World) -> str:
-        return "" if _every_undo_works(world) else LOLA
+        return LOLA if _has_failed_to_undo(world) else ""
 
     def timer(self, name: str, timer: Hashable) -> str:
         return "Somersault" if timer == _SOMERSAULT else ""
@@ -199,7 +204,7 @@ class _Undoing(Circus):
 
     def warning(self, world: World) -> str:
         if _has_unclipped(world):
-            return "Lola won’t fall until she looks down. Call her back?"
+            return "No rope, no Hugo. It’s too late to call Lola back."
         if state_of(LOLA, world) == tpc.COMMITTED:
             return "Hugo has quit, but Lola still has her rope."
         return super().warning(world)
@@ -216,7 +221,7 @@ _ONE_YES = (
         title="Take it back if need be",
         rule="Lola now has a safety rope. If “I quit!” arrives after “Go!”, the ringmaster calls “Come back!”",
         so_far="Hugo has quit without being nagged, and Lola is ready. The ringmaster hasn’t heard from either.",
-        hint="“Come back!” works as long as Lola is on the rope. What if it reaches her after she unclips it?",
+        hint="“Come back!” works as long as Lola is on the rope. When would she take it off?",
         why=(
             "Lola acted on “Go!” before “Come back!” arrived, and a somersault can’t be undone. Nor can a commit, "
             "once somebody has relied on it, so the ringmaster must hear every yes before he commits."
@@ -225,7 +230,7 @@ _ONE_YES = (
         last_word="It turns out that gravity has no undo button.",
         star=2,
         display=_Undoing(),
-        arguments={**_yes_and_no(), "always": {"every undo works": _every_undo_works}, "crashes": 0},
+        arguments={**_yes_and_no(), "always": {"can be undone": _can_be_undone}, "crashes": 0},
     ),
     Change(
         title="Count to two",

@@ -136,8 +136,9 @@ _FOILED = _Attack(
         "The crown is here now, but the auditor asked about noon. The logbook gives the true answer: “Not here”.",
     ),
     why=(
-        "The crown can’t move until both guards are ready, so at noon it really was in the Tower. The Palace’s answer "
-        "is old but true, like a photo taken at noon. Asking everyone about the same moment is called a snapshot read."
+        "The crown can’t move until both guards are ready, so at noon it really was in the Tower. The Palace’s "
+        "“Not here” is old but true, like a photo taken at noon. Asking everyone about the same moment is called a "
+        "snapshot read."
     ),
     last_word="One crown, no locks, and nobody had to fib. I’m almost disappointed.",
 )

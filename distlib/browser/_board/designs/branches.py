@@ -138,7 +138,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "The payer’s “Count!” can’t overtake the money, so waiting for that letter means nothing is missed. "
-            "Flink calls this barrier alignment."
+            "This is called barrier alignment."
         ),
         "last_word": "Every dollar counted, just as I guaranteed. Eventually. With help.",
     },

@@ -219,8 +219,8 @@ class _Savings(Branches):
             hint="This time, make the total too high. Could the same money be in a count and in the mail?",
             headline="Ann orders a pony",
             why=(
-                "Bob counted the $20 and then mailed it, so Ann added it twice. Instead, Cat should add "
-                "Bob’s late money, but only if it arrives before his “Count!”."
+                "Bob counted the $20 and then mailed it, so Ann added it twice. The right rule is that Cat adds "
+                "Bob’s late money only if it arrives before his “Count!”."
             ),
             last_word="Think of it as a very tall puppy.",
         ),

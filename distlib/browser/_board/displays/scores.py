@@ -112,7 +112,7 @@ class Locked(Scores):
         if holder_of(world) == "Bob":
             return "The lock is Bob’s, and he never gives up. Try Undo."
         if holder_of(world) == "Ann" and "Bob" in told(world, site.Wait):
-            return "While Ann is here, a late message can still reach her."
+            return "As long as Ann is here, Bob has hope."
         return super().outlook(world)
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -131,6 +131,8 @@ class Locked(Scores):
 
     def explain(self, step: Happening) -> str:
         if step.name == "r2" and isinstance(step.subject, site.Wait) and self.harm(step.after):
+            if node_of("r1", step.after).has_queried:
+                return "Only Ann’s call can save him now, and that is in your hands."
             return "Bob waits. The match ends. The season ends. Bob waits."
         return super().explain(step)
 

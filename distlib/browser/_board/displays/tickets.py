@@ -208,7 +208,7 @@ class _LateWrite(Tickets):
         if _is_erased(name, world):
             return Entry("Rider stranded" if self.harm(world) else "Rider erased", shade=4, symbol="person")
         if _has_written(name, world):
-            return Entry("Rider counted", shade=2, symbol="person")
+            return Entry("Rider added", shade=2, symbol="person")
         return Entry("Rider waiting", is_firm=False, symbol="person")
 
     def explain(self, step: Happening) -> str:
