@@ -456,3 +456,12 @@ def test_the_replay_of_a_prelude_does_not_call_a_hidden_message_a_duplicate(page
         slider.press("ArrowRight")
     assert any("Hotel gets" in caption for caption in captions)
     assert not any("duplicate" in caption for caption in captions)
+
+
+def test_the_diagram_has_no_lane_for_a_character_who_never_appears(page):
+    page.goto("/book/puzzles.html")
+    board = board_of(page, "a bank times out")
+    win_by_keyboard(board)
+    press(board, "replay")
+    expect(board.locator(".db-lane-names span")).to_have_count(3)
+    expect(board.locator(".db-lane-names")).not_to_contain_text("app")

@@ -45,6 +45,7 @@
       const fields = { node: this.name(event.node), ...(event.envelope && this.about(event.envelope)) };
       if (event.missed) return this.failedStart(event.missed);
       if (event.done !== undefined) return say("cut", fields);
+      if (event.timer?.isNamed && !isChosen && event.note?.startsWith(fields.node)) return [event.note]; // it says who acted
       if (event.timer?.isNamed && event.timer.text) return [say(isChosen ? "chose" : "acted", { ...fields, timer: event.timer.text }), " ", event.note || this.result(event)];
       let key = SENTENCES.get(event.kind);
       if (event.kind === "duplicate" && isAftermath) key = "resentForYou";

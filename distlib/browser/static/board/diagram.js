@@ -44,13 +44,16 @@
     return [...labels.filter(({ isOptional }) => !isOptional), ...labels.filter(({ isOptional }) => isOptional)].map(place);
   };
 
-  /* Show the frames up to `last` in `element`. */
-  dsBoard.drawDiagram = (element, cast, frames, last) => {
+  /* Show the frames up to `last` in `element`. A node that is `offstage` and does nothing gets no lane, so its messages
+   * start and end at the left edge. */
+  dsBoard.drawDiagram = (element, cast, frames, last, offstage = []) => {
     const width = element.clientWidth;
     if (!width) return;
     const pitch = Math.max(LEAST_ROW, Math.min(MOST_ROW, (element.clientHeight - 110) / frames.length)); // of the rows
-    const lane = width / cast.ids.length;
-    const x = (id) => lane * (cast.ids.indexOf(id) + 0.5);
+    const acts = (id) => frames.some(({ event }) => event?.node === id && event.kind !== "duplicate");
+    const ids = cast.ids.filter((id) => !offstage.includes(id) || acts(id));
+    const lane = width / ids.length;
+    const x = (id) => Math.max(0, lane * (ids.indexOf(id) + 0.5));
     const y = (row) => 14 + pitch * row;
     const [lanes, arrows, marks, labels, lines] = [[], [], [], [], []];
     ruler.font = `700 11.5px ${getComputedStyle(element).fontFamily}`; // as in board.css
@@ -93,7 +96,7 @@
       if (kind === "start" && downSince.has(node)) down(node, y(row));
       if (kind === "start") downSince.delete(node);
       if (kind === "partition" || kind === "heal") lanes.push(svg("path.outage", { d: `M0,${y(row)}H${width}` }));
-      if (!cast.ids.includes(node) || kind === "lose" || kind === "duplicate") return;
+      if (!ids.includes(node) || kind === "lose" || kind === "duplicate") return;
 
       const done = event.effects.slice(0, event.done);
       for (const { envelope: message } of done.filter((effect) => effect.kind === "send")) {
@@ -128,10 +131,10 @@
       "svg",
       { width, height, viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": text("spacetime") },
       [band(".now", last), band(".flawed", flaw)],
-      cast.ids.map((id) => svg("path.lane", { d: `M${x(id)},0V${height}`, ...hue(id) })),
+      ids.map((id) => svg("path.lane", { d: `M${x(id)},0V${height}`, ...hue(id) })),
       [lanes, arrows, marks, placed(labels, lines, width)],
     );
-    const names = el(".lane-names", {}, cast.ids.map((id) => el("span", hue(id), cast.name(id))));
+    const names = el(".lane-names", {}, ids.map((id) => el("span", hue(id), cast.name(id))));
     element.replaceChildren(names, picture, el(".legend", {}, text("timeRunsDown"), " ", picture.querySelector("rect.db-event") && text("square"), " ", flying.length > 0 && text("dashed")));
     element.scrollTop = element.scrollHeight;
   };

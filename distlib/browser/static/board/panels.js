@@ -160,7 +160,7 @@
   };
 
   const lastGuaranteeNote = (game) => [
-    el(".said", {}, text("testLastGuarantee")),
+    el(".said", {}, say("testLastGuarantee")),
     el(".actions", {}, offer(game, "declare", () => game.declare(), { look: "primary", symbol: "shield" }, text("sendInChecker"))),
   ];
 
