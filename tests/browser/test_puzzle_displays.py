@@ -185,6 +185,7 @@ def test_the_cache_waits_for_ann_and_the_database_never_answers_once_bob_is_lock
     wins = [scene for scene in precomputed.every_scene(tour("a page for two").board, 5_000) if scene["won"]]
     frames = [frame for scene in wins for frame in scene["won"]["aftermath"]]
     assert {frame["scene"]["nodes"][2]["status"]["text"] for frame in frames} == {"lock sent", "locked by Ann"}
+    assert {frame["scene"]["nodes"][2]["entries"][0]["text"] for frame in frames} == {"Waiting for Ann"}
     assert ("timer", "database") not in {(frame["event"]["kind"], frame["event"]["node"]) for frame in frames}
 
 
