@@ -67,6 +67,14 @@ def break_the_false_guarantees(board: Locator) -> list[str]:
     return headlines
 
 
+def return_to_the_cover(page: Page, address: str = "/book/index.html") -> Locator:
+    """Open the cover as a reader who has already won its first game, and return its board."""
+    page.goto(address)
+    page.evaluate("book.store.set('solved cover-hasty', true)")
+    page.reload()
+    return page.locator(".board-place")
+
+
 def open_solved_puzzles(page: Page) -> None:
     page.goto("/book/puzzles.html")
     page.locator("section:has(> .puzzle)").evaluate_all(

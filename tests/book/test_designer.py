@@ -11,7 +11,7 @@ from distlib.browser._board import games
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from distlib.browser._board.displays.takeaways import TAKEAWAYS
 from distlib.puzzles import PUZZLES
-from tests.book.playing import board_of, open_solved_puzzles, press, ship, skip_to_the_blueprint
+from tests.book.playing import board_of, open_solved_puzzles, press, return_to_the_cover, ship, skip_to_the_blueprint
 from tests.book.reader import barriers
 
 pytestmark = pytest.mark.browser
@@ -26,10 +26,7 @@ def designs(name):
 
 
 def covers_blueprint(page, address="/book/index.html"):
-    page.goto(address)
-    page.evaluate("book.store.set('solved cover-hasty', true)")
-    page.reload()
-    board = page.locator(".board-place")
+    board = return_to_the_cover(page, address)
     press(board, "round 2")
     return board
 

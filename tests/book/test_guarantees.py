@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.book.playing import break_the_false_guarantees, press
+from tests.book.playing import break_the_false_guarantees, press, return_to_the_cover
 from tests.book.reader import barriers
 
 pytestmark = pytest.mark.browser
@@ -121,9 +121,7 @@ def test_the_guarantees_and_their_endings_fit_a_phone_and_are_accessible(page, t
 
 def test_the_covers_tabs_give_way_to_a_to_do_list(page):
     page.set_viewport_size({"width": 1440, "height": 900})
-    page.goto("/book/index.html")
-    page.evaluate("book.store.set('solved cover-hasty', true)")
-    page.reload()
+    return_to_the_cover(page)
     page.get_by_role("button", name="Round 3").click()
     page.locator(".db-guarantee").wait_for()
     press(page.locator(".board-place"), "timer coordinator")

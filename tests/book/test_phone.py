@@ -8,7 +8,14 @@ import pytest
 from playwright.sync_api import expect
 
 from distlib.browser._board.displays.puzzles import DISPLAYS
-from tests.book.playing import copied_link, press, replay_to_the_end, skip_to_the_blueprint, win_by_keyboard
+from tests.book.playing import (
+    copied_link,
+    press,
+    replay_to_the_end,
+    return_to_the_cover,
+    skip_to_the_blueprint,
+    win_by_keyboard,
+)
 from tests.book.reader import barriers
 
 pytestmark = pytest.mark.browser
@@ -235,9 +242,7 @@ def test_a_photo_does_not_cover_the_button_on_its_card(phone):
 
 def test_a_returning_reader_sees_the_goal_of_the_covers_third_round_before_the_first_move(page):
     page.set_viewport_size({"width": 390, "height": 760})
-    page.goto("/book/index.html")
-    page.evaluate("book.store.set('solved cover-hasty', true)")
-    page.reload()
+    return_to_the_cover(page)
     page.get_by_role("button", name="Round 3").click()
     expect(page.locator("dialog[open] .db-guarantee")).to_be_in_viewport(ratio=1)
     expect(page.locator("dialog[open] [data-do=hint]")).to_be_in_viewport(ratio=1)

@@ -24,6 +24,7 @@ from tests.book.playing import (
     copied_link,
     press,
     replay_to_the_end,
+    return_to_the_cover,
     win_by_keyboard,
     win_in,
 )
@@ -182,10 +183,7 @@ def test_a_win_that_is_longer_than_the_shortest_earns_its_star_and_leaves_the_se
 def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_in_flight_then_arrive(
     page: Page,
 ) -> None:
-    page.goto("/book/index.html")
-    board = page.locator(".board-place")
-    page.evaluate("book.store.set('solved cover-hasty', true)")  # a returning reader can choose between the games
-    page.reload()
+    board = return_to_the_cover(page)  # a returning reader can choose between the games
     board.get_by_role("button", name="Round 3").click()
     board.locator(".db-guarantee").wait_for()
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "timer coordinator", "all", "next guarantee")
