@@ -175,14 +175,14 @@ def noon_audit(writer: type[Writer], guard: type[NoonShard] = NoonShard) -> dict
     }
 
 
-def _after_the_order() -> dict[str, Any]:
+def _with_decision_in_flight() -> dict[str, Any]:
     """Return a game in which both guards have prepared before noon, and the decision is in flight to each."""
-    nodes, start = noon_audit(Writer, _StampingShard), {}
+    nodes = noon_audit(Writer, _StampingShard)
     writes = nodes["writer"].writes
-    for name, value in writes.items():
-        guard, _ = nodes[name].on_prepare("writer", value)
-        start[name] = guard.on_start(None)
-    start["writer"] = Writer(writes, Map({"x": guard.clock})).on_prepared_at("y", guard.clock)
+    guards = {name: nodes[name].on_prepare("writer", value)[0] for name, value in writes.items()}
+    start = {name: guard.on_start(None) for name, guard in guards.items()}
+    awaiting_last_vote = Writer(writes, Map({"x": guards["x"].clock}))
+    start["writer"] = awaiting_last_vote.on_prepared_at("y", guards["y"].clock)
     return {"nodes": nodes, "start": start}
 
 
@@ -291,7 +291,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="What if one guard gets “Move it” before noon, and the other gets it after noon?",
             display=Timestamped(),
             arguments={
-                **_after_the_order(),
+                **_with_decision_in_flight(),
                 "always": {"whole transfer": consistent_snapshot, "one timestamp": _has_one_timestamp},
             },
         ),

@@ -142,7 +142,7 @@ def _not_left_behind(world: World) -> bool:
 
 
 def _mid_move(old: Any, new: Any, *, has_arrived: bool) -> dict[str, Any]:
-    """Return a game in which the old server has sent the blank chunk, and the client's write is on its way there."""
+    """Return a game in which the old server has sent the blank chunk, and the client's write is still in flight."""
     nodes = runs.chunk(server=old) | {"s2": new()}
     sender, sending = nodes["s1"].on_give("directory", 1, "s2")
     start = {"directory": (nodes["directory"], ()), "s1": (sender, sending)}

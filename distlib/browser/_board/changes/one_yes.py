@@ -155,7 +155,7 @@ def _has_unclipped(world: World) -> bool:
 
 
 def _can_be_undone(world: World) -> bool:
-    """Nobody has acted irreversibly on the commit, which Hugo's no has doomed."""
+    """No participant has acted irreversibly on a commit that may have to be undone."""
     return not _has_unclipped(world)
 
 
