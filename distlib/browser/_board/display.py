@@ -109,7 +109,8 @@ class Guarantee(NamedTuple):
 
     Without `is_broken_by`, it is the puzzle's own claim in the words of the story, and needs no other texts.
     Otherwise the `hint` is a nudge towards breaking it. Once that has been done, the board stamps the `headline` on the
-    stage, explains `why` it broke, and gives the engineer the `last_word`.
+    stage, explains `why` it broke, and gives the engineer the `last_word`. A `rule` is the part of the protocol that
+    this guarantee rests on, which the board highlights in place of the story's key sentence.
     """
 
     text: str
@@ -118,6 +119,7 @@ class Guarantee(NamedTuple):
     headline: str = ""
     why: str = ""
     last_word: str = ""
+    rule: str = ""
 
 
 def plain(value: object) -> str:

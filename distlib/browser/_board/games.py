@@ -62,7 +62,7 @@ def _guarantees(display: Display, scenes: Sequence[Json]) -> list[Json]:
     if any(scene["won"] for scene in scenes):
         broken |= {number for number, guarantee in enumerate(display.guarantees) if not guarantee.is_broken_by}
     guarantees = [
-        {key: getattr(guarantee, key) for key in ("text", "hint", "why")}
+        {key: getattr(guarantee, key) for key in ("text", "hint", "why", "rule")}
         | {"harm": guarantee.headline, "lastWord": guarantee.last_word, "number": number, "holds": number not in broken}
         for number, guarantee in enumerate(display.guarantees)
     ]

@@ -306,6 +306,7 @@
       buttons: isOver ? undefined : (node) => cardButtons(game, node),
       envelope: finale ? finalEnvelope : isOver ? undefined : (message) => envelope(game, message),
       goal: dsBoard.goalOf(game.level, taskIn(game)),
+      rule: (breach ?? game.guarantees.current)?.rule,
       stamp: hasEnded && stamp(game),
       note: breach ? breachNote(game) : hasEnded ? ending(game) : commentary(game),
       todo: run.job && todo(game),

@@ -26,12 +26,13 @@
     }
   };
 
-  /* Return a level's story, in which the rule that the puzzle turns on is highlighted. */
-  dsBoard.storyOf = ({ story, keySentence, isChange }) => {
+  /* Return a level's story, in which the rule that the puzzle turns on is highlighted. A `rule` takes its place. */
+  dsBoard.storyOf = ({ story, keySentence, isChange }, rule) => {
     if (!story) return null;
     const sentences = isChange ? [story] : story.split(/(?<=\. |。)/);
     const key = isChange ? story : Number.isInteger(keySentence) && sentences.at(keySentence);
-    return el(".story", {}, sentences.map((sentence) => el(sentence === key ? "span.rule" : "span.context", {}, sentence)));
+    const draw = (sentence) => (sentence === key ? el("span.rule", {}, rule ? `${rule} ` : sentence) : el("span.context", {}, sentence));
+    return el(".story", {}, sentences.map(draw));
   };
 
   /* Return what a character says when a level ends with this headline, or nothing. */
@@ -154,12 +155,12 @@
     }
 
     /* Draw everything. The focus stays on the same button if that still exists, and otherwise moves to a likely one. */
-    draw({ mode, mood = "", scene, flying, working, isLively, buttons, envelope, goal, stamp, note, todo, tools, history, opponent, experiments, badge }) {
+    draw({ mode, mood = "", scene, flying, working, isLively, buttons, envelope, goal, rule, stamp, note, todo, tools, history, opponent, experiments, badge }) {
       const { root, level } = this;
       const focused = root.contains(document.activeElement) ? document.activeElement : null;
       if (focused) this.wanted = focused.dataset.do ?? "";
       Object.assign(root.dataset, { mode, mood, diagram: history ? (history.isInFront ? "front" : "beside") : "" });
-      fill(this.brief, level.title && el(".title", {}, level.title), dsBoard.storyOf(level), goal && el(".goal", {}, goal));
+      fill(this.brief, level.title && el(".title", {}, level.title), dsBoard.storyOf(level, rule), goal && el(".goal", {}, goal));
       if (mood === "fresh" || mood === "demo") {
         this.table.style.minHeight = "";
         this.skipped = 0;
