@@ -36,6 +36,8 @@ CARDS: dict[str, dict[str, Card]] = {
 """Each participant's card in each state of two-phase commit."""
 WASTED_WORK = Label("sore fingers", "bad"), Entry("100,000 unwanted pennies", shade=4, symbol=PENNIES)
 """The manager's card if he prepares after he has received an abort."""
+_QUESTION = (BOB, MANAGER, tpc.Ask(TRANSFER))
+_RESTART_NOTICE = (ALICE, MANAGER, tpc.Recover())
 
 
 def ignores_decision(step: Happening) -> bool:
@@ -204,8 +206,7 @@ class _DeafManager(PizzaOrder):
     title = "A deaf bank"
     story = (
         "Alice is buying 100 pizzas, and paying in pennies. She sends one order to Bob, who bakes, and one to the bank "
-        "manager, who counts. Alice’s “Cancel” stops any work in progress, and if she crashes, Bob can ask the bank "
-        "what to do."
+        "manager, who counts. If Alice changes her mind, her “Cancel” stops any work in progress."
     )
     normal = "Both say “Ready”, Alice says “Go ahead”, and the pennies are swapped for the pizzas."
     goal = "Make Alice pay for a cancelled order."
@@ -248,9 +249,10 @@ class _DeafManager(PizzaOrder):
                 "do this to computers too. It’s called message reordering."
             ),
             last_word="He needed the exercise. And he can always tell Bob “Go ahead” or “Cancel”.",
+            rule="When Alice’s “Cancel” arrives, Bob and the bank manager stop any work in progress.",
         ),
         Guarantee(
-            "Alice crashed? The bank tells Bob what to do.",
+            "If Alice crashes, the bank knows what to do.",
             lambda step: _is_blocked(step.after) and not _is_blocked(step.before),
             hint="Until the manager says “Ready”, he can always answer “Cancel”. What can he tell Bob afterwards?",
             headline="100 pizzas go cold",
@@ -258,14 +260,18 @@ class _DeafManager(PizzaOrder):
                 "“Ready” is a promise to do whatever Alice decides. Both have promised, and neither has heard her "
                 "decision, so all they can do is wait. This is called blocking."
             ),
-            last_word="Cold pizza is still pizza. At least nobody has been charged for it.",
+            last_word="So we wake Alice up. If she has forgotten the order, she’ll cancel. No charge!",
+            rule="Bob needs a “Go ahead” or a “Cancel”. If Alice crashes, he can ask the bank manager instead.",
         ),
-        Guarantee("Alice never pays for a cancelled order."),
+        Guarantee(
+            "Alice never pays for a cancelled order.",
+            rule="Alice writes her decision in her diary. If she wakes from a crash and finds it blank, she cancels.",
+        ),
     )
     hint = "The bank pays only after “Go ahead”. Can you get Alice to say that once she has cancelled?"
     why = (
-        "The bank pays only after “Go ahead”, and Alice writes down her decision and never changes it. Databases do "
-        "the same in two-phase commit: first everybody prepares, and then a coordinator (Alice) commits or aborts."
+        "If a crash makes Alice forget the order, she plays it safe and cancels. The bank pays only after “Go ahead”, "
+        "and she never changes a decision. Databases work this way too, and call it two-phase commit."
     )
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -279,6 +285,11 @@ class _DeafManager(PizzaOrder):
         """Hide the manager's button until Bob has settled, since only a recovery needs it."""
         return "" if name == MANAGER and not is_settled(BOB, world) else super().action(name, timer, world)
 
+    def status(self, name: str, world: World) -> Label:
+        if name == ALICE and state_of(ALICE, world) == tpc.ABORTED and _RESTART_NOTICE in world.in_flight:
+            return Label("awake again, says “Cancel”")
+        return super().status(name, world)
+
     def card(self, name: str, world: World) -> Card:
         if _is_blocked(world):
             if name == BOB:
@@ -291,17 +302,25 @@ class _DeafManager(PizzaOrder):
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Prepare) and not before and _has_wasted_work(step.after):
             return "“Ah, an order!” He rolls up his sleeves and counts every last penny."
+        if step.name == BOB and step.kind is Kind.TIMER:
+            return "“Go ahead” or “Cancel”? Losing his question proves nothing, because he can always ask again."
+        if step.name == MANAGER and isinstance(step.subject, tpc.Ask) and step.after.nodes[ALICE] is not None:
+            return "“No idea!” But Alice is awake, so Bob can still ask her." if before == tpc.IN_DOUBT else ""
         return ""
 
     def stake(self, world: World) -> Stake:
+        if _is_blocked(world):
+            return Stake("Only Alice can say, and she’s asleep.", "wait")
+        if world.nodes[ALICE] is None and state_of(BOB, world) == tpc.IN_DOUBT and not is_settled(MANAGER, world):
+            if _QUESTION in world.in_flight:
+                return Stake("It only counts if Bob’s question arrives.", "wait")
+            return Stake("Does the bank know? Bob hasn’t asked.", "wait")
         if state_of(ALICE, world) == tpc.COMMITTED:
             return Stake("The deal is on.")
         if _has_wasted_work(world):
             return Stake("The order is off, and the manager has no idea.", "wait")
         if state_of(MANAGER, world) == tpc.ABORTED:
-            return Stake("The deal is off, and Alice has paid nothing.")
-        if world.nodes[ALICE] is None and state_of(BOB, world) == tpc.IN_DOUBT:
-            return Stake("Should Bob serve the pizzas, or bin them?", "wait")
+            return Stake("The bank knows what to do: cancel.")
         if state_of(MANAGER, world):
             return Stake("The pennies are counted.")
         return Stake("Not a penny counted yet.")
