@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.displays.banks import tpc
-from distlib.browser._board.displays.circus import ACROBATS, LOLA, RINGMASTER, Circus
+from distlib.browser._board.display import Entry, Label, Stake
+from distlib.browser._board.displays.banks import state_of, tpc
+from distlib.browser._board.displays.circus import ACROBATS, HUGO, LOLA, RINGMASTER, Circus
 from distlib.browser._board.displays.payments import REQUEST
+from distlib.node import World
 from distlib.puzzles import tpc as chapter
 
 
@@ -50,8 +52,27 @@ class _OneVoteAcrobat(tpc.Bank):  # type: ignore[misc]
         return (self, ()) if transfer in self.log else super().on_prepare(coordinator, transfer, amount)
 
 
+_RESCUED = {RINGMASTER: "stopped it in time", LOLA: "saved by your rule", HUGO: "off the hook"}
+"""Each performer's status once they have all aborted."""
+_CELEBRATIONS = {LOLA: Entry("Taking a bow", shade=2, symbol="star"), HUGO: Entry("More tea!", shade=2, symbol="cup")}
+
+
+def _is_rescued(world: World) -> bool:
+    """Return whether the ringmaster and both acrobats have aborted."""
+    return all(state_of(name, world) == tpc.ABORTED for name in _RESCUED)
+
+
 class _Votes(Circus):
     """Shows any of the designs."""
+
+    def status(self, name: str, world: World) -> Label:
+        return Label(_RESCUED[name], "good") if name in _RESCUED and _is_rescued(world) else super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        return [_CELEBRATIONS[name]] if name in ACROBATS and _is_rescued(world) else super().entries(name, world)
+
+    def stake(self, world: World) -> Stake:
+        return Stake("Hugo quit, and this time Lola didn’t fall.") if _is_rescued(world) else super().stake(world)
 
     def timer(self, name: str, timer: Hashable) -> str:
         return "Time out" if name == RINGMASTER else super().timer(name, timer)
@@ -124,7 +145,7 @@ _STORIES: dict[str, dict[str, Any]] = {
             Move(_LOLAS_YES, "One “Ready!” used to be enough. Now it only ticks off Lola."),
             Move(_LOLAS_YES, "The engineer resends it, but Lola already has her tick."),
             Move(_TIMEOUT, "Hugo is still silent, so the ringmaster calls off the act for good."),
-            Move("deliver coordinator>p1 Decision", "Lola climbs down, perfectly dry."),
+            Move("deliver coordinator>p1 Decision", "Lola climbs down, perfectly dry, and the crowd cheers."),
         ),
         "why": (
             "This is two-phase commit, and the ringmaster is its coordinator. It commits (“Go!”) only if every "
@@ -146,7 +167,7 @@ def _draft(needs: str, silence: str) -> Draft:
 
 BLUEPRINTS = {
     "one yes": Blueprint(
-        goal="Put on the act, and keep everybody out of the custard.",
+        goal="Keep everybody out of the custard, even if an acrobat quits.",
         premise="An acrobat may quit before calling “Ready!”, and any message may be late, lost or duplicated.",
         decisions=(
             Decision(

@@ -66,6 +66,8 @@ class Circus(Story):
         if name in ACROBATS:
             if state == state_of(RINGMASTER, world) == tpc.ABORTED:
                 return Label("has the night off")
+            if not state and self.can_nag:
+                return Label("quits if nagged", "wait")
             return Label("caught", "good") if is_caught(world) else _CARDS[state][0]
         if state:
             return Label("has shouted “Go!”", "good") if state == tpc.COMMITTED else Label("has called it off")
@@ -162,7 +164,9 @@ class Circus(Story):
 def _explain_acrobat(step: Happening, before: str, after: str) -> str:
     person, partner = "She" if step.name == LOLA else "He", _PARTNER[step.name]
     if step.kind is Kind.TIMER:
-        return f"It’s cold up there, and {ACROBATS[step.name]} is tired of waiting."
+        if not acrobats_who_are("", step.after):
+            return f"It’s cold up there, and {ACROBATS[step.name]} is tired of waiting."
+        return f"{partner} hates being nagged during a tea break, and will quit if this arrives now."
     match step.subject:
         case tpc.Prepare() if after == tpc.ABORTED:
             return f"{person} is busy packing, and answers “I quit!”"
@@ -213,8 +217,9 @@ class _OneYes(Circus):
     title = "One yes"
     plays_on = True
     story = (
-        "Lola and Hugo catch each other on the trapeze, high above a tub of custard. Both are quick to quit, but "
-        "“Ready!” is a promise to stay. The ringmaster is a careful man, who waits for “Ready!” before he shouts “Go!”"
+        "Lola and Hugo catch each other on the trapeze, high above a tub of custard. Both quit if they’re nagged, "
+        "but “Ready!” is a promise to stay. The ringmaster is a careful man, who waits for “Ready!” before he shouts "
+        "“Go!”"
     )
     normal = "Both call “Ready!”, the ringmaster shouts “Go!”, and they catch each other."
     normal_moves = (
