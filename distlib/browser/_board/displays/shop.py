@@ -57,6 +57,11 @@ def _is_confirmed(name: str, world: World) -> bool:
     return name == "customer" and getattr(world.nodes[name], "taken", False)
 
 
+def _has_skipped(world: World) -> bool:
+    """Return whether the shop has confirmed the order without telling the warehouse."""
+    return any(isinstance(message, outbox.Taken) for *_, message in world.in_flight) and not _is_on_its_way(world)
+
+
 def _confirms_in_vain(step: Happening) -> bool:
     """Return whether Mia has got her confirmation, although the shop will never tell the warehouse."""
     return isinstance(step.subject, outbox.Taken) and not _is_on_its_way(step.after)
@@ -67,8 +72,8 @@ class BikeShop(Story):
 
     title = "A shop and its warehouse"
     story = (
-        "Mia orders a $200 bike. If no reply comes, her phone says “Failed” and retries, but she is never charged "
-        "twice. For each new order, the shop takes the money, sends “Ship #1” to the warehouse, and confirms."
+        "Mia orders a $200 bike. Her phone retries if no reply comes, but she is never charged twice. "
+        "For each new order, the shop (1) charges Mia, (2) tells the warehouse, and (3) confirms."
     )
     goal = "Get Mia a bike that she doesn’t pay for."
     normal = "When nothing fails, Mia pays for one bike and the warehouse ships one bike."
@@ -99,17 +104,20 @@ class BikeShop(Story):
     )
     guarantees = (
         Guarantee(
-            "If Mia pays, we send “Ship #1”.",
-            _confirms_in_vain,
+            "The shop never jumps from step 1 to step 3.",
+            lambda step: _has_skipped(step.after) and not _has_skipped(step.before),
             hint="The shop works through a to-do list. What if it crashes halfway, and then gets the order again?",
             headline="Paid for, never sent",
             why=(
-                "The shop took $200 and crashed before sending “Ship #1”. When Mia retried, it saw “#1 paid” and "
-                "assumed the job was done. Saving and sending are two steps, and a crash can come between them."
+                "The shop took $200 and crashed before telling the warehouse. When the order came again, it saw "
+                "“#1 paid” and just confirmed. Saving and sending are two steps, and a crash can come between them."
             ),
-            last_word="We have her money and her order. Two out of three isn’t bad.",
+            last_word="We did steps 1 and 3. Two out of three isn’t bad.",
         ),
-        Guarantee("Mia never gets a bike without paying."),
+        Guarantee(
+            "Mia never gets a bike without paying.",
+            rule="The shop charges Mia before it sends “Ship #1”, and the warehouse ships each order only once.",
+        ),
         Guarantee(
             "“Failed” means that no bike will come.",
             lambda step: _has_bike_despite_failure(step.after) and not _has_bike_despite_failure(step.before),
@@ -120,6 +128,7 @@ class BikeShop(Story):
                 "from a slow reply, so a timeout means “I don’t know”, however confidently the screen says “Failed”."
             ),
             last_word="Our failures are delivered just as promptly as our successes.",
+            rule="Mia’s phone says “Failed” if it times out before “Confirmed” arrives.",
         ),
     )
     hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
@@ -128,7 +137,7 @@ class BikeShop(Story):
         "so no bike leaves unpaid. A promise that something bad never happens is called a safety property."
     )
     triumph = "No free bikes"
-    boast = "Every word of that guarantee is true. Our lawyers have read it twice."
+    boast = "One, two, three. Even a computer can count that far."
     last_word = "We may lose the odd order, but we have never lost a bike."
     scenery = "road"
     without_plug = ("customer",)
@@ -225,6 +234,8 @@ class BikeShop(Story):
                 return "Out goes the bike, and the warehouse notes “#1 shipped”."
             case outbox.Taken() if _confirms_in_vain(step):
                 return "Mia goes to wait by the door. She may want a chair."
+            case outbox.Taken() if getattr(step.before.nodes["customer"], "shows_failure", False):
+                return "Her phone takes back its “Failed”, and stops retrying."
             case outbox.Taken():
                 return "Mia has her confirmation, so her phone stops retrying."
             case outbox.Delivered():
@@ -255,7 +266,7 @@ class BikeShop(Story):
         """Say how Mia's order is going, and return a tone to match."""
         orders, parcels = outbox.saved(world)
         if self.is_abandoned(world):
-            return "The shop has $200. Mia has a message.", "wait"
+            return "The shop has $200. Mia has a long wait.", "wait"
         if not orders:
             return "Mia can’t wait for her new bike.", "good"
         if not _is_on_its_way(world):
@@ -274,21 +285,25 @@ class BikeShop(Story):
 
 
 class _FirstRound(BikeShop):
-    """Explains why losing “Ship #1” doesn't break the first guarantee, which promises only to send it."""
+    """Says which of its steps the shop has done, which no lost message can change."""
 
-    def explain(self, step: Happening) -> str:
-        _, parcels = outbox.saved(step.before)
-        if isinstance(step.subject, outbox.Order) and not step.before.saved["shop"]:
-            return "Once it sends “Ship #1”, it has kept its word, even if you lose that message."
-        if isinstance(step.subject, outbox.Taken) and _is_on_its_way(step.before) and not parcels:
-            return "She has no bike, but the shop promised only to send “Ship #1”, and it did."
-        return super().explain(step)
+    def status(self, name: str, world: World) -> Label:
+        if name == "shop" and _has_skipped(world):
+            return Label("skipped step 2", "bad")
+        if name == "customer" and _has_skipped(world) and not _is_confirmed(name, world):
+            return Label(f"has paid ${_PRICE}", "wait")
+        return super().status(name, world)
+
+    def is_abandoned(self, world: World) -> bool:
+        return _has_skipped(world)
 
     def outlook(self, world: World) -> tuple[str, str]:
-        _, parcels = outbox.saved(world)
-        if _is_on_its_way(world) and not parcels:
-            return "The shop has sent “Ship #1”, as promised.", "good"
-        return super().outlook(world)
+        orders, parcels = outbox.saved(world)
+        if not orders or parcels or _has_skipped(world):
+            return super().outlook(world)
+        if _is_on_its_way(world):
+            return "The shop did step 1, and then step 2.", "good"
+        return "Step 1 is done. Which will come next?", "wait"
 
 
 DISPLAYS: dict[str, Display] = {"a shop and its warehouse": _FirstRound()}
