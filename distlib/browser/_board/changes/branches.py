@@ -15,6 +15,7 @@ from distlib.browser._board.displays.branches import (
     delivers_counted_payment,
     is_finished,
     is_open,
+    misses_payment,
     reported,
     snapshot,
     uncounted,
@@ -79,6 +80,8 @@ class _Reordered(Branches):
     def explain(self, step: Happening) -> str:
         if delivers_counted_payment(step) and ("b" in uncounted(step.before) or is_open("b", step.before)):
             return "The $10 overtook Ann’s “Count!”, so Bob can’t tell that she has counted it."
+        if misses_payment(step):
+            return "Ann’s “Count!” overtook the $10, so Bob wrongly assumes that she has counted it."
         if step.subject == "look":
             return f"Ann counts ${reported(step.after.nodes['a'])} and hands her letters to two couriers."
         return super().explain(step)
@@ -102,7 +105,7 @@ class _Impatient(Branches):
     def explain(self, step: Happening) -> str:
         if step.subject == "patience":
             return "Cat assumes that no more money is coming from Bob, and stops waiting."
-        if self.harm(step.before):
+        if misses_payment(step):
             return "Too late! Cat gets the $20, but she has already finished her count."
         return super().explain(step)
 

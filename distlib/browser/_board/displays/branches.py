@@ -45,6 +45,12 @@ def is_open(name: str, world: World) -> bool:
     return payer in node.awaiting_marker and bool(getattr(world.nodes[payer], "pays", ()))
 
 
+def misses_payment(step: Happening) -> bool:
+    """Return whether a step delivers money that neither its sender nor its recipient will ever record."""
+    is_closed = step.name not in uncounted(step.before) and not is_open(step.name, step.before)
+    return isinstance(step.subject, snapshot.Money) and is_closed and not delivers_counted_payment(step)
+
+
 def is_finished(world: World) -> bool:
     """Return whether the total is final. The remaining markers can't change it."""
     return not uncounted(world) and not any(is_open(name, world) for name in PAYERS)
@@ -93,7 +99,7 @@ class Branches(Story):
         if name in uncounted(world):
             return Label("hasn’t counted")
         if name != "a":
-            return Label("watching the mail", "wait") if is_open(name, world) else Label("done counting", "good")
+            return Label("adds late money", "wait") if is_open(name, world) else Label("count is final", "good")
         if error := self.error(world):
             return Label(f"spends ${error} too much" if error > 0 else f"thinks they’re ${-error} short", "bad")
         return Label("choosing a name", "good") if is_finished(world) else Label("adding up the counts")
@@ -105,7 +111,8 @@ class Branches(Story):
         if node.recorded is None:
             money = Entry(f"Has ${node.balance}", shade=shade, is_firm=False, symbol="piggy")
         else:
-            money = Entry(f"Counted ${reported(node)}", shade=shade, symbol="piggy")
+            late = f" +\xa0${node.in_flight}\xa0late" if node.in_flight else ""
+            money = Entry(f"Counted ${node.recorded}{late}", shade=shade, symbol="piggy")
         return [money, self._pet(world)] if name == "a" else [money]
 
     def _pet(self, world: World) -> Entry:
@@ -131,13 +138,15 @@ class Branches(Story):
             case snapshot.Money(amount=amount) if node.recorded is None:
                 return f"The ${amount} arrives in time for {friend}’s count."
             case snapshot.Money(amount=amount) if is_open(step.name, step.before):
-                return f"The ${amount} is late, but it came before {sender}’s “Count!”, so {friend} adds it."
+                return (
+                    f"It’s ahead of {sender}’s “Count!”, so {sender} didn’t count it. {friend} adds it as late money."
+                )
             case snapshot.Money(amount=amount):
-                return f"It came after {sender}’s “Count!”, so {friend} knows that {sender} has counted it already."
+                return f"It was behind {sender}’s “Count!”, so {sender} has counted it. {friend} doesn’t add it."
             case snapshot.Marker() | "look" if node.recorded is None:
                 return f"{friend} counts ${node.balance} and passes the word on."
             case snapshot.Marker() if is_open(step.name, step.before) and not is_open(step.name, step.after):
-                return f"{friend} now knows that {sender} has counted, and stops watching for late money."
+                return f"{friend} now knows that {sender} has counted, and won’t add any money that follows."
             case snapshot.Marker():
                 return f"{friend} has already counted, so this letter changes nothing."
             case (_, amount) if node.recorded is None:
@@ -162,20 +171,20 @@ class Branches(Story):
         if uncounted(world):
             return "No puppy until all three have counted."
         name = next(name for name in PAYERS if is_open(name, world))
-        return f"{self.name(name)} is watching for late money from {self.name(PAYERS[name])}."
+        return f"{self.name(name)} adds late money until {self.name(PAYERS[name])}’s “Count!” arrives."
 
 
 class _Savings(Branches):
     """Round 1 shows why a snapshot needs markers: balances alone are too low, and adding all the mail is too high.
 
-    Both guarantees are shortcuts to the total, so the protocol's own rule is revealed only once they have failed.
+    Both false guarantees are shortcuts that don't wait for the mail. The friends follow the same rule throughout.
     """
 
     title = "Money in flight"
     story = (
         "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but they keep "
-        "mailing money to each other. Each friend counts their own money when the first “Count!” letter arrives, "
-        "and passes the word on."
+        "mailing money to each other. Friends count at their first “Count!” letter, and add late money as it arrives "
+        "unless its sender counted it."
     )
     goal = "Get a final total that isn’t $300."
     prelude = ("timer a b", "timer a look")
@@ -203,13 +212,13 @@ class _Savings(Branches):
     )
     guarantees = (
         Guarantee(
-            "The three counts always add up to $300.",
+            "Once all have counted, the total is $300.",
             lambda step: _missed(step.after) and uncounted(step.before),
             hint="The friends count only what’s in their piggy banks. Where else could some money be?",
             headline="Ann settles for a goldfish",
             why=(
-                "Nobody counted the money that was in the mail, or “in flight”. "
-                "So can Ann simply add whatever is in the mail?"
+                "Ann added up the counts while money was still in the mail, or “in flight”. "
+                "Must she wait for it, or can she simply add whatever is in the mail?"
             ),
             last_word="Just add the mail. What could go wrong?",
         ),
@@ -219,17 +228,21 @@ class _Savings(Branches):
             hint="This time, make the total too high. Could the same money be in a count and in the mail?",
             headline="Ann orders a pony",
             why=(
-                "Bob counted the $20 and then mailed it, so Ann added it twice. The right rule is that Cat adds "
-                "Bob’s late money only if it arrives before his “Count!”."
+                "Bob counted the $20 and then mailed it, so Ann added it twice. Cat wouldn’t be fooled: the $20 was "
+                "mailed after Bob’s “Count!”, which tells her that he has counted it."
             ),
             last_word="Think of it as a very tall puppy.",
+            rule="Ann won’t wait for late money. Once all three have counted, she adds whatever is still in the mail.",
         ),
-        Guarantee("After the mail arrives, the counts make $300."),
+        Guarantee(
+            "After the mail arrives, the counts make $300.",
+            rule="Ann now waits for the mail. Late money is added only if it arrives ahead of its sender’s “Count!”.",
+        ),
     )
     hint = "Late money is added only if it arrives before its sender’s “Count!”. Can either overtake the other?"
     why = (
-        "Letters on a route stay in order, so Bob’s “Count!” shows Cat which money he mailed before counting, and "
-        "which after. That letter is called a marker, and the whole count is a snapshot."
+        "Letters on a route stay in order. Money ahead of Bob’s “Count!” isn’t in his count, so Cat includes it. Money "
+        "behind it is, so she doesn’t. That letter is called a marker, and the whole count is a snapshot."
     )
     triumph = "They get the puppy"
     boast = "It’s three piggy banks. How hard can counting be?"
@@ -250,8 +263,11 @@ class _Savings(Branches):
         return _doubled(world) or -sum(_missed(world).values())
 
     def status(self, name: str, world: World) -> Label:
-        """Point out whose count is behind the error."""
-        if _doubled(world):
+        """Say which shortcut gives Ann the wrong total, and whose count is behind the error."""
+        error = self.error(world)
+        if name == "a" and error:
+            return Label(f"{'counts + mail' if error > 0 else 'counts so far'} = ${TOTAL + error}", "bad")
+        if error > 0:
             return Label("counted it, then mailed it", "bad") if name == "b" else super().status(name, world)
         missed = _missed(world).get(name)
         return Label(f"missed the ${missed}", "bad") if missed else super().status(name, world)
@@ -261,24 +277,14 @@ class _Savings(Branches):
         _, bob, _ = world.of(snapshot.Branch)
         error, mail = self.error(world), _payments(world)
         if error > 0:
-            return f"The ${error} is in Bob’s count and in the mail."
+            return f"The ${error} is both in Bob’s count and in the mail."
         if error:
             return f"The counts are ${-error} short. With the mail, it’s $300."
         if _has_counted_payment(bob):
             return "" if "b" in mail else "Bob counted before paying, so nothing gets missed."
         if bob.balance >= OPENING:
             return ""
-        return (
-            "Bob paid before counting, so nothing is counted twice."
-            if mail
-            else "The money has all arrived, so nothing gets missed."
-        )
-
-    def stake(self, world: World) -> Stake:
-        """Show Ann's sum if it includes a payment twice."""
-        stake, extra = super().stake(world), _doubled(world)
-        sums = [("Counts + mail", f"${TOTAL + extra}"), ("Really saved", f"${TOTAL}")]
-        return stake._replace(figures=sums) if extra else stake
+        return "Bob paid first, so the $20 isn’t in his count." if mail else "Both payments have arrived safely."
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
         """Finish the snapshot without making any more payments."""
