@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.scores import PAGE, game
+from distlib.browser._board.changes.scores import PAGE
 from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.scores_nodes import runs, site
 from distlib.browser._board.displays.scores_story import Scores
@@ -152,7 +152,7 @@ class Fetching(Scores):
             case site.Fetch() if node.running:
                 return "The reporter is already on that call."
             case site.Fetch():
-                return "The reporter picks up, and answers when you tap “Give the score”."
+                return "The reporter picks up, and checks the score."
             case "slice":
                 return "The reporter sends the answer, and considers the job done."
             case site.Row():
@@ -212,16 +212,13 @@ class Retrying(Fetching):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "cache" and node.holder:
-            return Label(
-                "stopped retrying" if node.is_acknowledged else "will retry", "bad" if self.harm(world) else "calm"
-            )
+            text = "call confirmed" if node.is_acknowledged else "calling"
+            return Label("waits forever", "bad") if self.harm(world) else Label(text)
         return Label("job done", "good") if name == "database" and self.harm(world) else super().status(name, world)
 
     def outlook(self, world: World) -> str:
         cache: Any = world.nodes["cache"]
-        if cache.pages:
-            return "The scoreboard has the score. Undo, or start over."
-        return "The scoreboard trusts that the answer is coming." if cache.is_acknowledged else super().outlook(world)
+        return "The scoreboard has the score. Undo, or start over." if cache.pages else super().outlook(world)
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
@@ -229,15 +226,11 @@ class Retrying(Fetching):
             case site.Row() if step.kind is Kind.LOSE:
                 return "The reporter has no idea that the answer is gone."
             case site.Fetch() | _Receipt() if step.kind is Kind.LOSE:
-                return (
-                    ""
-                    if self.harm(step.after)
-                    else "The scoreboard retries until it hears “Got it”, so that did no harm."
-                )
+                return "" if self.harm(step.after) else "The scoreboard can simply call again, so that did no harm."
             case site.Fetch() if not node.running:
-                return "The reporter says “Got it” immediately, but has yet to give the score."
+                return "The reporter confirms the call with “Got it”, and checks the score."
             case _Receipt():
-                return "The call has arrived, so the scoreboard stops retrying."
+                return "The call got through, so the scoreboard needn’t make another."
             case "resend":
                 return "The scoreboard hasn’t heard “Got it”, so it calls again."
         return super().explain(step)
@@ -247,9 +240,11 @@ class Retrying(Fetching):
 
 
 def _with_naps() -> dict[str, Any]:
-    """Return a game in which Bob has just asked, and every message arrives exactly once."""
-    nodes = {"r2": NappingReader(), "cache": Cache(resends=False, wakes=True), "database": site.Database(slices=1)}
-    return game(nodes, "r2", messages="multiset")
+    """Return a game in which the cache has just handled Bob's request, and every message arrives exactly once."""
+    cache = Cache(resends=False, wakes=True)
+    nodes = {"r2": NappingReader(), "cache": cache, "database": site.Database(slices=1)}
+    start = {"r2": (NappingReader(state="waiting"), ()), "cache": cache.on_get("r2", PAGE)}
+    return {"nodes": nodes, "start": start, "messages": "multiset"}
 
 
 def _with_retries() -> dict[str, Any]:
@@ -268,8 +263,8 @@ _PATCHES = (
         boast="No more pizza breaks: the scoreboard now makes the call itself. Bob can relax.",
         last_word="I did wake him. It’s hardly my fault that he wasn’t asleep yet.",
         star=1,
-        rule="Bob naps when he hears “Wait”, and the scoreboard wakes him once it has the score.",
-        so_far="Bob has asked for the score. Every message will arrive, but you choose when.",
+        rule="The scoreboard always sends Bob a wake-up call when the score is in.",
+        so_far="Bob has asked for the score, and fancies a nap while he waits. You can’t lose messages.",
         hint="Bob gets exactly one wake-up call. When would it be of no use to him?",
         why=(
             "“Wake up!” overtook “Wait”, so Bob got his call first and fell asleep afterwards. This is called a lost "
@@ -279,11 +274,11 @@ _PATCHES = (
         arguments=_with_naps(),
     ),
     Change(
-        title="Retry until “Got it”",
+        title="Retry lost calls",
         boast="No more naps. And go on, lose my call. I’ll just make another.",
         last_word="I insured the outward journey. Nobody mentioned a return.",
         star=0,
-        rule="The scoreboard retries its call until the reporter says “Got it”.",
+        rule="The reporter confirms every call, and the scoreboard retries any that goes missing.",
         so_far="The scoreboard has called the reporter. You may lose only one message.",
         hint="A lost call is retried. Which message is never sent again, once the scoreboard has heard “Got it”?",
         why=(

@@ -11,6 +11,7 @@ from distlib.browser._board.displays.scores_story import (
     FANS,
     Scores,
     has_ann_walked_off,
+    has_called,
     holder_of,
     is_fetching,
     is_stampede,
@@ -18,6 +19,11 @@ from distlib.browser._board.displays.scores_story import (
     told,
 )
 from distlib.node import World
+
+_SETTING = (
+    "Ann and Bob want the football score from the same web page, but its scoreboard is blank until a fan phones the "
+    "reporter."
+)
 
 
 def _has_expired(fan: str, world: World) -> bool:
@@ -29,9 +35,14 @@ def _has_sent(world: World, kind: type) -> bool:
     return any(isinstance(message, kind) for _, _, message in world.in_flight)
 
 
-def _is_saved_by_absent_ann(world: World) -> bool:
-    """Return whether Ann has left and her browser has sent the score to the cache."""
-    return node_of("r1", world).state == "gone" and ("r1", "cache", site.Fill("page 1")) in world.in_flight
+def _has_ann_hung_up(world: World) -> bool:
+    """Return whether Ann has left while the database is running her query, which her cancellation will end."""
+    return has_ann_walked_off(world) and bool(node_of("database", world).running)
+
+
+def _is_napping(world: World) -> bool:
+    """Return whether the cache has been filled and the database is idle."""
+    return bool(node_of("cache", world).pages) and not node_of("database", world).running
 
 
 def _starts_query(step: Happening) -> bool:
@@ -44,9 +55,14 @@ def _robs_a_fan(step: Happening) -> bool:
     return step.subject == "page 1" and bool(name) and node_of(name, step.before).state == "waiting"
 
 
-def _is_haunting(step: Happening) -> bool:
-    """Return whether a step gives Ann another lease after she has left."""
-    return has_ann_walked_off(step.after) and _has_expired("Ann", step.before)
+def _wakes_reporter(step: Happening) -> bool:
+    """Return whether Bob's query reaches an idle database after the cache has been filled."""
+    return step.source == "r2" and _starts_query(step) and _is_napping(step.before)
+
+
+def _is_late_fill(step: Happening) -> bool:
+    """Return whether the cache stores a score from a fan whose lease has expired."""
+    return isinstance(step.subject, site.Fill) and _has_expired(FANS[step.source or ""], step.before)
 
 
 def _is_refusal(step: Happening) -> bool:
@@ -61,12 +77,11 @@ class Locked(Scores):
     title = "A page for two"
     plays_on = True
     story = (
-        "Ann and Bob want the football score, but the online scoreboard is blank until a fan phones the "
-        "reporter. One call is enough, so the first fan to ask is sent the only permit to call, known as the lock. "
+        f"{_SETTING} One call is enough, so the first fan to ask is sent the only permit to call, known as the lock. "
         "Whoever gets the lock fetches the score for both."
     )
-    prelude = ("timer r1 come",)
-    opening = "Ann has asked the blank scoreboard for the score."
+    prelude = ("timer r1 come", "deliver r1>cache")
+    opening = "Ann asked first, so she is being sent the lock: the only permit to call the reporter."
     stand_ins = WITH_LOCK
     experiments = (
         Experiment(
@@ -77,51 +92,49 @@ class Locked(Scores):
         ),
         Experiment(
             "But it’s me!",
-            "Make the scoreboard say “Wait” to the very fan it is waiting for.",
+            "Make the scoreboard say “Wait” to Bob while he has the lock.",
             "A locked scoreboard doesn’t check who is asking. It only waits for the score.",
-            lambda step: isinstance(step.subject, site.Get) and step.source == node_of("cache", step.before).holder,
+            lambda step: isinstance(step.subject, site.Get) and step.source == "r2" and holder_of(step.before) == "Bob",
         ),
         Experiment(
             "Absent hero",
             "Get Ann’s score posted while she is out for pizza.",
-            "Ann left too late to do any harm: her call finished the job for her.",
-            lambda step: isinstance(step.subject, site.Fill) and _is_saved_by_absent_ann(step.after),
+            "Ann left too late to do any harm, because the answer was already on its way.",
+            lambda step: isinstance(step.subject, site.Fill) and has_ann_walked_off(step.before),
         ),
     )
     hint = "Bob will wait all day for the fan with the lock. Is Ann as patient?"
     why = (
-        "You stopped Bob by stalling Ann: she left, and the scoreboard never takes its lock back. Any lock without "
-        "a time limit can get stuck like this. On a real website, the scoreboard is a cache and the reporter is a "
-        "database."
+        "You stopped Bob by stopping Ann, because only her post can unlock the scoreboard. Any lock without a time "
+        "limit can get stuck like this. On a real website, the page is kept in a cache and the reporter is a database."
     )
     boast = "Lose Bob’s messages if you like. He’ll just ask again."
-    last_word = "So fans eat pizza. Fine, that was the warm-up. Now I’ll concentrate."
+    last_word = "I made Bob unstoppable. Nobody told me that you’d go after Ann."
 
     def outlook(self, world: World) -> str:
-        is_filled = bool(node_of("cache", world).pages)
-        if _is_saved_by_absent_ann(world) and is_filled:
-            return "Ann’s call has saved Bob. Undo, or start over."
-        if not is_filled and _has_sent(world, site.Fill):
-            return "The score was sent, so it can still be posted."
-        if has_ann_walked_off(world) and _has_sent(world, site.Row):
-            return "Bob’s only hope is the answer to Ann’s call."
-        if has_ann_walked_off(world) and node_of("r1", world).has_queried:
-            return "Ann has left, but her call could still save Bob."
+        if holder_of(world) != "Ann":
+            return super().outlook(world)
+        if _has_sent(world, site.Fill):
+            return "The scoreboard stays locked until Ann’s post arrives."
         if has_ann_walked_off(world):
             return "Ann has left. What will the scoreboard tell Bob?"
-        if holder_of(world) == "Bob":
-            return "The lock is Bob’s, and he never gives up. Try Undo."
-        if holder_of(world) == "Ann" and "Bob" in told(world, site.Wait):
-            return "As long as Ann is here, Bob has hope."
-        return super().outlook(world)
+        if "Bob" in told(world, site.Wait):
+            return "Bob has hope until Ann gives up."
+        return "It’s Ann’s job to fetch the score."
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        return "" if self._is_doomed(name, world) else super().action(name, timer, world)
+        is_over = self._is_doomed(name, world) or (name == "database" and _has_ann_hung_up(world))
+        return "" if is_over else super().action(name, timer, world)
+
+    def status(self, name: str, world: World) -> Label:
+        return Label("Ann hung up") if name == "database" and _has_ann_hung_up(world) else super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name == "database" and _has_ann_hung_up(world):
+            return [Entry("Hello? Hello?", shade=3, symbol="phone")]
         if not self._is_doomed(name, world):
             return super().entries(name, world)
-        if node_of("r1", world).has_queried:  # her call may still be on the board, so don't bury him yet
+        if _has_sent(world, site.Row):  # the score may still be on the board, so don't bury him yet
             return [Entry("Growing a long beard", shade=1, symbol="bench")]
         return [Entry("Here lies Bob", shade=1, symbol="tombstone")]
 
@@ -130,22 +143,26 @@ class Locked(Scores):
         return name == "r2" and node_of(name, world).has_heard_wait and bool(self.harm(world))
 
     def explain(self, step: Happening) -> str:
-        if step.name == "r2" and isinstance(step.subject, site.Wait) and self.harm(step.after):
-            if node_of("r1", step.after).has_queried:
-                return "Only Ann’s call can save him now, and that is in your hands."
-            return "Bob waits. The match ends. The season ends. Bob waits."
+        match step.subject:
+            case site.Wait() if step.name == "r2" and self.harm(step.after):
+                if _has_sent(step.after, site.Row):
+                    return "Bob waits for Ann’s post, and his beard begins to grow."
+                return "Bob waits. The match ends. The season ends. Bob waits."
+            case site.Fetch() if _has_ann_hung_up(step.after):
+                return "The reporter picks up, but Ann has already hung up."
+            case "patience" if has_called("r1", step.before):
+                return "Hunger wins. Ann hangs up and goes out for pizza, with the lock in her pocket."
         return super().explain(step)
 
     def is_conceded(self, world: World) -> bool:
-        # Conceding any sooner would announce a flaw while Ann's query is still about to rescue Bob.
+        # Ann sends nothing more once she has left or has the score, so losing what she has sent is enough.
         return bool(self.harm(world))
 
     def is_last_copy(self, message: Any) -> bool:
-        return isinstance(message, site.Fetch | site.Row)
+        return isinstance(message, site.Fetch | site.Row | site.Fill)
 
     def harm(self, world: World) -> str:
-        has_hope = node_of("database", world).running or _is_saved_by_absent_ann(world)
-        is_stuck = has_ann_walked_off(world) and not has_hope
+        is_stuck = holder_of(world) == "Ann" and node_of("r1", world).state != "waiting"
         return "Bob is locked out" if is_stuck and "Bob" in told(world, site.Wait) else ""
 
     def brings_bad_news(self, target: str, message: Any) -> bool:
@@ -157,12 +174,11 @@ class Leased(Scores):
 
     title = "A page for two, for a while"
     story = (
-        "Ann and Bob want the football score, but the online scoreboard is blank until a fan phones the "
-        "reporter. The reporter hates juggling calls, so the scoreboard hands out ten-second turns, known as leases. "
+        f"{_SETTING} The reporter hates juggling calls, so the scoreboard hands out ten-second turns, known as leases. "
         "Only one fan at a time gets a lease to call."
     )
     prelude = ("timer r1 come", "deliver r1>cache", "deliver cache>r1", "deliver r1>database", "timer r2 come")
-    opening = "Ann got the lease, and is on the phone. Now Bob wants the score too."
+    opening = "Ann has the lease, a ten-second turn to call the reporter. Now Bob wants the score too."
     stand_ins = WITH_LEASE
     permit = "lease"
     timers: ClassVar = {**Scores.timers, "page 1": "Skip 10 seconds"}
@@ -174,10 +190,10 @@ class Leased(Scores):
             _robs_a_fan,
         ),
         Experiment(
-            "Haunted scoreboard",
-            "While Bob waits, win Ann a second lease, even though she has left.",
-            "The scoreboard can’t tell a duplicate from a new request, so Ann’s ghost beat Bob to the lease.",
-            lambda step: _is_haunting(step) and node_of("r2", step.after).state == "waiting",
+            "After the whistle",
+            "Get a score posted by a fan whose lease has expired.",
+            "The scoreboard never checks who is posting. That’s harmless only as long as nobody scores.",
+            _is_late_fill,
         ),
         Experiment(
             "Stampede!",
@@ -197,34 +213,41 @@ class Leased(Scores):
                 "lets a crowd through to its database (the reporter), that’s a cache stampede."
             ),
             last_word="Only one of them had the lease. The other merely believed it.",
+            rule="Only one fan at a time gets a lease to call.",
         ),
         Guarantee(
-            "Once Ann has left, she can’t get a new lease.",
-            _is_haunting,
-            hint="Ann won’t ask again once she has left. Could “Resend” make her old request turn up again?",
-            headline="The scoreboard is haunted",
+            "Bob will never wake the reporter.",
+            _wakes_reporter,
+            hint="Bob can get a lease only while the scoreboard is blank. Must his call arrive straight away?",
+            headline="A rude awakening",
             why=(
-                "Ann had left, but a duplicate of her request looked just like a new one. Bob must now wait until "
-                "a ghost’s lease expires."
+                "Bob got his lease while the scoreboard was blank, and you held him up until the score was posted. "
+                "A message can arrive long after the reason for sending it has gone."
             ),
-            last_word="She isn’t even here, and she’s my best customer.",
+            last_word="I stopped handing out leases. I forgot the one that I’d sent to Bob.",
+            rule="Once the score is posted, no more leases go out, and the reporter takes a nap.",
         ),
-        Guarantee("Once you stop meddling, Bob gets the score."),
+        Guarantee(
+            "Once you stop meddling, Bob gets the score.",
+            rule="A lease expires after ten seconds, even if its holder has gone out for pizza.",
+        ),
     )
     hint = "Stalling Bob isn’t a win. If you walked away now, and every timer ran out, would he still be stuck?"
     why = (
         "If the holder leaves, the lease expires and Bob gets another chance. You can keep delaying him "
         "(starvation), but as soon as you stop, he gets the score."
     )
-    boast = "One lease, one caller. My reporter won’t miss a kick."
+    boast = "My reporter has the quietest job in football."
     last_word = "That one holds! You can stall Bob, but you’ll need lunch. My clock won’t."
     triumph = "Bob can’t be locked out"
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         has_had_reply = "Bob" in told(world, site.Wait) | told(world, site.Miss) | told(world, site.Hit)
         is_opening = holder_of(world) == "Ann" and is_fetching("r1", world) and not has_had_reply
-        if is_opening and timer in ("again", "slice") and node_of("r2", world).state == "waiting":
+        if timer == "again" and is_opening:
             return ""  # keeps the opening simple
+        if timer == "patience" and (node_of("r2", world).state != "served" or node_of("database", world).running):
+            return ""  # neither false guarantee needs Ann to leave, but a recovery may end that way
         if timer == "again" and holder_of(world) == FANS[name] and is_fetching(name, world):
             return ""  # the only possible reply is “Wait”
         return super().action(name, timer, world)
@@ -232,9 +255,15 @@ class Leased(Scores):
     def status(self, name: str, world: World) -> Label:
         if name in FANS and is_fetching(name, world) and _has_expired(FANS[name], world):
             return Label("lease expired", "wait")
+        if name == "database" and node_of("cache", world).pages:
+            return Label("napping", "good") if _is_napping(world) else Label("wants to sleep", "bad")
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name == "database" and _is_napping(world):
+            return [Entry("Zzz", shade=3, symbol="bed")]
+        if name == "database" and node_of("cache", world).pages and not is_stampede(world):
+            return [Entry("On the phone, in pyjamas", shade=4, symbol="phone")]
         if name != "cache" or node_of(name, world).pages or not told(world, site.Miss):
             return super().entries(name, world)
         if holder := holder_of(world):
@@ -245,34 +274,30 @@ class Leased(Scores):
         node: Any = step.before.nodes[step.name]
         fan = FANS.get(step.name) or FANS.get(step.source or "", "")
         match step.subject:
-            case site.Get() if _is_haunting(step):
-                return "Ann is long gone, but her old request wins a new lease!"
-            case site.Get() if node.holder and step.source != node.holder and not has_ann_walked_off(step.before):
+            case site.Get() if node.holder and step.source != node.holder:
                 return f"{fan} must wait for as long as {holder_of(step.before)}’s lease lasts."
+            case site.Miss() if node.state == "waiting" and node_of("cache", step.before).pages:
+                return f"{fan} doesn’t know that the score is up, and calls the reporter."
             case site.Miss() if node.state == "waiting" and _has_expired(fan, step.before):
                 return f"That lease has expired, but {fan} can’t tell, and calls the reporter anyway."
             case site.Fetch() if _starts_query(step) and not node.running and _has_expired(fan, step.before):
                 return f"{fan}’s lease has expired, but the reporter never asks to see it, and picks up."
-            case site.Row() if node.state == "waiting" and step.name == "r2" and _has_expired(fan, step.before):
-                return "2–1! You took Bob’s lease, but you couldn’t take back his call."
-            case "page 1" if has_ann_walked_off(step.before):
-                return "Time’s up. The scoreboard can’t wait all day for Ann, so it takes the lease back."
+            case site.Fetch() if _is_napping(step.before):
+                return f"Rrring! {fan} wakes the reporter to ask for a score that is already up."
+            case site.Fill() if not node.pages and _is_napping(step.after):
+                return "The score is up, so the reporter settles down for a nap."
             case "page 1" if node.holder:
                 return f"Time’s up. The scoreboard takes the lease back, but doesn’t tell {holder_of(step.before)}."
         return super().explain(step)
 
     def outlook(self, world: World) -> str:
         if node_of("cache", world).pages:
-            return super().outlook(world)
+            return "Shh! The reporter is asleep." if _is_napping(world) else "The score is up, but the line is busy."
         if is_stampede(world):
             return "The reporter has a phone at each ear."
-        if has_ann_walked_off(world):
-            return "Ann has left, but her lease will expire."
         for name, fan in FANS.items():
             if is_fetching(name, world) and _has_expired(fan, world):
                 return f"{fan} doesn’t know that the lease has expired."
-        if node_of("r1", world).state == "gone" and not holder_of(world):
-            return "Ann has left, and no one has the lease."
         if holder := holder_of(world):
             return f"It’s {holder}’s turn to call."
         return super().outlook(world)

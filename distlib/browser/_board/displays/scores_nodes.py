@@ -55,19 +55,6 @@ class Fan(site.Reader):  # type: ignore[misc]
 
 
 @dataclass(frozen=True)
-class Cancel(site.Cancel):  # type: ignore[misc]
-    """A hidden cancellation with no query to cancel. It has its base class's name, because links hash the name."""
-
-
-class _TrackedReader(Fan):
-    """A reader that always sends a cancellation, as in the chapter, but flags it as a no-op if it sent no query."""
-
-    def leave(self) -> Any:
-        node, effects = super().leave()
-        return node, effects if self.has_queried else (*effects, Send("database", Cancel()))
-
-
-@dataclass(frozen=True)
 class _TrackedBob(runs.StubbornReader):  # type: ignore[misc]
     """A reader that remembers being told to wait."""
 
@@ -78,10 +65,6 @@ class _TrackedBob(runs.StubbornReader):  # type: ignore[misc]
         return replace(node, has_heard_wait=True), effects
 
 
-WITH_LEASE: dict[type, Any] = {site.LeasingCache: _TrackedLease, site.Reader: _TrackedReader}
-WITH_LOCK: dict[type, Any] = {
-    _chapter.LockingCache: _TrackedLock,
-    site.Reader: _TrackedReader,
-    runs.StubbornReader: _TrackedBob,
-}
+WITH_LEASE: dict[type, Any] = {site.LeasingCache: _TrackedLease}
+WITH_LOCK: dict[type, Any] = {_chapter.LockingCache: _TrackedLock, runs.StubbornReader: _TrackedBob}
 """For each puzzle, a map from chapter classes to their replacements."""

@@ -6,7 +6,7 @@ from collections.abc import Hashable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.scores_nodes import Cancel, site
+from distlib.browser._board.displays.scores_nodes import site
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -114,7 +114,7 @@ class Scores(Story):
                 return Label(f"leased to {holder}", "wait" if has_arrived else "calm")
             return Label(f"locked by {holder}", "wait") if has_arrived else Label("lock sent")
         if name == "cache":
-            return Label("filled" if node.pages else "blank")
+            return Label("filled" if node.pages else "blank page")
         if name == "database":
             return (Label("knows the score"), Label("on the phone"), Label("missing the match", "bad"))[
                 len(node.running)
@@ -147,7 +147,7 @@ class Scores(Story):
         labels = {
             site.Get: Label("Score, please", symbol="question"),
             site.Hit: Label(f"It’s {SCORE}", "good"),
-            site.Miss: Label(f"The {self.permit}", detail="call the reporter", symbol="lock"),
+            site.Miss: Label(f"The {self.permit}", symbol="lock"),
             site.Wait: Label("Wait", "bad"),
             site.Fetch: Label("Call", symbol="phone"),
             site.Cancel: Label("Hang up", symbol="ban"),
@@ -157,8 +157,8 @@ class Scores(Story):
         return next(label for kind, label in labels.items() if isinstance(message, kind))
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide a cancellation that has nothing to cancel."""
-        return isinstance(message, Cancel)
+        """Hide Ann's cancellation, because the board treats leaving as hanging up."""
+        return isinstance(message, site.Cancel)
 
     def explain(self, step: Happening) -> str:
         """Return a sentence that explains a step."""
@@ -196,13 +196,7 @@ class Scores(Story):
             case site.Fetch() if is_stampede(step.after):
                 return f"A phone at each ear! The reporter never checks who has the {self.permit}."
             case site.Fetch():
-                return f"The reporter picks up. {fan} stays on the line until you tap “Give the score”."
-            case site.Cancel() if any(query.reader == step.source for query in node.running):
-                return "Ann’s call ends without an answer. The scoreboard isn’t told."
-            case site.Cancel() if "Ann" in told(step.before, site.Row):
-                return "Too late: the reporter has already answered Ann."
-            case site.Cancel():
-                return "Ann isn’t on the line, so there is no call to end."
+                return f"The reporter picks up, and {fan} waits to hear the score."
             case site.Row() if node.state == "gone":
                 return "Ann has left, but her phone still passes the score on to the scoreboard."
             case site.Row():
@@ -217,10 +211,6 @@ class Scores(Story):
                 return f"{fan} asks the scoreboard for the score."
             case "slice" if node.running:
                 return f"The answer goes to {FANS[node.running[0].reader]}, not to the scoreboard."
-            case "slice":
-                return "The caller has hung up, so there is nobody to answer."
-            case "patience" if node.has_queried:
-                return "Hunger wins. Ann tries to hang up, and goes out for pizza. She won’t be back."
             case "patience":
                 return "Hunger wins. Ann goes out for pizza, and nobody tells the scoreboard."
         return ""
