@@ -1,44 +1,35 @@
-"""The two hotfixes for the banks that send their yes before saving it."""
+"""The two hotfixes for the robots that send their yes before saving it."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.payments import (
-    PURCHASE,
-    AmountCoordinator,
-    CommitWithAmount,
-    Shopping,
-    ShoppingBank,
-    WithAmount,
-    adds_up,
-    dollars,
-    has_shopped,
-    voting,
-)
-from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import OWNERS, state_of, tpc
-from distlib.browser._board.displays.payments import Payment, has_sent_yes
-from distlib.node import Map, Message, Save, Send, World
+from distlib.browser._board.changes.payments import AmountBank, AmountCoordinator, CommitWithAmount, adds_up, voting
+from distlib.browser._board.display import Entry, Happening, Label
+from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
+from distlib.browser._board.displays.horse import MAYOR, RUSTY, SPARKY, Horse, has_forgotten, part
+from distlib.browser._board.displays.payments import change_in, has_sent_yes
+from distlib.node import Map, Message, Save, Send, SetTimer, World
 from distlib.puzzles import banks as mistakes
-from distlib.runtimes.trace import Kind
 
-_BOB_HAS_VOTED = "The coordinator has a yes from Bob’s bank. The “Prepare” for Alice’s bank is still in flight."
+JOB = "job"
+"""The name of the timer that offers a robot a pizza delivery, and of the log entry that records its acceptance."""
+_DELIVERING = "The horse delivers pizza"
 
 
 @dataclass(frozen=True)
 class _Check(Message):
-    """The coordinator's query about whether a bank has crashed."""
+    """The coordinator's query about whether a participant has crashed."""
 
     transfer: str
 
 
 @dataclass(frozen=True)
 class _Health(Message):
-    """A bank's answer to `_Check`."""
+    """A participant's answer to `_Check`."""
 
     transfer: str
     has_crashed: bool
@@ -46,7 +37,7 @@ class _Health(Message):
 
 @dataclass(frozen=True)
 class _CheckingCoordinator(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator that follows `Prepare` with a health check, and counts a yes only from a bank that passes it."""
+    """A coordinator that follows `Prepare` with a health check, and counts a yes only if its sender passes."""
 
     voted: frozenset[str] = frozenset()  # in memory; supports only one transfer
     healthy: frozenset[str] = frozenset()
@@ -73,7 +64,7 @@ class _CheckingCoordinator(tpc.Coordinator):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class _CheckedBank(mistakes.HastyBank):  # type: ignore[misc]
-    """A bank that votes before saving, and tells the coordinator whether it has ever restarted."""
+    """A participant that votes before saving, and tells the coordinator whether it has ever restarted."""
 
     has_crashed: bool = False
 
@@ -83,178 +74,191 @@ class _CheckedBank(mistakes.HastyBank):  # type: ignore[misc]
         node, effects = super().on_start(saved)
         return replace(node, has_crashed=True), effects
 
+    def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
+        node, effects = super().on_prepare(coordinator, transfer, amount)
+        return node, tuple(effect for effect in effects if not isinstance(effect, SetTimer))  # no timer fires here
+
     def on_message(self, source: str, message: Any) -> Any:
         if isinstance(message, _Check):
             return self, (Send(source, _Health(message.transfer, self.has_crashed)),)
         return super().on_message(source, message)
 
 
-class _HoldingBank(ShoppingBank):
-    """A bank that keeps its promise only in memory, and takes the amount from the commit if it has forgotten it."""
+class WorkingRobot(AmountBank):
+    """A participant that accepts another job unless it is keeping itself free for the transaction."""
 
-    price = 2
+    def is_reserved(self) -> bool:
+        return TRANSFER in self.log and self.log[TRANSFER].state != tpc.ABORTED
+
+    def await_job(self) -> tuple[SetTimer, ...]:
+        return () if JOB in self.log else (SetTimer(JOB, self.timeout),)
+
+    def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
+        if JOB in self.log and transfer not in self.log:
+            return self, (Send(coordinator, tpc.Vote(transfer, "no")),)
+        return super().on_prepare(coordinator, transfer, amount)
+
+    def on_timer(self, name: str) -> Any:
+        if name != JOB:
+            return super().on_timer(name)
+        if self.is_reserved():
+            return self, self.await_job()
+        log = self.log | {JOB: tpc.Entry(tpc.COMMITTED, 0)}
+        return replace(self, log=log), (Save(log),)
+
+
+class _DisklessRobot(WorkingRobot):
+    """A participant that keeps its promise only in memory, and learns its part from the commit if it has forgotten."""
 
     def on_start(self, saved: Map | None) -> Any:
         node, effects = super().on_start(saved)
-        return node, (*effects, *node.open_shop())
+        return node, (*effects, *node.await_job())
 
     def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
-        if transfer not in self.log and not self.can_pay(-amount):
-            return self, (Send(coordinator, tpc.Vote(transfer, "no")),)
         node, effects = super().on_prepare(coordinator, transfer, amount)
         return node, tuple(effect for effect in effects if isinstance(effect, Send))
 
 
-def no_overdraft(world: World) -> bool:
-    """Check that neither balance is below zero."""
-    return all(dollars(world.saved[bank]) >= 0 for bank in OWNERS)
+def has_job(world: World) -> bool:
+    """Return whether a pizza delivery is on Rusty's disk."""
+    log: Any = world.saved[RUSTY] or {}
+    return JOB in log
 
 
-class Forgetful(Payment):
-    """Shows banks that send their yes before saving it, with each bank's memory beside its disk."""
-
-    shows_bank_memory = True
-    coordinator_timer = ""
-
-    def pauses(self, step: Happening) -> bool:
-        return isinstance(step.subject, tpc.Prepare)
-
-    def twist(self, step: Happening, before: str, after: str) -> str:
-        is_blank = step.name in OWNERS and step.kind is Kind.START and not after
-        return "Vote? What vote? Its disk is empty." if is_blank else ""
-
-    def warning(self, world: World) -> str:
-        for bank, owner in OWNERS.items():
-            if has_sent_yes(bank, world) and state_of("coordinator", world) != tpc.ABORTED:
-                if not state_of(bank, world):
-                    return f"{owner}’s bank said yes, and has forgotten it!"
-                if state_of(bank, world) == tpc.ABORTED:
-                    return f"{owner}’s bank said yes, and has cancelled!"
-        return super().warning(world)
+def one_job_at_a_time(world: World) -> bool:
+    """Check that Rusty is never in the parade and delivering pizza simultaneously."""
+    return not has_job(world) or state_of(RUSTY, world) != tpc.COMMITTED
 
 
-class _HealthCheck(Forgetful):
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        if name == "coordinator" and node.missing:
-            if "p1" in node.voted:
-                return [("", "needs “All fine”")]
-            return [("", "needs a yes" if "p1" in node.healthy else "needs both answers")]
-        return super().memory(name, node, changing)
+class _HealthCheck(Horse):
+    goal = "Give the horse two heads."
+
+    def status(self, name: str, world: World) -> Label:
+        mayor: Any = world.nodes[MAYOR]
+        if name != MAYOR or not mayor.missing:
+            return super().status(name, world)
+        if RUSTY in mayor.voted:
+            return Label("needs Rusty’s “All fine”", "wait")
+        return Label("needs Rusty’s yes" if RUSTY in mayor.healthy else "needs both of Rusty’s answers", "wait")
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Health):
-            return Label("I crashed", "bad") if message.has_crashed else Label("All fine", detail="no crashes")
+            return Label("I crashed", "bad") if message.has_crashed else Label("All fine")
         return Label("Any crashes?") if isinstance(message, _Check) else super().message(message)
 
-    def twist(self, step: Happening, before: str, after: str) -> str:
-        if step.is_ignored:
-            return "It isn’t waiting for this answer." if isinstance(step.subject, _Health) else ""
+    def explain(self, step: Happening) -> str:
+        before, after = change_in(step)
         match step.subject:
             case _Check() if getattr(step.after.nodes[step.name], "has_crashed", False):
-                return "It owns up to its crash."
+                return "Rusty owns up to its crash."
             case _Check():
-                return "It hasn’t crashed, and says so. That’s the truth, for now."
-            case _Health(has_crashed=True):
-                return "A bank that has crashed may have forgotten its yes, so the coordinator aborts."
-            case _Health() | tpc.Vote() if after == tpc.COMMITTED:
-                return "It has a yes and an “All fine” from each bank, so it commits."
-            case _Health():
-                return "Alice’s bank has passed the health check. Now the coordinator needs its yes."
-            case tpc.Vote(answer="yes"):
-                return "A yes is no longer enough. It also needs an “All fine” from Alice’s bank."
-        return super().twist(step, before, after)
+                return "Rusty hasn’t crashed, and says so. That’s the truth, for now."
+            case _Health(has_crashed=True) if not before:
+                return "A robot that has crashed may have forgotten its part, so the mayor calls it off."
+            case _Health() if not after:
+                return "Rusty has passed the health check. Now the mayor needs its yes."
+            case tpc.Vote() if not after:
+                return "A yes is no longer enough. The mayor also needs an “All fine” from Rusty."
+        return super().explain(step)
 
 
-class Holding(Shopping, WithAmount):
-    """Shows the hold on Alice's money, and the boots that she would like to spend it on."""
+class Pizza(Horse):
+    """Shows the pizza delivery that Rusty can take on."""
 
-    goal = "Push Alice’s balance below zero."
-    shopper, purchase = "p1", "Buy $80 boots"
-    shows_bank_memory = True
-    verdict = "Alice’s bank promised Bob $40, and then let her spend it."
+    goal = "Make the horse deliver a pizza."
 
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        if name == "p1":
-            return [("", "$40 on hold")] if node.in_doubt() else []
-        return super().memory(name, node, changing)
+    def timer(self, name: str, timer: Hashable) -> str:
+        return "Take a pizza order" if timer == JOB else ""
+
+    def pauses(self, step: Happening) -> bool:
+        return False
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name == RUSTY and has_job(world):
+            return [Entry("Pizza delivery" if one_job_at_a_time(world) else "Tail, with pizza", symbol="pizza")]
+        return super().entries(name, world)
+
+    def status(self, name: str, world: World) -> Label:
+        is_working = name == RUSTY and has_job(world) and one_job_at_a_time(world)
+        return Label("busy", "wait") if is_working else super().status(name, world)
 
     def disk(self, name: str, saved: Any) -> str:
-        return super().disk(name, saved) or ("bought boots" if PURCHASE in (saved or {}) else "")
+        return super().disk(name, saved) or ("pizza order" if JOB in (saved or {}) else "")
 
-    def twist(self, step: Happening, before: str, after: str) -> str:
+    def message(self, message: Any) -> Label:
+        if isinstance(message, CommitWithAmount):
+            return Label("Go!", "good", f"as the {part(message.amount)}")
+        return super().message(message)
+
+    def explain(self, step: Happening) -> str:
+        before, after = change_in(step)
+        if step.subject == JOB:
+            return "Rusty is free, so it takes the order." if has_job(step.after) else "“Sorry, I’m a horse today.”"
+        if step.name != RUSTY:
+            return super().explain(step)
         match step.subject:
-            case _ if step.subject == PURCHASE and has_shopped(step.name, step.after):
-                return "Nothing is on hold, so the card works. Alice has lovely boots, and $20."
-            case _ if step.subject == PURCHASE and before == tpc.IN_DOUBT:
-                return "Card declined. With $40 on hold for Bob, Alice can spend only $60."
-            case _ if step.subject == PURCHASE:
-                return "Card declined. Alice has paid Bob, and has only $60 left."
-            case _ if step.kind is Kind.START and not after:
-                return "As far as it knows, it owes Bob nothing."
-            case tpc.Prepare() if after == tpc.IN_DOUBT:
-                return "It puts $40 on hold for Bob, and votes yes."
             case tpc.Prepare() if not after:
-                return "Alice has only $20 left, so it votes no."
-            case CommitWithAmount() if not before and has_shopped(step.name, step.before):
-                return "“Commit” is an order, so it pays $40 out of Alice’s last $20."
+                return "Rusty has a pizza to deliver, so it says no."
+            case tpc.Prepare() if not before:
+                return "Rusty says yes, and will turn down every pizza order."
+            case tpc.Decision() if has_job(step.after) and after == tpc.COMMITTED:
+                return "“Go!” is an order, so Rusty climbs into the costume, pizza and all."
+            case tpc.Decision() if has_job(step.after):
+                return "Rusty carries on with its pizza."
             case CommitWithAmount() if not before:
-                return "It has forgotten the payment, but “Commit” names the amount. Your old trick isn’t enough."
-        return ""
+                return "Rusty had forgotten, but “Go!” names its part. Your old trick isn’t enough."
+        return super().explain(step)
 
     def warning(self, world: World) -> str:
-        if state_of("coordinator", world) == tpc.ABORTED:
-            return ""
-        if has_sent_yes("p1", world) and not state_of("p1", world):
-            if has_shopped("p1", world):
-                return "Alice’s bank has promised $40, and has only $20!"
-            return "Alice’s bank said yes, but nothing is on hold!"
-        return "$40 is on hold for Bob." if state_of("p1", world) == tpc.IN_DOUBT else ""
+        if has_job(world):
+            return "Rusty said yes, and is now busy!" if has_sent_yes(RUSTY, world) else "Rusty never promised."
+        return "Rusty said yes, and thinks it’s free!" if has_forgotten(RUSTY, world) else super().warning(world)
 
     def harm(self, world: World) -> str:
-        return "" if no_overdraft(world) else "Alice is overdrawn"
+        return super().harm(world) if one_job_at_a_time(world) else _DELIVERING
+
+    def verdict(self, harm: str) -> str:
+        return "The tail keeps stopping to ring doorbells." if harm == _DELIVERING else super().verdict(harm)
 
 
 _VOTE_THEN_SAVE = (
     Change(
         title="Add a health check",
-        rule=(
-            "Banks still vote before saving, but the coordinator follows “Prepare” with “Any crashes?” It needs a yes "
-            "and an “All fine” from each bank."
-        ),
-        so_far="Bob’s bank has sent both answers. Alice’s bank has yet to hear either question.",
+        rule="The mayor now follows each question with “Any crashes?”, and needs both a yes and an “All fine”.",
+        so_far="Sparky is the head, and has given both answers. A robot that forgets its part always grabs a head.",
         why=(
-            "The health check overtook “Prepare”, so Alice’s bank said “All fine”, and then voted, crashed and forgot. "
+            "The health check overtook the question, so Rusty said “All fine”, and then said yes, crashed and forgot. "
             "A check describes the past, and only a promise on disk covers the future."
         ),
-        hint="The health check is sent after “Prepare”. Does it have to arrive after it?",
+        hint="“Any crashes?” is sent after “Be the tail?” Does it have to arrive after it?",
         boast="Crash all you like. Now I ask about crashes, and it costs me no time at all.",
-        last_word="The bank was fine when it answered. I may have asked a little too fast.",
+        last_word="Rusty was fine when it answered. I may have asked a little too fast.",
         star=1,
         display=_HealthCheck(),
         arguments={
-            **voting(_CheckingCoordinator, _CheckedBank, counted=["p2"]),
-            "crashes": {"p1": 1},
-            "timers": {"p1": 0, "p2": 0},
+            **voting(_CheckingCoordinator, _CheckedBank, counted=[SPARKY]),
+            "crashes": {RUSTY: 1},
+            "timers": 0,
             "always": {"all or nothing": adds_up},  # leaves the restart and both commits to the player
         },
     ),
     Change(
-        title="Put the amount in “Commit”",
-        rule="A bank that votes yes just puts the money on hold, and skips the disk. “Commit” now repeats the amount.",
-        so_far=_BOB_HAS_VOTED,
+        title="Put the part in “Go!”",
+        rule="“Go!” now names each robot’s part, so a robot saves nothing. After a yes, it turns down other work.",
+        so_far="Sparky has promised to be the head. Rusty, who also delivers pizzas, is being asked to be the tail.",
         why=(
-            "The crash erased the hold, so Alice spent money that her bank had promised to Bob. A yes promises that "
-            "the money will still be there, so the hold must be on disk too."
+            "The crash erased Rusty’s promise, so it took another job. “Go!” could remind it of its part, but couldn’t "
+            "make it free again. A yes reserves something (a database calls this a lock), and that must be saved too."
         ),
-        hint="Alice’s bank votes yes only if it can put $40 on hold. What could make that hold disappear?",
-        boast="New plan: let them forget! “Commit” will remind them, and I keep my lap record.",
-        last_word="I remembered the amount. It was the money that I forgot.",
+        hint="A busy Rusty says no, and a Rusty that has said yes turns down pizzas. For how long?",
+        boast="New plan: let them forget! “Go!” will remind them.",
+        last_word="On the bright side, it arrived in under 30 minutes.",
         star=2,
-        display=Holding(),
+        display=Pizza(),
         arguments={
-            **voting(AmountCoordinator, _HoldingBank, counted=["p2"]),
-            "crashes": {"p1": 1},
-            "always": {"no overdraft": no_overdraft},
+            **voting(AmountCoordinator, _DisklessRobot, counted=[SPARKY]),
+            "crashes": {RUSTY: 1},
+            "always": {"one job at a time": one_job_at_a_time},
         },
     ),
 )

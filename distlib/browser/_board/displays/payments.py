@@ -22,7 +22,7 @@ from distlib.runtimes.trace import Kind
 
 SETTING = "Alice is paying Bob $40. Both banks vote, and a coordinator tells them to commit (pay) or abort (cancel). "
 REQUEST = "deliver customer"
-_ALICE_VOTES, _BOB_VOTES = (f"deliver coordinator>{bank} Prepare" for bank in OWNERS)
+_BOB_VOTES = "deliver coordinator>p2 Prepare"
 _ALICE_SAYS = {
     "": Label("“For you, Bob”"),
     tpc.IN_DOUBT: Label("“Is it stuck?”", "wait"),
@@ -50,14 +50,6 @@ def bank_states(world: World) -> set[str]:
     return {state_of(bank, world) for bank in OWNERS}
 
 
-def _forgotten_vote(world: World) -> str:
-    """Name a bank that has sent a yes of which it has no record."""
-    for bank, owner in OWNERS.items():
-        if has_sent_yes(bank, world) and not state_of(bank, world):
-            return f"{owner}’s bank said yes, and has forgotten it!"
-    return ""
-
-
 class Payment(Banks):
     """The display of a payment puzzle. A subclass tells the story of the rule that its puzzle changes."""
 
@@ -74,11 +66,9 @@ class Payment(Banks):
     """The label of a bank's timeout, if it does more than ask for the decision."""
     coordinator_timer = "Time out: abort"
     """The label of the coordinator's timeout. It is empty in games in which an abort can't help the player."""
-    shows_bank_memory = False
-    """Whether the puzzle turns on a difference between a bank's memory and its disk."""
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        return super().memory(name, node, changing) if self.shows_bank_memory or name not in OWNERS else None
+        return super().memory(name, node, changing) if name not in OWNERS else None
 
     def status(self, name: str, world: World) -> Label:
         is_counting = getattr(world.nodes[name], "missing", None)
@@ -189,60 +179,6 @@ class _TellThenWrite(PaymentWithApp):
         return is_decision(step)
 
 
-class _VoteThenSave(Payment):
-    title = "Vote, then save"
-    coordinator_timer = ""
-    plays_on = True
-    story = SETTING + "These banks vote yes first and save the amount afterwards, and only “Prepare” names the amount."
-    boast = "Disks are slow, so my banks vote first and save later. Seen my benchmarks?"
-    last_word = "The yes was so fast that it never reached the disk. Lovely benchmarks, though."
-    scenery = "harbour"
-    prelude = (REQUEST, _ALICE_VOTES)
-    opening = "Alice’s bank has sent its yes and saved it. Bob’s bank is next."
-    verdict = "{idle} forgot its yes and cancelled, but {moved} committed."
-    shows_bank_memory = True
-    experiments = (
-        Experiment(
-            "Absentee ballot",
-            "Get a yes counted while the bank that sent it is down.",
-            "A yes counts even if its sender has crashed. Will the bank remember it?",
-            lambda step: (
-                step.subject == tpc.Vote(TRANSFER, "yes")
-                and not step.is_ignored
-                and step.before.nodes[str(step.source)] is None
-            ),
-        ),
-        Experiment(
-            "Did I say that?",
-            "Get a bank to forget that it has voted yes.",
-            "The bank has forgotten its promise, but its yes still counts.",
-            lambda step: step.name in OWNERS and _forgotten_vote(step.after),
-        ),
-        Experiment(
-            "Jog its memory",
-            "Make a bank forget its promise, and then get it to promise again.",
-            "A duplicate “Prepare” restored the promise. That’s luck, not a recovery plan.",
-            lambda step: change_in(step) == ("", tpc.IN_DOUBT) and has_sent_yes(step.name, step.before),
-        ),
-    )
-    hint = "A crash erases memory, but not the disk. Is there a moment when a yes is sent but not yet saved?"
-    why = (
-        "A bank voted yes, and then a crash erased its promise and the amount. Its yes still counted, but “Commit” "
-        "carries no amount, so the bank couldn’t do its half. A promise must be durable (on disk) before it is sent."
-    )
-
-    def pauses(self, step: Happening) -> bool:
-        return isinstance(step.subject, tpc.Prepare)
-
-    def twist(self, step: Happening, before: str, after: str) -> str:
-        if step.name in OWNERS and step.kind is Kind.START and not after:
-            return "Vote? What vote? Its disk is empty, so it doesn’t even know the amount."
-        return ""
-
-    def warning(self, world: World) -> str:
-        return _forgotten_vote(world) or super().warning(world)
-
-
 class _ImpatientBank(Payment):
     title = "A bank times out"
     plays_on = True
@@ -321,6 +257,5 @@ def _broken_promise(world: World) -> str:
 
 DISPLAYS: dict[str, Display] = {
     "tell, then write": _TellThenWrite(),
-    "vote, then save": _VoteThenSave(),
     "a bank times out": _ImpatientBank(),
 }

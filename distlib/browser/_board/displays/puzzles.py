@@ -10,6 +10,7 @@ from distlib.browser._board.displays import (
     circus,
     deaf_bank,
     essay,
+    horse,
     liar,
     payments,
     photo,
@@ -25,6 +26,7 @@ DISPLAYS: dict[str, Display] = {
     name: display
     for family in (
         payments,
+        horse,
         circus,
         deaf_bank,
         shop,

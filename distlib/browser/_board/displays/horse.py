@@ -1,0 +1,257 @@
+"""The puzzle "vote, then save", told as a parade in which two robots share a horse costume.
+
+The amount in `Prepare` is a robot's part. A robot that commits without knowing its amount takes the head.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Sequence
+from typing import Any, ClassVar
+
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
+from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
+from distlib.browser._board.displays.payments import REQUEST, change_in, has_sent_yes
+from distlib.browser._board.displays.story import Story
+from distlib.node import World
+from distlib.runtimes.trace import Kind
+
+RUSTY, SPARKY, MAYOR = "p1", "p2", "coordinator"
+ROBOTS = {RUSTY: "Rusty", SPARKY: "Sparky"}
+_HALF, _TWO_HEADS, _NO_HORSE = "Half a horse", "A horse with two heads", "A parade with no horse"
+_VERDICTS = {
+    _HALF: "One end is parading, and the other has gone fishing.",
+    _TWO_HEADS: "The horse is setting off in both directions.",
+    _NO_HORSE: "The mayor shouted “Go!”, and both ends went fishing.",
+}
+_STATUSES = {
+    "": Label("free"),
+    tpc.IN_DOUBT: Label("has promised", "wait"),
+    tpc.COMMITTED: Label("in costume", "good"),
+    tpc.ABORTED: Label("has pulled out"),
+}
+
+
+def part(amount: int) -> str:
+    """Return the end of the horse that an amount stands for."""
+    return "tail" if amount < 0 else "head"
+
+
+def _record(name: str, world: World) -> Any:
+    """Return a robot's log entry for the parade, from its memory or, if it is down, from its disk."""
+    return (getattr(world.nodes[name], "log", world.saved[name]) or {}).get(TRANSFER)
+
+
+def _robots_that_are(state: str, world: World) -> list[str]:
+    return [name for name in ROBOTS if state_of(name, world) == state]
+
+
+def has_forgotten(name: str, world: World) -> bool:
+    """Return whether a robot has sent a yes of which it has no record."""
+    return has_sent_yes(name, world) and not state_of(name, world)
+
+
+class Horse(Story):
+    """Shows the robots and the mayor. Only a robot with a plug shows its disk."""
+
+    triumph = "One whole horse"
+    scenery = "village"
+    top: Sequence[str] = (MAYOR,)
+    offstage: Sequence[str] = ("customer",)
+    without_plug: Sequence[str] = (MAYOR, SPARKY)
+    names: ClassVar = {**ROBOTS, MAYOR: "Mayor", "customer": "The village"}
+    symbols: ClassVar = {RUSTY: "server", SPARKY: "server", MAYOR: "person", "customer": "person"}
+
+    def status(self, name: str, world: World) -> Label:
+        state = state_of(name, world)
+        if name in ROBOTS:
+            if state == tpc.COMMITTED and self.harm(world):
+                return Label("in the parade", "bad")
+            is_early = _robots_that_are(tpc.COMMITTED, world) == [name]
+            return Label("dressed, waiting", "wait") if is_early else _STATUSES[state]
+        if self.harm(world):
+            return Label("can’t bear to look", "bad")
+        if state:
+            return Label("has shouted “Go!”", "good") if state == tpc.COMMITTED else Label("has called it off")
+        awaited = sorted(getattr(world.nodes[name], "missing", {}).get(TRANSFER, ()))
+        return Label(f"waiting for {ROBOTS[awaited[0]]}" if len(awaited) == 1 else "needs a horse", "wait")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Return a picture of a robot's plans."""
+        if name not in ROBOTS:
+            return None
+        if not (record := _record(name, world)):
+            return [Entry("No plans", is_firm=False, symbol="cup")]
+        if record.state == tpc.ABORTED:
+            return [Entry("Gone fishing", shade=1, symbol="fish")]
+        text = "Half a horse" if self.harm(world) == _HALF else f"The {part(record.amount)}"
+        return [Entry(text, shade=2, is_firm=record.state == tpc.COMMITTED, symbol="pony")]
+
+    def disk(self, name: str, saved: Any) -> str:
+        if name not in ROBOTS or name in self.without_plug or TRANSFER not in (saved or {}):
+            return ""
+        state, amount = saved[TRANSFER]
+        return "pulled out" if state == tpc.ABORTED else f"I’m the {part(amount)}"
+
+    def message(self, message: Any) -> Label:
+        match message:
+            case tpc.Prepare():
+                return Label(f"Be the {part(message.amount)}?", symbol="pony")
+            case tpc.Vote(answer="yes"):
+                return Label("Yes", symbol="thumb")
+            case tpc.Vote():
+                return Label("No", "bad", symbol="ban")
+            case tpc.Decision(state=tpc.COMMITTED):
+                return Label("Go!", "good")
+            case tpc.Decision():
+                return Label("It’s off", "bad")
+            case tpc.Ask():
+                return Label("Still on?", "wait", symbol="question")
+        return Label("We want a horse" if isinstance(message, tpc.Begin) else "I’m back")
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return ""
+
+    def pauses(self, step: Happening) -> bool:
+        return isinstance(step.subject, tpc.Prepare) and step.name not in self.without_plug
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return isinstance(message, tpc.Begin | tpc.Recover | tpc.Ask)
+
+    def explain(self, step: Happening) -> str:
+        if step.name in ROBOTS:
+            return _explain_robot(step, *change_in(step))
+        return _explain_mayor(step, *change_in(step)) if step.name == MAYOR else ""
+
+    def stake(self, world: World) -> Stake:
+        if harm := self.harm(world):
+            return Stake(self.verdict(harm), "bad")
+        if len(_robots_that_are(tpc.COMMITTED, world)) == len(ROBOTS):
+            return Stake("One head, one tail: a perfect horse.")
+        if state_of(MAYOR, world) == tpc.ABORTED:
+            return Stake("No horse this year, and no harm done.")
+        warning = self.warning(world)
+        return Stake(warning, "wait") if warning else Stake("The village is expecting a whole horse.")
+
+    def warning(self, world: World) -> str:
+        """Return what is still open in a state without visible harm, or an empty string."""
+        is_go = state_of(MAYOR, world) == tpc.COMMITTED
+        for name, robot in ROBOTS.items():
+            if has_forgotten(name, world):
+                return f"{robot} forgot, but will still obey “Go!”" if is_go else f"{robot} said yes, and forgot!"
+            if state_of(name, world) == tpc.ABORTED:
+                has_promised = has_sent_yes(name, world)
+                return f"{robot} is out, but its yes still counts!" if has_promised else f"{robot} never promised."
+        return "The other end’s “Go!” can still arrive." if _robots_that_are(tpc.COMMITTED, world) else ""
+
+    def harm(self, world: World) -> str:
+        dressed, gone = _robots_that_are(tpc.COMMITTED, world), _robots_that_are(tpc.ABORTED, world)
+        if dressed and gone:
+            return _HALF
+        if [part(_record(name, world).amount) for name in dressed] == ["head", "head"]:
+            return _TWO_HEADS
+        return _NO_HORSE if len(gone) == len(ROBOTS) and state_of(MAYOR, world) == tpc.COMMITTED else ""
+
+    def verdict(self, harm: str) -> str:
+        """Return the line that goes with a headline."""
+        return _VERDICTS[harm]
+
+    def damage(self, world: World) -> float:
+        return len(_robots_that_are(tpc.COMMITTED, world))
+
+
+def _explain_robot(step: Happening, before: str, after: str) -> str:
+    robot = ROBOTS[step.name]
+    if step.kind is Kind.CRASH:
+        return "Its memory is wiped, and only its disk survives."
+    if step.kind is Kind.START:
+        return f"{robot} reads its disk, and carries on." if after else "Horse? What horse? Its disk says nothing."
+    if step.kind is Kind.TIMER:
+        return f"{robot} is getting nervous, and checks with the other end."
+    if (before, after) == ("", tpc.COMMITTED):
+        luck = "Lucky guess! Could anything have reached it first?" if step.name == SPARKY else "Oh dear."
+        return f"{robot} has forgotten its part, but obeys “Go!” and grabs a head. {luck}"
+    match step.subject:
+        case tpc.Prepare() if after == tpc.ABORTED:
+            return f"{robot} has gone fishing, and says no."
+        case tpc.Prepare():
+            return f"{robot} would be honoured."
+        case tpc.Ask() if not before:
+            return f"“Is what still on?” {robot} knows of no promise, so it pulls out and goes fishing."
+        case tpc.Ask() if before == tpc.IN_DOUBT:
+            return f"{robot} remembers its promise, so it keeps waiting for the mayor."
+        case tpc.Ask():
+            return f"{robot} passes on what it knows."
+    if before == after:
+        return f"{robot} has gone fishing for good." if after == tpc.ABORTED else f"{robot} is already dressed."
+    if after == tpc.ABORTED:
+        return f"{robot} takes the day off, and goes fishing."
+    is_alone = _robots_that_are(tpc.ABORTED, step.after)
+    return f"{robot} trots proudly into the parade, alone." if is_alone else f"{robot} climbs into the costume."
+
+
+def _explain_mayor(step: Happening, before: str, after: str) -> str:
+    if isinstance(step.subject, tpc.Begin):
+        return "The mayor offers each robot one end of the horse."
+    if before == after:
+        return "The mayor has already decided." if after else "The mayor needs a yes from each end."
+    if after == tpc.COMMITTED:
+        return "That’s a yes from each end, so the mayor shouts “Go!”"
+    return "Half a horse is no use, so the mayor calls it off."
+
+
+class _VoteThenSave(Horse):
+    title = "Vote, then save"
+    plays_on = True
+    story = (
+        "Two robots share a horse costume in the village parade. The mayor shouts “Go!” only if both ends have said "
+        "yes. A robot says yes and then saves its promise, and only a robot with no promise may pull out."
+    )
+    goal = "Send half a horse into the parade."
+    normal = "Both robots say yes, the mayor shouts “Go!”, and the village gets a whole horse."
+    boast = "Two robots, one horse costume. Even if one crashes, “Go!” will fetch it."
+    last_word = "It would have worked if they hadn’t talked to each other."
+    without_plug = (MAYOR, RUSTY)
+    prelude = (REQUEST, "deliver coordinator>p1 Prepare", "deliver p1>coordinator Vote")
+    opening = "Rusty has promised to be the tail. The mayor will shout “Go!” if Sparky agrees to be the head."
+    experiments = (
+        Experiment(
+            "Absentee ballot",
+            "Get a yes counted while the robot that sent it is down.",
+            "A yes counts even if its sender has crashed. Will the robot remember it?",
+            lambda step: (
+                step.subject == tpc.Vote(TRANSFER, "yes")
+                and not step.is_ignored
+                and step.before.nodes[str(step.source)] is None
+            ),
+        ),
+        Experiment(
+            "Jog its memory",
+            "Make Sparky forget its promise, and then get it to promise again.",
+            "A duplicate question restored the promise. That’s luck, not a recovery plan.",
+            lambda step: change_in(step) == ("", tpc.IN_DOUBT) and has_sent_yes(step.name, step.before),
+        ),
+        Experiment(
+            "Yea and neigh",
+            "Get Sparky to answer both yes and no before the mayor decides.",
+            "Sparky has voted both ways, so the outcome is up to the network.",
+            lambda step: (
+                (SPARKY, MAYOR, tpc.Vote(TRANSFER, "no")) in step.after.in_flight
+                and has_sent_yes(SPARKY, step.after)
+                and not state_of(MAYOR, step.after)
+            ),
+        ),
+    )
+    hint = "First make Sparky forget a yes that it has sent. Who could talk to it before “Go!” does?"
+    why = (
+        "The crash erased Sparky’s promise, so when Rusty asked, Sparky felt free to pull out. But the mayor still "
+        "counted its yes. In two-phase commit, a yes is a vote that can’t be taken back, so it must be saved first."
+    )
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return "Ask Sparky “Still on?”" if name == RUSTY else ""
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return target != SPARKY if isinstance(message, tpc.Ask) else super().is_redundant(target, message)
+
+
+DISPLAYS: dict[str, Display] = {"vote, then save": _VoteThenSave()}
