@@ -216,8 +216,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="Everybody told the truth. My promise was just still in the post.",
             star=2,
             rule=(
-                "After a crash, the box office stays closed until Ann and Bob report what it told them. It still takes "
-                "a slip as proof that the seat is free."
+                "After a crash, the box office stays closed until Ann and Bob report what it told them. A hold slip "
+                "still gets Bob the seat, no questions asked."
             ),
             hint="Bob always tells the truth. What does he know, and when does he learn it?",
             why=(

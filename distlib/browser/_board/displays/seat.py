@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.consistency.paxos import protocol as paxos
 from distlib.consistency.paxos.reasons import agreement
@@ -39,9 +39,9 @@ class Seat(Story):
 
     title = "A promise in memory"
     story = (
-        "Ann and Bob both want the last seat. Bob is in the fan club, so if the seat is free he can get a hold slip: a "
-        "promise that Ann will be turned away. The box office saves the buyer’s name, and takes a slip as proof that "
-        "the seat is free."
+        "Ann and Bob both want the last seat, and Bob, who is in the fan club, can ask for a hold slip. The box office "
+        "saves every sale to disk before confirming it. A hold slip is a promise: Ann will be turned away, and Bob "
+        "gets the seat, no questions asked."
     )
     goal = "Sell the seat to both Ann and Bob."
     prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")
@@ -69,12 +69,12 @@ class Seat(Story):
     )
     hint = "Suppose that Bob has his hold slip. What keeps Ann’s booking out, and for how long?"
     why = (
-        "Bookings were saved on disk, but the promise was only in memory. The crash erased it and let Ann in, while "
-        "Bob’s slip still guaranteed him the seat."
+        "The crash erased no sale, only a promise to say no. That let in Ann’s delayed booking while Bob’s "
+        "slip was still good. A server must save what it has promised to refuse, as well as what it has done."
     )
     top = ("p", "q")
-    boast = "One seat, two fans and a simple rule. Even I couldn’t sell it twice."
-    last_word = "It kept its promise for as long as it could remember making it."
+    boast = "I’ve learned my lesson: every sale is saved first. A crash can’t lose one."
+    last_word = "I saved every sale. Nobody told me that I had to save a “no”."
     scenery = "theatre"
     names: ClassVar = {"p": "Ann", "q": "Bob", "a1": "Box office"}
     symbols: ClassVar = {"p": "person", "q": "person", "a1": "ticket"}
@@ -96,15 +96,23 @@ class Seat(Story):
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
-        if node is None:  # the Restart button takes over the row, so the card keeps its height
+        if name != "a1" or node is None:  # the Restart button takes over the row, so the card keeps its height
             return ""
+        if node.accepted[0]:
+            return f"{_OWNERS[node.accepted[1]]}’s seat"
+        return "Seat on hold" if node.promised > 1 else "Seat is free"
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Return a picture of what a fan is holding."""
+        fan: Any = world.nodes[name]
         if name == "a1":
-            if node.accepted[0]:
-                return f"{_OWNERS[node.accepted[1]]}’s seat"
-            return "Seat on hold" if node.promised > 1 else "Seat is free"
-        if _has_ticket(node, world):
-            return "Ticket!"
-        return "Hold slip" if name == "q" and node.promises and node.value == "y" else "No ticket"
+            return None
+        if _has_ticket(fan, world):
+            is_on_lap = name == "q" and not agreement(world)
+            return [Entry("On Ann’s lap" if is_on_lap else "In the seat", shade=2, symbol="ticket")]
+        if name == "q" and fan.promises and fan.value == "y":
+            return [Entry("Hold slip", symbol="page")]
+        return [Entry("No ticket", is_firm=False, symbol="ticket")]
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":
@@ -160,15 +168,12 @@ class Seat(Story):
         return "Bob sends his booking with the slip attached. He isn’t worried about Ann, because he has a guarantee."
 
     def stake(self, world: World) -> Stake:
-        owners = _booked(world)
-        figures = [("Seats", "1"), ("Bookings", str(len(owners)))]
-        tickets = [Token("ticket")] * len(owners) or [Token("ticket", is_missing=True)]
         if self.harm(world):
-            return Stake("Ann and Bob will have to share.", "bad", figures, tickets)
+            return Stake("Ann and Bob will have to share.", "bad")
         if warning := self.warning(world):
-            return Stake(warning, "wait", figures, tickets)
-        note = f"The seat is {_OWNERS[min(owners)]}’s alone." if owners else "Nobody has a ticket yet."
-        return Stake(note, "good", figures, tickets)
+            return Stake(warning, "wait")
+        owners = _booked(world)
+        return Stake(f"The seat is {_OWNERS[min(owners)]}’s alone." if owners else "One seat left, and two fans.")
 
     def harm(self, world: World) -> str:
         return "" if agreement(world) else "One seat, sold twice"
@@ -239,12 +244,12 @@ def _explain_booking(step: Happening) -> str:
     if office.accepted[1] == value:
         return f"The seat is already {_OWNERS[value]}’s, so this changes nothing."
     if step.source == "p" and _is_forgotten(step.before):
-        return "Promise? What promise? It cheerfully sells the seat to Ann."
+        return "Promise? What promise? Ann’s booking finally arrives, and gets her the seat."
     if office.accepted[0]:
-        return "It trusts the slip and doesn’t check its disk, so Bob’s name replaces Ann’s. She still has her ticket!"
+        return "A slip means no questions asked, so it sells Bob the seat too. Ann is already sitting in it!"
     if step.source == "p":
         return "Ann got there first, so the seat is hers."
-    return "Bob has a slip, so it sells him the seat without checking."
+    return "Bob has a slip, so he gets the seat. The sale is on disk, and Ann is too late."
 
 
 def _explain_crash(step: Happening) -> str:
@@ -256,7 +261,7 @@ def _explain_crash(step: Happening) -> str:
     if not _is_forgotten(step.after):
         return "It hadn’t promised Bob anything, so nothing important is lost."
     if step.kind is Kind.CRASH:
-        return "Its promise to Bob was only in memory, and now it’s gone."
+        return "No sale is lost, only its promise to turn Ann away."
     return "It reopens with a clear conscience, because its disk says nothing about Bob."
 
 
