@@ -129,27 +129,26 @@ def agency(**rules: Any) -> dict[str, Any]:
     return {**nodes, AIRLINE: _Company(asks=False), HOTEL: _Company()}
 
 
-def _one_vote_short(timers: dict[str, int], **rules: str) -> dict[str, Any]:
-    """Return a game in which the agent has the airline's yes, and the hotel's is in flight."""
-    nodes = agency(**rules)
-    agent, (save, *_, timer) = nodes[AGENT]._call_a_vote()
-    agent, _ = agent.on_vote(AIRLINE, FIRST, "yes")
-    company, effects = nodes[HOTEL].on_prepare(AGENT, FIRST, 0)
-    start = {
-        APP: (nodes[APP], ()),
-        AGENT: (agent, (save, timer)),
-        AIRLINE: (replace(company, asks=False), (Save(company.log),)),
-        HOTEL: (company, effects),
-    }
-    return {"nodes": nodes, "start": start, "crashes": 0, "timers": timers}
+def _one_vote_short(companies: tuple[str, ...], timers: dict[str, int], **rules: str) -> dict[str, Any]:
+    """Return a game with these companies, in which the agent lacks only the hotel's yes, which is in flight."""
+    nodes = {name: node for name, node in agency(**rules).items() if name in (APP, AGENT, *companies)}
+    agent, (save, *_, timer) = replace(nodes[AGENT], banks=companies)._call_a_vote()
+    hotel, effects = nodes[HOTEL].on_prepare(AGENT, FIRST, 0)
+    start = {APP: (nodes[APP], ()), HOTEL: (hotel, effects)}
+    if AIRLINE in companies:
+        agent, _ = agent.on_vote(AIRLINE, FIRST, "yes")
+        start[AIRLINE] = replace(hotel, asks=False), (Save(hotel.log),)
+    return {"nodes": nodes, "start": {**start, AGENT: (agent, (save, timer))}, "crashes": 0, "timers": timers}
 
 
-def _paid_at_most_once(world: World) -> bool:
-    """Check that the agent commits at most one booking for Alice's trip."""
-    return len(paid_for(world)) <= 1
+def _booked(company: str, world: World) -> int:
+    """Return the number of seats or rooms that a company has booked for Alice."""
+    return [*bookings(company, world).values()].count(tpc.COMMITTED)
 
 
-CLAIMS = {"all or nothing": tpc.all_or_nothing, "one holiday": _paid_at_most_once}
+def _at_most_one_room(world: World) -> bool:
+    """Check that the hotel books at most one room for Alice."""
+    return _booked(HOTEL, world) <= 1
 
 
 def _number(booking: str) -> str:
@@ -158,8 +157,6 @@ def _number(booking: str) -> str:
 
 class Numbered(Trip):
     """Shows each booking with its number."""
-
-    goal = "Make Alice pay for her holiday twice."
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Return a picture for each of a company's bookings."""
@@ -190,8 +187,7 @@ class Numbered(Trip):
         label = Label("No record", symbol="question") if isinstance(message, NoRecord) else super().message(message)
         if isinstance(message, tpc.Begin):
             return label
-        detail = label.detail if isinstance(message, tpc.Prepare) else ""
-        return label._replace(text=f"{label.text} {_number(message.transfer)}", detail=detail)
+        return label._replace(text=f"{_number(message.transfer)}: {label.text}")
 
     def timer(self, name: str, timer: Hashable) -> str:
         """Return the label of a timeout."""
@@ -215,16 +211,34 @@ class Numbered(Trip):
             case tpc.Vote() if booking not in paid_for(step.after):
                 return f"It counts this yes for booking {number}, and needs one more."
             case tpc.Vote() if paid_for(step.before):
-                return f"Booking {number} was still open, so it commits that too. Alice’s suitcase gets its own room!"
+                return f"Booking {number} was still open, so it commits that one too!"
             case tpc.Vote():
-                return f"Booking {number} has both yes votes, so it commits and charges Alice."
+                return f"That’s the yes it was waiting for, so it commits booking {number}."
+            case tpc.Decision(state=tpc.COMMITTED) if _booked(step.name, step.after) > 1:
+                return f"It books a second {thing}. Alice’s suitcase can have that one."
             case str() if step.name == AGENT:
-                return "It gets tired of waiting, and asks both companies again, as booking #2."
+                return "It gets tired of waiting, and asks again, as booking #2."
         return super().explain(step)
 
     def warning(self, world: World) -> str:
-        """Return whether Alice has been charged yet."""
-        return "She has paid once." if paid_for(world) else "She wants one holiday."
+        """Return how often the agent has committed."""
+        notes = "She wants one holiday.", "The agent has committed.", "The agent has committed twice!"
+        return notes[len(paid_for(world))]
+
+
+class _Retrying(Numbered):
+    """Shows a trip without an airline, for which Alice pays as each room is booked."""
+
+    goal = "Make Alice pay for two rooms."
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if name != AGENT:
+            return None
+        waiting = " and ".join(map(_number, sorted(node.missing)))
+        return [("", f"awaits {waiting}")] if waiting else []
+
+    def charges(self, world: World) -> int:
+        return _booked(HOTEL, world)
 
 
 class _Asking(Trip):
@@ -260,22 +274,22 @@ _SHORT_LOG = (
     Change(
         title="Never abort",
         rule="The agent never aborts. If a vote is slow, it tries again under a new booking number.",
-        so_far="The airline has said yes to booking #1. The hotel’s yes is still in flight.",
+        so_far="Alice is driving this time, so only the hotel votes. Its yes to booking #1 is on its way.",
         hint="Once booking #2 has gone through, what has become of booking #1?",
         why=(
-            "The new number kept the votes apart, but booking #1 stayed open, and a late yes committed it too. A "
+            "The agent started booking #2 but left #1 open, so each yes booked a room. A "
             "timeout doesn’t mean that an attempt has failed: the reply may only be slow."
         ),
         boast="No more aborts, so there’s nothing to forget. We just try again!",
         last_word="She did say that she needed to get away more.",
         star=1,
-        display=Numbered(),
-        arguments={**_one_vote_short({HOTEL: 0}, retry="open"), "always": CLAIMS},
+        display=_Retrying(),
+        arguments={**_one_vote_short((HOTEL,), {HOTEL: 0}, retry="open"), "always": {"one room": _at_most_one_room}},
     ),
     Change(
         title="No commit means abort",
         rule="The hotel can ask for news. If the agent’s disk has no commit, the agent tells both to abort.",
-        so_far="The agent has the airline’s yes. The hotel’s yes is still in flight.",
+        so_far="Alice is flying again. The agent has the airline’s yes, and the hotel’s is on its way.",
         hint="An aborted trip leaves the disk empty. When else is the disk empty?",
         why=(
             "The hotel’s question overtook its vote. The disk was empty because the agent hadn’t decided yet, so it "
@@ -285,7 +299,7 @@ _SHORT_LOG = (
         last_word="No flight and no bed. At least they match.",
         star=0,
         display=_Asking(),
-        arguments=_one_vote_short({AGENT: 0}, answer="disk"),
+        arguments=_one_vote_short((AIRLINE, HOTEL), {AGENT: 0}, answer="disk"),
     ),
 )
 

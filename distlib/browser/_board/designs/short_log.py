@@ -5,13 +5,18 @@ from __future__ import annotations
 from functools import partial
 
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.changes.short_log import CLAIMS, NoRecord, Numbered, agency
+from distlib.browser._board.changes.short_log import NoRecord, Numbered, agency
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Happening
 from distlib.browser._board.displays.banks import tpc
-from distlib.browser._board.displays.trip import AGENT, AIRLINE, COMPANIES, HOTEL, bookings, is_booked
+from distlib.browser._board.displays.trip import AGENT, AIRLINE, COMPANIES, HOTEL, bookings, is_booked, paid_for
 from distlib.node import World
 from distlib.runtimes.trace import Kind
+
+
+def _paid_at_most_once(world: World) -> bool:
+    """Check that the agent commits at most one booking for Alice's trip."""
+    return len(paid_for(world)) <= 1
 
 
 def _no_room_on_hold(world: World) -> bool:
@@ -64,7 +69,7 @@ _SO_FAR = "The airline has said yes to booking #1. The hotel’s yes is still in
 def _draft(retry: str, answer: str) -> Draft:
     arguments = {
         "nodes": agency(retry=retry, answer=answer),
-        "always": CLAIMS,
+        "always": {"all or nothing": tpc.all_or_nothing, "one holiday": _paid_at_most_once},
         "eventually_possible": {"no room on hold": _no_room_on_hold},
         "repair": True,
     }

@@ -108,22 +108,22 @@ class Trip(Story):
         return str((saved or {}).get(TRANSFER, "")) if name == AGENT else ""
 
     def message(self, message: Any) -> Label:
-        """Return a message's name, and what it means for the booking."""
+        """Return a message's name on one line, because up to six envelopes share the stage."""
         match message:
             case tpc.Begin():
                 return Label("Book my trip", symbol="parasol")
             case tpc.Prepare() if message.amount < 0:  # the airline has the protocol's negative amount
-                return Label("Prepare", detail="hold a seat?", symbol="plane")
+                return Label("Any seats?", symbol="plane")
             case tpc.Prepare():
-                return Label("Prepare", detail="hold a room?", symbol="bed")
+                return Label("Any rooms?", symbol="bed")
             case tpc.Vote(answer="yes"):
                 return Label("Yes", symbol="thumb")
             case tpc.Vote():
-                return Label("No", "bad", "it’s resold", "ban")
+                return Label("No", "bad", symbol="ban")
             case tpc.Decision(state=tpc.COMMITTED):
-                return Label("Commit", "good", "book it", "check")
+                return Label("Commit", "good", symbol="check")
             case tpc.Decision():
-                return Label("Abort", "bad", "cancel it", "ban")
+                return Label("Abort", "bad", symbol="ban")
             case tpc.Ask():
                 return Label("Any news?", symbol="question")
             case tpc.Recover():
@@ -139,8 +139,8 @@ class Trip(Story):
         return "Retry “Book my trip”" if isinstance(message, tpc.Begin) else ""
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Show only votes, decisions and Alice's request. The prelude has already put both yes votes in flight."""
-        return isinstance(message, tpc.Prepare | tpc.Ask | tpc.Recover)
+        """Hide questions about the decision and notices of a restart, which no win needs."""
+        return isinstance(message, tpc.Ask | tpc.Recover)
 
     def pauses(self, step: Happening) -> bool:
         """Never pause, because crashing the agent after a step does as much harm as crashing it partway through."""
@@ -161,12 +161,16 @@ class Trip(Story):
 
     def stake(self, world: World) -> Stake:
         """Return how Alice's trip stands, and what she has been charged for it."""
-        figures = [("Alice’s bill", f"${PRICE * len(paid_for(world)):,}")]
+        figures = [("Alice’s bill", f"${PRICE * self.charges(world):,}")]
         if self.harm(world):
             return Stake(self.verdict(world), "bad", figures)
         if is_booked(world):
             return Stake("Alice has a whole holiday.", "good", figures)
         return Stake(self.warning(world), "wait", figures)
+
+    def charges(self, world: World) -> int:
+        """Return the number of bookings on Alice's bill."""
+        return len(paid_for(world))
 
     def warning(self, world: World) -> str:
         """Return how things stand in a state in which the trip is neither booked nor spoilt."""
@@ -192,10 +196,10 @@ class Trip(Story):
         return "Strangers have her seat and her room."
 
     def harm(self, world: World) -> str:
-        """Return what is wrong with Alice's holiday, once she has paid twice or both companies have settled it."""
+        """Return what is wrong with Alice's holiday, once the companies have settled every committed booking."""
         paid = paid_for(world)
         if len(paid) > 1:
-            return _TWICE
+            return _TWICE if is_booked(world) else ""
         states = [bookings(name, world).get(booking) for booking in paid for name in COMPANIES]
         if not paid or not {*states} <= {tpc.COMMITTED, tpc.ABORTED}:
             return ""
@@ -215,11 +219,11 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Begin() if step.is_ignored:
             return "This trip is still in its memory, so it ignores the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or _companies_that_have(tpc.ABORTED, step.before):
-            return "It starts afresh, and needs two yes votes. If you’ve already used one up, “Resend” it."
+            return "It takes this for a new trip, so it asks both companies again."
         case tpc.Begin():
             return "It asks the airline and the hotel to vote."
         case tpc.Vote() if step.is_ignored:
-            return "Voting is closed, so it ignores this vote. “Resend” brings it back later."
+            return "It isn’t waiting for this vote, so it ignores it."
         case tpc.Vote(answer="yes") if missing and state_of(str(step.source), step.before) == tpc.ABORTED:
             return f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent counts it!"
         case tpc.Vote(answer="yes") if missing:
@@ -244,6 +248,8 @@ def _explain_company(step: Happening, before: str, after: str) -> str:
     match step.subject:
         case tpc.Prepare() if after == tpc.ABORTED:
             return "It has already cancelled, so it votes no."
+        case tpc.Prepare() if after == tpc.COMMITTED:
+            return "It has already booked this trip, so it repeats its yes."
         case tpc.Prepare() if before:
             return "It hasn’t heard “Abort”, so it votes yes again."
         case tpc.Prepare():
@@ -283,7 +289,7 @@ class _ShortLog(Trip):
     boast = "Why keep records of holidays that nobody takes?"
     last_word = "Half a holiday, yes. But look how light my log travels."
     prelude = ("deliver customer", *(f"deliver coordinator>{name} Prepare" for name in COMPANIES))
-    opening = "The airline and the hotel have voted yes. What if the agent times out before the votes arrive?"
+    opening = "Both companies said yes. Two votes make the agent commit (book). A timeout makes it abort (cancel)."
     experiments = (
         Experiment(
             "Mental note",
@@ -308,8 +314,8 @@ class _ShortLog(Trip):
     )
     hint = "You need an “Abort” and a “Commit” for the same trip. What would make the agent decide twice?"
     why = (
-        "The agent aborted, crashed and forgot, so Alice’s retry looked like a new booking. Even stale yes votes could "
-        "now make it commit, although it had already sent “Abort”."
+        "The agent aborted, crashed and forgot, so Alice’s retry looked like a new booking. It decided the same trip "
+        "twice, and each company obeyed whichever decision reached it first."
     )
 
     def status(self, name: str, world: World) -> Label:
@@ -319,9 +325,6 @@ class _ShortLog(Trip):
         return super().status(name, world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        is_counted = isinstance(step.subject, tpc.Vote) and not step.is_ignored and not after
-        if is_counted and _has_forgotten_an_abort(step.before):
-            return "It can’t tell a stale yes from a fresh one, so it counts this vote."
         if not is_decision(step):
             return ""
         if after == tpc.ABORTED:
