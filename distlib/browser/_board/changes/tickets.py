@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from dataclasses import replace
 from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.tickets import Tickets, head_count, office
 from distlib.node import Message, Save, Send, World
 from distlib.runtimes.trace import Kind
@@ -168,6 +168,16 @@ class _Adding(Tickets):
             return Label(f"turn {node.written} is used up" if node.written else "no turn used yet")
         return super().status(name, world)
 
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name != "disk":
+            return None
+        counter: Any = world.nodes[name]
+        riders = [Entry("Ann’s rider", shade=2, symbol="person"), Entry("A ghost", shade=4, symbol="mask")]
+        return riders[: counter.count] or [Entry("Nobody yet", is_firm=False, symbol="person")]
+
+    def figure(self, name: str, world: World) -> str:
+        return "" if name == "disk" else super().figure(name, world)
+
     def value_read(self, name: str, world: World) -> int | None:
         return None
 
@@ -212,13 +222,13 @@ class _Adding(Tickets):
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a lock with fencing tokens": (
         Change(
-            title="Never expire the lock",
-            boast="No expiry, no trouble. If Ann crashes, she just picks up where she left off.",
+            title="No time limit",
+            boast="No rush, no late writes. If Ann crashes, she just picks up where she left off.",
             last_word="On the bright side, nobody will ever write a wrong number again.",
             star=0,
-            rule="The lock never expires now, so only Ann’s “Unlock” can end her turn.",
+            rule="Turns no longer run out: Ann holds a lock until she sends “Unlock”.",
             so_far="Ann has the lock, and Bob is next. You can’t lose messages now, but you can crash Ann once.",
-            hint="Ann does two things when she hears “Rider counted”. What if she only gets to do the first?",
+            hint="Ann does two things when she hears “Done!” What if she only gets to do the first?",
             why=(
                 "Ann crashed before she sent “Unlock”. When she restarted, her disk said “Job done”, so she went "
                 "home. That’s why a distributed lock usually has a time limit, which makes it a lease."
@@ -228,7 +238,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Just add 1",
-            boast="Expiry is back, and reading is banned. Go on, send me a duplicate.",
+            boast="Turns run out again, and reading is banned. Go on, send me a duplicate.",
             last_word="One rider got on, and two must get off. I’m not going up there to look.",
             star=1,
             rule="Ann just sends “Add 1”, and the counter accepts only one of those per turn.",

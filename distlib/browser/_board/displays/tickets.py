@@ -9,7 +9,7 @@ from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -98,7 +98,7 @@ class Tickets(Story):
                 return Label(f"{message.count} so far")
             case office.Refused():
                 return Label("Too late!", "bad")
-        return Label("Rider counted", "good") if isinstance(message, office.Written) else Label("Unlock")
+        return Label("Done! Go home", "good") if isinstance(message, office.Written) else Label("Unlock")
 
     def explain(self, step: Happening) -> str:
         if step.name == "lock":
@@ -131,24 +131,20 @@ class Tickets(Story):
 
 
 class _LateWrite(Tickets):
-    """A counter that checks fencing tokens on writes, but not on reads. The game starts once Bob has the lock."""
+    """A counter that checks fencing tokens on writes, but not on reads.
+
+    The game starts in Bob's turn, when the lock has done its part, so the player hears only of turns until the win.
+    """
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob have each let one rider onto the Ferris wheel. Only counted riders are let off at closing time, "
-        "so Ann and Bob each read the counter and add 1. A lock makes them take turns, and they retry until they "
-        "hear “Rider counted”. An older turn can never overwrite a newer one."
+        "Ann and Bob have each let one rider onto the Ferris wheel. They take turns to read a counter and add 1, "
+        "because only counted riders are let off. An older turn can never overwrite a newer one."
     )
-    goal = "Strand a rider: make Ann and Bob both hear “Rider counted” with the counter at 1."
+    goal = "Strand a rider: send Ann and Bob home with the counter at 1."
     prelude = (*_ANNS_TURN, *_BOB_TAKES_OVER)
     offstage: Sequence[str] = ("lock",)
-    opening = "Ann read 0 and sent “Set to 1”, but her turn ran out before it arrived. Now Bob has the lock."
-    normal = "Ann’s turn runs out with her write still on its way. Watch the counter stop it from erasing Bob’s rider."
-    normal_moves = (
-        *prelude,
-        *("deliver bob>disk Read", "deliver disk>bob", "timer bob 0", "deliver bob>disk Write"),
-        *("deliver ann>disk Write", "deliver disk>ann Refused"),
-    )
+    opening = "Ann read 0 and sent “Set to 1”, but her turn ran out before it arrived. Now it’s Bob’s turn."
     experiments = (
         Experiment(
             "Yesterday’s key",
@@ -171,10 +167,10 @@ class _LateWrite(Tickets):
     )
     hint = "Ann can’t overwrite Bob, but Bob can overwrite Ann. What if he never sees her rider?"
     why = (
-        "Bob’s 1 replaced Ann’s 1: a lost update. Both heard “Rider counted”, so neither will try again. Turn numbers "
-        "are called fencing tokens. Bob’s token should have fenced Ann out as soon as he read the counter."
+        "Bob’s 1 replaced Ann’s 1: a lost update. In real systems a lock hands out the turns, and their numbers are "
+        "called fencing tokens. Bob’s token should have shut Ann out as soon as he read the counter."
     )
-    boast = "My counter checks the turn number on every write. I’ve never lost a rider."
+    boast = "My counter checks every write. I’ve never lost a rider."
     last_word = "I put a guard on the writes. Who knew that reading could be dangerous?"
 
     def is_redundant(self, target: str, message: Any) -> bool:
@@ -182,42 +178,38 @@ class _LateWrite(Tickets):
         return target == "lock" or isinstance(message, office.Granted)
 
     def status(self, name: str, world: World) -> Label:
-        """Say whether a desk will try again, which is what separates a delay from a stranded rider."""
+        """Say what a desk knows, and whether it will try again, which separates a delay from a stranded rider."""
         if name not in _OTHER:
             return super().status(name, world)
         desk: Any = world.nodes[name]
         if desk.done:
             return Label("has gone home", "good")
-        return Label("will retry in turn 3" if name == "ann" and _is_ann_fenced(world) else "will keep trying")
+        if name == "ann" and _is_ann_fenced(world):
+            return Label("will try again")
+        value = self.value_read(name, world)
+        return super().status(name, world) if value is None else Label(f"read {value} in turn {desk.token}")
 
     def figure(self, name: str, world: World) -> str:
-        return "Told “Counted”" if getattr(world.nodes[name], "done", 0) else super().figure(name, world)
+        return "" if name in _OTHER else super().figure(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Show a desk's rider and, since the lock has no card, the desk's turn with it."""
+        """Show a desk's rider."""
         if name not in _OTHER:
             return None
-        desk: Any = world.nodes[name]
-        if not _has_token(desk):
-            return [self._rider(name, world)]
-        is_over = _has_expired(name, world)
-        turn = Entry(f"Turn {desk.token}{' over' if is_over else ''}", shade=3, is_firm=not is_over, symbol="lock")
-        return [self._rider(name, world), turn]
-
-    def _rider(self, name: str, world: World) -> Entry:
         if _is_erased(name, world):
-            return Entry("Rider stranded" if self.harm(world) else "Rider erased", shade=4, symbol="person")
+            return [Entry("Rider stranded" if self.harm(world) else "Rider erased", shade=4, symbol="person")]
         if _has_written(name, world):
-            return Entry("Rider added", shade=2, symbol="person")
-        return Entry("Rider waiting", is_firm=False, symbol="person")
+            return [Entry("Rider counted", shade=2, symbol="person")]
+        return [Entry("Rider not counted", is_firm=False, symbol="person")]
 
     def explain(self, step: Happening) -> str:
         if step.is_ignored or not isinstance(step.subject, office.Written):
             return super().explain(step)
         if _is_ann_fenced(step.after):
-            return "He goes home. Ann hasn’t heard “Rider counted”, so she’ll stay and try again."
-        truth = "That’s no longer true, but " if _is_erased(step.name, step.after) else ""
-        return f"{truth}{step.name.title()} goes home and won’t try again."
+            return "He goes home. Ann’s rider isn’t counted, so she’ll stay and try again."
+        if _is_erased(step.name, step.after):
+            return f"{step.name.title()} goes home, waving to the nice person at the top of the wheel."
+        return f"{step.name.title()} goes home and won’t check again."
 
     def stake(self, world: World) -> Stake:
         if self.harm(world):
@@ -225,7 +217,7 @@ class _LateWrite(Tickets):
         if not office.nothing_lost(world):
             return head_count(world, "A rider has been erased, and nobody has noticed.", "wait")
         if _is_ann_fenced(world):
-            return head_count(world, "Ann hasn’t heard “Rider counted”, so she’ll try again.")
+            return head_count(world, "Ann won’t go home until her write gets in.")
         return super().stake(world)
 
     def harm(self, world: World) -> str:
@@ -235,9 +227,8 @@ class _LateWrite(Tickets):
 
 def head_count(world: World, note: str, tone: str = "good") -> Stake:
     """Return a stake that compares the counter with the number of riders (one per desk)."""
-    riders, count = len(_OTHER.keys() & world.nodes.keys()), _count(world)
-    people = [Token("person", is_missing=n >= count, is_extra=n >= riders) for n in range(max(riders, count))]
-    return Stake(note, tone, [("On the wheel", str(riders)), ("Counted", str(count))], people)
+    riders = len(_OTHER.keys() & world.nodes.keys())
+    return Stake(note, tone, [("On the wheel", str(riders)), ("Counted", str(_count(world)))])
 
 
 def _has_token(desk: Any) -> bool:
