@@ -105,8 +105,9 @@ class Locked(Scores):
     )
     hint = "Bob will wait all day for the fan with the lock. Is Ann as patient?"
     why = (
-        "You stopped Bob by stopping Ann, because only her post can unlock the scoreboard. Any lock without a time "
-        "limit can get stuck like this. On a real website, the page is kept in a cache and the reporter is a database."
+        "You stopped Bob by stopping Ann: the scoreboard stays locked until she brings it the score. Any lock without "
+        "a time limit can get stuck like this. On a real website, the page is in a cache and the reporter is a "
+        "database."
     )
     boast = "Lose Bob’s messages if you like. He’ll just ask again."
     last_word = "I made Bob unstoppable. Nobody told me that you’d go after Ann."
