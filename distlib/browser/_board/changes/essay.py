@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.essay import CarefulMove, Essay, TrustedSave, disks_with_essay, sharding
 from distlib.node import CancelTimer, Message, Save, Send, SetTimer, Step, World
 from distlib.runtimes.trace import Kind
@@ -16,7 +17,7 @@ runs: Any = import_module("distlib.file_systems.sharding.runs")
 mistakes: Any = import_module("distlib.file_systems.sharding.mistakes")
 
 _PATIENCE = (10.0, 10.0)  # seconds
-_NO_CLIENT_RETRIES = {"client": 0}
+_NO_RETRIES = {"client": 0, "directory": 1}
 _HOPS_IN_A_LOOP = 3  # there, back and there again
 
 
@@ -38,18 +39,21 @@ class TrustingClient(sharding.Client):  # type: ignore[misc]
         return replace(self, written=True, found=text), (CancelTimer("again"),)
 
 
+@dataclass(frozen=True)
 class _ImpatientServer(sharding.Server):  # type: ignore[misc]
     """A server that keeps a chunk it has sent until it gets an ack, and resumes serving it if the ack is slow."""
+
+    has_sent_chunk: bool = False
 
     def on_take(self, server: str, move: int, text: Any) -> Step[Self]:
         node, effects = super().on_take(server, move, text)
         return node, (*effects, Send(server, sharding.Taken(move)))
 
     def on_give(self, directory: str, move: int, target: str) -> Any:
-        if self.copy.state == sharding.NONE:  # the chunk has been handed over, but the directory hasn't heard
-            return self, (Send(directory, sharding.Taken(move)),)
+        if self.has_sent_chunk:
+            return self, ()
         node, effects = super().on_give(directory, move, target)
-        return node, effects if node == self else (*effects, SetTimer("unfreeze", _PATIENCE))
+        return replace(node, has_sent_chunk=True), (*effects, SetTimer("unfreeze", _PATIENCE))
 
     def on_timer(self, unfreeze: str) -> Any:
         return self.save(self.copy._replace(state=sharding.SERVES))
@@ -57,6 +61,15 @@ class _ImpatientServer(sharding.Server):  # type: ignore[misc]
     def on_taken(self, server: str, move: int) -> Any:
         node, effects = self.on_drop(server, move)
         return node, (*effects, CancelTimer("unfreeze")) if effects else ()
+
+
+def _servers_in_charge(world: World) -> int:
+    return sum(server.copy.state == sharding.SERVES for server in world.of(sharding.Server))
+
+
+def _one_version(world: World) -> bool:
+    """Two servers are never in charge of different versions of the file."""
+    return _servers_in_charge(world) <= 1 or len(disks_with_essay(world)) != 1
 
 
 class _SilentServer(mistakes.EagerServer):  # type: ignore[misc]
@@ -81,7 +94,7 @@ def _saving_to_both_servers() -> dict[str, Any]:
     return {
         "nodes": nodes | {"s2": mistakes.EagerServer(old.copy), "client": _DualWriter(place="s2")},
         "start": {"s1": old.save(old.copy)},  # so that the board shows the blank file on the old disk
-        "timers": _NO_CLIENT_RETRIES,
+        "timers": _NO_RETRIES,
     }
 
 
@@ -141,13 +154,11 @@ def _not_left_behind(world: World) -> bool:
     return sharding.nothing_lost(world) or _hops(world) > 0
 
 
-def _mid_move(old: Any, new: Any, *, has_arrived: bool) -> dict[str, Any]:
-    """Return a game in which the old server has sent the blank chunk, and the client's write is still in flight."""
-    nodes = runs.chunk(server=old) | {"s2": new()}
-    sender, sending = nodes["s1"].on_give("directory", 1, "s2")
-    start = {"directory": (nodes["directory"], ()), "s1": (sender, sending)}
-    if has_arrived:
-        start |= {"s1": (sender, ()), "s2": nodes["s2"].on_take("s1", 1, ())}
+def _after_the_file_has_arrived() -> dict[str, Any]:
+    """Return a game in which the new server has the blank chunk, and the client's write is still in flight."""
+    nodes = runs.chunk(server=OpenServer) | {"s2": _NewServer()}
+    sender, _ = nodes["s1"].on_give("directory", 1, "s2")
+    start = {"directory": (nodes["directory"], ()), "s1": (sender, ()), "s2": nodes["s2"].on_take("s1", 1, ())}
     return {"nodes": nodes, "start": start, "messages": "multiset", "timers": 0}
 
 
@@ -155,24 +166,33 @@ def _mid_move(old: Any, new: Any, *, has_arrived: bool) -> dict[str, Any]:
 
 
 class _ImpatientMove(TrustedSave):
-    cause = "The receipt was for the blank file, but the old server wiped the essay."
+    goal = "Put both servers in charge, but only one with the essay."
+    cause = "One server says that Ann has finished. The other says that she hasn’t started."
     can_ann_retry = False
     timers: ClassVar = {**Essay.timers, "unfreeze": "Unfreeze"}
 
     def message(self, message: Any) -> Label:
         return Label("Receipt") if isinstance(message, sharding.Taken) else super().message(message)
 
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return target == "directory" or super().is_redundant(target, message)
+
     def disk(self, name: str, saved: Any) -> str:
         is_unfrozen = name == "s1" and saved == sharding.Copy(sharding.SERVES)
         return "“file unfrozen”" if is_unfrozen else super().disk(name, saved)
 
     def outlook(self, world: World) -> tuple[str, str]:
-        if disks_with_essay(world) == ("s1",):
-            return "The essay is on the old disk, for now.", "wait"
-        return super().outlook(world)
+        if _servers_in_charge(world) > 1:
+            return "Both are in charge, but their files are the same.", "wait"
+        return "One server is in charge." if _servers_in_charge(world) else "Neither server is in charge.", "calm"
+
+    def stake(self, world: World) -> Stake:
+        return super().stake(world)._replace(figures=())
+
+    def harm(self, world: World) -> str:
+        return "" if _one_version(world) else "One essay, two opinions"
 
     def explain(self, step: Happening) -> str:
-        holders = disks_with_essay(step.before)
         node: Any = step.before.nodes[step.name]
         match step.subject:
             case "unfreeze":
@@ -181,14 +201,12 @@ class _ImpatientMove(TrustedSave):
                 return "Its copy is frozen, so it ignores the save. You can resend it later."
             case sharding.Write() if step.is_ignored:
                 return "It no longer has the file, so it promises Ann nothing."
-            case sharding.Give() if node.copy.state == sharding.NONE:
-                return "It no longer has the file, so it passes on the receipt."
+            case sharding.Give() if step.is_ignored:
+                return "It has already sent the file."
             case sharding.Take() if not step.before.saved["s2"]:
-                return "It saves the file, takes charge of it and sends out its receipts."
+                return "It saves the file, takes charge of it and sends a receipt."
             case sharding.Taken() if step.name == "s1" and not step.is_ignored:
-                if holders == ("s1",):
-                    return "A receipt at last! It wipes its disk, without asking which version the receipt is for."
-                return "It wipes its disk. The new server has the same version, so nothing is lost."
+                return "It wipes its disk, which leaves only the new server in charge."
         return super().explain(step)
 
     def is_last_copy(self, message: Any) -> bool:
@@ -196,8 +214,30 @@ class _ImpatientMove(TrustedSave):
 
 
 class _SavingTwice(TrustedSave):
-    cause = "The blank file arrived after the essay, and took its place."
+    """Shows the file's original contents as a rude draft, which the essay is meant to replace."""
+
+    goal = "Let Ann see “Saved”, but bring back her rude draft."
+    cause = "Her tutor will be reading “Why This Course Is Boring”."
     can_ann_retry = False
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        entries = super().entries(name, world)
+        is_draft = entries and entries[0].symbol == "blank"
+        return [Entry("Rude draft", shade=1, symbol="bolt")] if is_draft else entries
+
+    def disk(self, name: str, saved: Any) -> str:
+        text = super().disk(name, saved)
+        return "the rude draft" if text and not saved.text else text
+
+    def message(self, message: Any) -> Label:
+        is_draft = isinstance(message, sharding.Take) and not message.text
+        return Label("File with draft", "wait", symbol="parcel") if is_draft else super().message(message)
+
+    def is_last_copy(self, message: Any) -> bool:
+        return False  # a lost file doesn't bring back the draft
+
+    def harm(self, world: World) -> str:
+        return "Ann hands in the rude draft" if super().harm(world) else ""
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -211,16 +251,18 @@ class _SavingTwice(TrustedSave):
         new_server: Any = world.nodes["s2"]
         if disks_with_essay(world) == ("s2",) and not new_server.copy.move:
             return "The essay has arrived before the old server’s file.", "wait"
+        if not disks_with_essay(world):
+            return "Her tutor must never see that draft.", "wait"
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
         match step.subject:
             case sharding.Take() if disks_with_essay(step.before) and not disks_with_essay(step.after):
-                return "Here is the file at last! It writes the blank file to disk, right over Ann’s essay."
+                return "Here is the file at last! It writes the rude draft to disk, right over Ann’s essay."
             case sharding.Take() if disks_with_essay(step.before) and not step.before.saved["s2"].move:
                 return "The file overwrites its saved copy. Luckily, the essay is in the file too."
             case sharding.Write() if step.name == "s1" and "s1" in disks_with_essay(step.after):
-                return "It saves the essay into the file, and leaves the reply to the new server."
+                return "It replaces the draft with the essay, and leaves the reply to the new server."
             case sharding.Write() if step.name == "s1":
                 return "The file has already left, so it ignores the save."
             case sharding.Write() if not step.after.saved["s2"].move:
@@ -259,6 +301,8 @@ class _Looping(Forwarded):
         match step.subject:
             case sharding.Write() if is_refused:
                 return "It is no longer in charge, so it forwards the save to the new server."
+            case sharding.Take():
+                return "It takes charge of the file, so a save that reaches it now will stay there."
             case Forward() if is_refused and step.name == "s2":
                 return "The essay has overtaken the file! With no file to write to, it forwards the save back."
             case Forward() if is_refused:
@@ -314,9 +358,9 @@ _HOTFIXES = (
             "Ann saves to both servers, and sees “Saved” once the new one has her essay. "
             "The old server still sends its file, and the new one installs it."
         ),
-        so_far="Ann has sent her essay to both servers. Her file is on the old server, and is still blank.",
+        so_far="Ann’s file holds a rude draft. She has just sent both servers a polite essay to replace it.",
         why=(
-            "The old server missed the save and sent a blank file, which the new server installed over the essay. "
+            "The old server missed the save and sent the draft, which the new server installed over the essay. "
             "Saving in two places is called a dual write, and nothing keeps its halves in step."
         ),
         hint="Suppose the file isn’t lost this time. Does it have to contain the essay?",
@@ -325,22 +369,23 @@ _HOTFIXES = (
     ),
     Change(
         title="Freeze, with a timeout",
-        boast="Take two: no receipt, no wipe, and Ann never waits long. Safe and polite.",
-        last_word="I did have a receipt. It just didn’t say what for.",
+        boast="Take two: one server in charge at a time, and Ann never waits long.",
+        last_word="Two servers in charge. In management, we call that a matrix.",
         star=2,
         rule=(
-            "The old server freezes its copy, sends the file, and wipes its disk when a receipt arrives. If the "
-            "receipt is late, the server unfreezes so that Ann can save."
+            "The old server sends the file and freezes its copy, which it wipes when a receipt arrives. If none "
+            "comes, it unfreezes so that Ann can save."
         ),
         why=(
-            "The old server stopped waiting and accepted the essay, but the blank file had already left. "
-            "The receipt, or acknowledgement, came late and vouched for a version without the essay."
+            "The old server took silence to mean that the move had failed, but the new server took charge anyway. "
+            "Both are now in charge, which is called split brain, and a save to one never reaches the other."
         ),
-        hint="A receipt proves that a file has arrived. Does it prove that Ann’s essay was in it?",
+        hint="If no receipt comes, does that prove that the file won’t arrive? And when should Ann’s save arrive?",
         display=_ImpatientMove(),
         arguments={
             "nodes": runs.chunk(server=_ImpatientServer) | {"directory": QuietDirectory()},
-            "timers": _NO_CLIENT_RETRIES,
+            "always": {"one version": _one_version},
+            "timers": _NO_RETRIES,
         },
     ),
 )
@@ -352,7 +397,7 @@ _SHORTCUTS = (
         last_word="Zero downtime! Both servers have never been busier.",
         star=2,
         rule="A server that isn’t in charge forwards Ann’s save to the other server.",
-        so_far="The blank file has just left the old server, and Ann has pressed Save.",
+        so_far="Ann has pressed Save, and the old server is in charge.",
         why=(
             "The essay overtook the file, so neither server was in charge, and each passed the save to the other. "
             "That’s a forwarding loop, and it lasts for as long as you delay the file."
@@ -360,7 +405,9 @@ _SHORTCUTS = (
         hint="Is there a moment when neither server is in charge?",
         display=_Looping(),
         arguments={
-            **_mid_move(ForwardingServer, ForwardingServer, has_arrived=False),
+            "nodes": runs.chunk(server=ForwardingServer) | {"client": TrustingClient()},
+            "messages": "multiset",
+            "timers": _NO_RETRIES,
             "always": {"no loop": no_forwarding_loop},
         },
     ),
@@ -378,7 +425,7 @@ _SHORTCUTS = (
         hint="The file left without the essay. How else can the essay reach the new server, and can you stop it?",
         display=_LeftBehind(),
         arguments={
-            **_mid_move(OpenServer, _NewServer, has_arrived=True),
+            **_after_the_file_has_arrived(),
             "losses": 1,
             "always": {"nothing lost": _not_left_behind},
         },

@@ -28,43 +28,22 @@ def was_sent(world: World, kind: type) -> bool:
 
 
 @dataclass(frozen=True)
-class _TrackedServer(sharding.Server):  # type: ignore[misc]
-    """An old server that records that it has ignored a write, so that the board can show what that costs Ann."""
-
-    has_ignored_save: bool = False
-
-    def on_write(self, client: str, word: str) -> Any:
-        if self.copy.state == sharding.SERVES or self.copy.text:
-            return super().on_write(client, word)
-        return replace(self, has_ignored_save=True), ()
-
-
-@dataclass(frozen=True)
 class _TrackedClient(sharding.Client):  # type: ignore[misc]
-    """A client that records whether it is waiting at the old server, so that the board can show it there."""
+    """A client that records where it was when it was sent to the old server, so that the board can show it there."""
 
-    is_knocking: bool = False
+    came_from: str = ""
 
     def on_at(self, directory: str, server: str) -> Any:
         node, effects = super().on_at(directory, server)
-        return replace(node, is_knocking=server == "s1" and not self.written), effects
+        return replace(node, came_from=self.place if server == "s1" and not self.written else ""), effects
 
     def on_answer(self, server: str, text: Any) -> Any:
-        return sharding.Client.on_answer(replace(self, is_knocking=False), server, text)
+        return sharding.Client.on_answer(replace(self, came_from=""), server, text)
 
 
-def _is_knocking(world: World) -> bool:
-    """Return whether Ann has been sent to an old server that is no longer in charge."""
-    return getattr(world.nodes["client"], "is_knocking", False) and _old_copy_state(world) != sharding.SERVES
-
-
-def _is_past_nine(world: World) -> bool:
-    return getattr(world.nodes["s1"], "has_ignored_save", False)
-
-
-def _is_too_late(world: World) -> bool:
-    """Return whether the deadline has passed, and no server has the essay."""
-    return _is_past_nine(world) and not disks_with_essay(world)
+def _came_from(world: World) -> str:
+    """Return the server that Ann was using before, if she has been sent to one that is no longer in charge."""
+    return "" if _old_copy_state(world) == sharding.SERVES else getattr(world.nodes["client"], "came_from", "")
 
 
 def _has_heard(world: World) -> bool:
@@ -79,6 +58,12 @@ def _old_copy_state(world: World) -> str:
     return str(server.copy.state)
 
 
+def _has_move_begun(world: World) -> bool:
+    """Return whether the move has been ordered, even in a game that forgets the messages it has delivered."""
+    has_arrived = bool(getattr(world.saved["s2"], "move", 0))
+    return was_sent(world, sharding.Give) or _old_copy_state(world) != sharding.SERVES or has_arrived
+
+
 def _is_save_at_old_server(step: Happening, state: str) -> bool:
     """Return whether “Save essay” has reached the old server while its copy is in the given state."""
     return step.name == "s1" and isinstance(step.subject, sharding.Write) and _old_copy_state(step.before) == state
@@ -89,10 +74,9 @@ def _brings_blank_file(step: Happening) -> bool:
 
 
 def _is_misdirected(step: Happening) -> bool:
-    """Return whether a stale address has sent Ann back from the new server to the old one."""
-    before: Any = step.before.nodes["client"]
-    after: Any = step.after.nodes["client"]
-    return (before.place, after.place) == ("s2", "s1") and after.found is None
+    """Return whether a stale address has sent Ann, who is still waiting, back from the new server to the old one."""
+    ann: Any = step.before.nodes["client"]
+    return ann.place == "s2" and _brings_stale_address(step)
 
 
 def _brings_stale_address(step: Happening) -> bool:
@@ -148,7 +132,7 @@ class Essay(Story):
         if name == "directory" and node.moved:
             return Label("move complete", "good")
         if name == "directory":
-            return Label("moving the file" if was_sent(world, sharding.Give) else "ready to start")
+            return Label("moving the file" if _has_move_begun(world) else "ready to start")
         idle = "retired" if name == "s1" else "expects the file"
         texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: idle}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
@@ -248,6 +232,8 @@ class Essay(Story):
                 return "There’s been no word from the new server, so the answer is the old address."
             case sharding.Where():
                 return "The move is complete, so the answer is the new address."
+            case sharding.At() if _has_heard(step.before):
+                return "Ann has seen “Saved” and gone to bed, so she doesn’t need directions."
             case sharding.At() if _is_misdirected(step):
                 return "The address is stale, but Ann can’t tell. Back she goes to the old server."
             case sharding.At():
@@ -289,6 +275,14 @@ class Essay(Story):
 
 class TrustedSave(Essay):
     """A game in which the old server deletes its copy without being told."""
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Hide the technician's button once the file has left, because the old server has nothing more to send."""
+        return "" if name == "directory" and was_sent(world, sharding.Take) else super().action(name, timer, world)
+
+    def figure(self, name: str, world: World) -> str:
+        """Show “Tea break” once the file leaves."""
+        return "Tea break" if name == "directory" and was_sent(world, sharding.Take) else super().figure(name, world)
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the order to delete too, because it can't affect the outcome."""
@@ -337,14 +331,6 @@ class _EagerMove(TrustedSave):
         "network may lose any envelope. Keep your copy until you get an acknowledgement."
     )
 
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Hide the technician's button once the file has left, because the old server has nothing more to send."""
-        return "" if name == "directory" and was_sent(world, sharding.Take) else super().action(name, timer, world)
-
-    def figure(self, name: str, world: World) -> str:
-        """Show “Tea break” once the file leaves."""
-        return "Tea break" if name == "directory" and was_sent(world, sharding.Take) else super().figure(name, world)
-
     def outlook(self, world: World) -> tuple[str, str]:
         """Say so if the move can no longer put the essay at risk."""
         if any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight):
@@ -360,17 +346,11 @@ class CarefulMove(Essay):
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Take away the librarian's button once the move has been ordered."""
-        return "" if name == "directory" and was_sent(world, sharding.Give) else super().action(name, timer, world)
-
-    def status(self, name: str, world: World) -> Label:
-        """Return the librarian's status."""
-        return Label("giving directions") if name == "directory" else super().status(name, world)
+        return "" if name == "directory" and _has_move_begun(world) else super().action(name, timer, world)
 
     def figure(self, name: str, world: World) -> str:
-        """Show the address that the librarian gives out."""
-        if name == "directory":
-            return "“Use new server”" if world.saved[name] else "“Use old server”"
-        return super().figure(name, world)
+        """Give the librarian something to say in place of that button."""
+        return "“Shh!”" if name == "directory" and _has_move_begun(world) else super().figure(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Put a padlock on a frozen copy."""
@@ -384,12 +364,12 @@ class _SlowMove(CarefulMove):
     title = "A file moves slowly"
     story = (
         "Ann’s essay is due at nine. She presses Save at 8:59, just as the librarian moves her file to a new server. "
+        "She can ask the librarian for directions. "
         "To be safe, the old server keeps a frozen copy, which nobody can change, until the move is done."
     )
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
-    prelude = ("timer directory move",)
-    opening = "Ann has pressed Save. The move is about to start."
-    normal_moves = (*Essay.normal_moves, "deliver directory>s1 Drop")
+    prelude = ("timer directory move", "deliver directory>s1")
+    opening = "The file has just left, without Ann’s essay."
     experiments = (
         Experiment(
             "Cold shoulder",
@@ -404,32 +384,34 @@ class _SlowMove(CarefulMove):
             lambda step: _brings_blank_file(step) and "s2" in disks_with_essay(step.before),
         ),
         Experiment(
-            "The runaround",
-            "Make Ann switch to the new server, then back to the old one.",
-            "One stale address, and Ann is knocking at the wrong door. You can do this all day.",
-            _is_misdirected,
+            "Needless panic",
+            "Send Ann back to the old server when her essay is already on the new one.",
+            "Her essay is safe, but without a reply Ann can’t tell a saved essay from a lost one.",
+            lambda step: _is_misdirected(step) and disks_with_essay(step.before),
         ),
     )
     guarantees = (
         Guarantee(
-            "Any save that arrives by nine is accepted.",
-            lambda step: _is_too_late(step.after) and not _is_too_late(step.before),
-            hint="A lost save doesn’t count, because it never arrives. Is there a bad moment for one to arrive?",
-            headline="Ann misses her deadline",
+            "If the new server is ready, Ann is sent there.",
+            _brings_stale_address,
+            rule="As soon as the new server is ready, it tells the librarian, who tells Ann where to save.",
+            hint="Get the new server ready. When does the librarian find out?",
+            headline="Sent to the wrong door",
             why=(
-                "Ann’s save arrived on time, but the file had just left. The old server froze its copy, because any "
-                "later change would be left behind. That’s downtime, and it’s the price of this safe move."
+                "The librarian answered before hearing that the new server was ready. The old server takes no more "
+                "saves, so Ann is stuck until the news reaches her. That wait is called downtime."
             ),
             last_word="It isn’t an outage. It’s a brief, unscheduled period of reflection.",
         ),
         Guarantee(
-            "If the new server is ready, Ann is sent there.",
-            _brings_stale_address,
-            hint="Let Ann ask for directions. What could change while the librarian’s answer is on its way?",
-            headline="Sent to the wrong door",
+            "Once Ann finds the new server, she stays.",
+            _is_misdirected,
+            rule="Ann follows the librarian’s directions. After the move, the librarian only says “Use new server”.",
+            hint="Ann can ask more than once. Do the answers have to reach her in order?",
+            headline="Back where she started",
             why=(
-                "“Use old server” reached Ann although the new server was ready. An answer that has gone out of "
-                "date is called stale, and it looks exactly like a fresh one."
+                "The librarian’s older answer arrived last, so Ann left the right server for the wrong one. An answer "
+                "that has gone out of date is called stale, and this one looked exactly like a fresh one."
             ),
             last_word="It’s a perfectly good address. The file lived there for years.",
         ),
@@ -437,7 +419,7 @@ class _SlowMove(CarefulMove):
     )
     hint = "The essay could be left behind, overwritten or deleted too early. Can you make any of those happen?"
     why = (
-        "You can make Ann late, but she only has to try again. The old server keeps its copy until the new one has "
+        "You can keep Ann waiting, but she only has to try again. The old server keeps its copy until the new one has "
         "the file, and never says “Saved” for a change that the move would leave behind."
     )
     boast = "Ann won’t even notice the move. I’ve already told Marketing."
@@ -446,11 +428,8 @@ class _SlowMove(CarefulMove):
     triumph = "The essay survives"
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Replace the old server and the client with ones that record Ann's misfortunes."""
-        old = nodes["s1"]
-        if type(old) is not sharding.Server:
-            return nodes
-        return {**nodes, "s1": _TrackedServer(old.copy), "client": _TrackedClient(**vars(nodes["client"]))}
+        """Replace the client with one that records Ann's wasted trips."""
+        return {**nodes, "client": _TrackedClient(**vars(nodes["client"]))}
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Let Ann ask for directions from the start, so that a true answer can go stale on its way to her."""
@@ -464,32 +443,28 @@ class _SlowMove(CarefulMove):
             return Label("ready, in charge", "good") if world.saved[name] else Label("not ready")
         if name == "s1" and _old_copy_state(world) == sharding.STOPPED:
             return Label("frozen: no changes", "wait")
-        if name == "client" and _is_too_late(world):
-            return Label("essay overdue", "bad")
-        if name == "client" and _is_knocking(world):
-            return Label("at the old door", "wait")
-        if name == "client" and _is_past_nine(world) and _has_heard(world):
-            return Label("had to try again", "good")
+        if name == "client" and _came_from(world):
+            return Label("back at old server" if _came_from(world) == "s2" else "stuck at old server", "wait")
         return super().status(name, world)
 
     def figure(self, name: str, world: World) -> str:
-        """Show Ann's screen even while she has a button."""
+        """Show the librarian's directions, and what Ann makes of them."""
         ann: Any = world.nodes["client"]
-        if name != "client":
+        if name == "directory":
+            return "“Use new server”" if world.saved[name] else "“Use old server”"
+        if name != "client" or _has_heard(world):
             return super().figure(name, world)
-        if _has_heard(world):
-            return "“Saved” at last" if _is_past_nine(world) else "“Saved”"
         if ann.place == "s2":
-            return "Trying again…"
-        if _is_knocking(world):
-            return "“Anyone home?”"
-        return "Not saved!" if _is_too_late(world) else "Saving…"
+            return "“Found it!”"
+        return {"s1": "“Let me in!”", "s2": "“You again?!”"}.get(_came_from(world), "Saving…")
 
     def stake(self, world: World) -> Stake:
-        """Show the time in place of Ann's screen, which is on her card."""
-        stake = super().stake(world)
-        time = "9:00" if _is_too_late(world) else "9:05" if _is_past_nine(world) else "8:59"
-        return stake._replace(figures=[("Time", time), stake.figures[1]])
+        """Omit the figures, which would only repeat the cards."""
+        return super().stake(world)._replace(figures=())
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Hide the order to delete too, because no guarantee or medal needs it."""
+        return isinstance(message, sharding.Drop) or super().is_redundant(target, message)
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
         """Finish the move, and then let Ann retry until she sees “Saved”."""
@@ -504,41 +479,34 @@ class _SlowMove(CarefulMove):
                 return "It sends the file and freezes its own copy, so that the two stay the same."
             case sharding.Write() if _is_save_at_old_server(step, sharding.SERVES):
                 return "The file hasn’t left yet, so this is the right server, and it accepts the essay on time."
-            case sharding.Answer() if not _has_heard(step.before):
-                return "She sees “Saved” and goes to bed, so she won’t be needing any directions tonight."
             case sharding.Taken() if not step.is_ignored:
-                return "From now on, the librarian gives out only the new address. The old copy can be deleted."
+                return "The move is complete. Anyone who asks from now on will hear “Use new server”."
             case sharding.Write() if _is_save_at_old_server(step, sharding.STOPPED):
                 return "Its copy is frozen, so it ignores the save. Ann will have to ask for directions."
             case sharding.Write() if _is_save_at_old_server(step, sharding.NONE):
                 return "It no longer has the file, so it ignores the save."
-            case sharding.Write() if _is_too_late(step.before) and not step.is_ignored:
-                return "Better late than never: the essay is on its disk, so it tells Ann that her work is safe."
+            case sharding.At() if _has_heard(step.before) or _is_misdirected(step):
+                pass
             case sharding.At() if _brings_stale_address(step):
-                return "The new server is ready, but Ann can’t tell. She sends her essay to the old one."
+                return "The new server is ready, but Ann can’t tell. She tries the old one again."
             case sharding.At(server="s1") if _old_copy_state(step.before) == sharding.SERVES:
                 return "The old server is still in charge, so these directions are right, for now."
-            case sharding.At(server="s1") if not step.before.saved["s2"]:
-                return "A frozen server is no use to her, but the new one isn’t ready yet. She can ask again."
+            case sharding.At(server="s1"):
+                return "The new server isn’t ready yet, so there’s nowhere better to send her. She can ask again."
+            case sharding.At():
+                return "She switches to the new server, and sends her essay there."
+            case sharding.Take() if not step.before.saved["s2"] and _came_from(step.before):
+                return "Now it’s ready, and writes to tell the librarian. Ann hasn’t been sent anywhere since."
             case sharding.Take() if not step.before.saved["s2"]:
-                return "With the file on its disk, it is ready to accept saves, and tells the librarian."
+                return "With the file on its disk, it is ready for saves, and writes to tell the librarian."
             case sharding.Take() if _brings_blank_file(step) and disks_with_essay(step.before):
                 return "It is about to overwrite the essay, but notices that this file is a duplicate. So close!"
-            case sharding.Drop() if disks_with_essay(step.before)[1:] and not step.is_ignored:
-                return "There goes the old copy! Everything now depends on the new server."
         return super().explain(step)
 
     def outlook(self, world: World) -> tuple[str, str]:
-        """Describe the essay's status as the move proceeds."""
-        holders = disks_with_essay(world)
-        if _is_too_late(world):
-            return "It’s nine o’clock, so Ann’s essay will be late.", "wait"
-        if not holders and world.saved["s2"] and not world.saved["directory"]:
-            return "The new server is ready. Who knows that yet?", "wait"
-        if not holders:
-            return "Ann’s essay is due at nine.", "wait"
-        if holders == _SERVERS:
-            return "Two disks have it, but one is due to be wiped.", "wait"
+        """Remind the player of the deadline until the essay is on a disk."""
+        if not disks_with_essay(world):
+            return "It’s 8:59, and Ann’s essay is due at nine.", "wait"
         return super().outlook(world)
 
 
