@@ -2,25 +2,23 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Happening, Label
+from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.photo import Photo
 from distlib.file_systems.gossip import deletion
 from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
-from distlib.file_systems.gossip.protocol import Replica
-from distlib.node import Map, Step, World
+from distlib.file_systems.gossip.protocol import Replica, stays_deleted
+from distlib.node import Map, Message, Send, Step, World
+
+_NAME, _SPARE_NAME = "party.jpg", "party (1).jpg"
 
 
 def _is_tombstone(data: Any) -> bool:
     return bool(data.time) and not data.value
-
-
-def _is_new(seen: Map) -> bool:
-    """Return whether a version vector includes the deletion. If so, a sync that carries it has a new postmark."""
-    return bool(seen.get("a", 0) >= 2)
 
 
 # The changed protocols ------------------------------------------------------------------------------------------------
@@ -33,22 +31,40 @@ class _AcknowledgedReplica(Replica):
         return self.store(LwwRegister(), self.seen) if _is_tombstone(data) else super().on_state(peer, data, seen)
 
 
-class _PostmarkReplica(Replica):
-    """A replica that refuses states sent before the deletion, and discards its tombstone once its peer has no value."""
+@dataclass(frozen=True)
+class _Spare(Message):
+    """The photo under a second name, which has no tombstone."""
 
-    def on_state(self, peer: str, data: Crdt, seen: Map) -> Step[Self]:
-        if _is_new(self.seen) and not _is_new(seen):
-            return self, ()
-        if _is_tombstone(self.data) and data == LwwRegister():
-            return self.store(data, self.seen)
+
+@dataclass(frozen=True)
+class _NamingReplica(Replica):
+    """A replica that never discards its tombstone, which covers only the photo's original name."""
+
+    has_spare: bool = False
+
+    def on_message(self, source: str, message: Message) -> Step[Self]:
+        if isinstance(message, _Spare):
+            return replace(self, has_spare=_is_tombstone(self.data)), ()  # until then, it recognizes the picture
+        return super().on_message(source, message)
+
+
+class _HoardingReplica(_NamingReplica):
+    """A replica that saves a duplicate of the photo under a second name, and syncs both files."""
+
+    def on_state(self, peer: str, data: Any, seen: Map) -> Step[Self]:
+        if data.value and data == self.data:
+            return replace(self, has_spare=True), ()
         return super().on_state(peer, data, seen)
 
+    def on_choice(self, name: str, peer: str) -> Step[Self]:
+        node, effects = super().on_choice(name, peer)
+        return node, (*effects, Send(peer, _Spare())) if self.has_spare else effects
 
-class _TidyReplica(Replica):
-    """A replica that obeys a tombstone, but doesn't keep it."""
 
-    def store(self, data: Crdt, seen: Any) -> Step[Self]:
-        return super().store(LwwRegister() if _is_tombstone(data) else data, seen)
+def _stays_deleted_by_any_name(world: World) -> bool:
+    """Once Ann has deleted the photo, her phone never holds it again, under any name."""
+    phone: Any = world.nodes["a"]
+    return stays_deleted(world) and not phone.has_spare
 
 
 def _photo_on_both(phone: type[Replica], laptop: type[Replica] = Replica) -> dict[str, Replica]:
@@ -62,8 +78,6 @@ def _photo_on_both(phone: type[Replica], laptop: type[Replica] = Replica) -> dic
 
 class _SharedTombstone(Photo):
     """A game that starts with the photo on both devices, and in which a sync can carry the tombstone."""
-
-    sync_with_tombstone = Photo.timers["gossip"]
 
     def message(self, message: Any) -> Label:
         return Label("Tombstone", "good") if _is_tombstone(message.data) else super().message(message)
@@ -102,53 +116,61 @@ class _Acknowledgement(_SharedTombstone):
         return "The laptop has the tombstone too, so the phone drops its own. What could go wrong?"
 
 
-class _Postmarks(_SharedTombstone):
-    cause = "The laptop sent an old photo with a new postmark."
+class _FileNames(_SharedTombstone):
+    """Shows each file's name. A card has room for one picture, so it shows the newer file."""
+
+    cause = "The same photo got in under a new name."
+    hides_empty_syncs = False  # no sync is ever empty
+
+    def has_copy(self, device: Any) -> bool:
+        return super().has_copy(device) or device.has_spare
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        if name == "a" and not node.data.time:
-            return Label("checks postmarks", "good")
-        return super().status(name, world)
+        if not node.data.value:
+            return Label(f"blocks “{_NAME}”", "good")
+        return Label(f"also has “{_NAME}”", "wait") if node.has_spare else super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        node: Any = world.nodes[name]
+        return [Entry(_SPARE_NAME, shade=1, symbol="photo")] if node.has_spare else super().entries(name, world)
 
     def message(self, message: Any) -> Label:
-        label = super().message(message) if message.data.time else Label("Deleted it", "good")
-        return label._replace(detail="new postmark" if _is_new(message.seen) else "old postmark")
+        if isinstance(message, _Spare):
+            return Label(_SPARE_NAME, "wait")
+        return Label(_NAME, "wait") if message.data.value else super().message(message)
 
     def outlook(self, world: World) -> tuple[str, str]:
         phone: Any = world.nodes["a"]
         laptop: Any = world.nodes["b"]
+        if laptop.has_spare:
+            return "One photo now has two names.", "wait"
         if phone.data.value:
             return "Ann wants the photo gone.", "good"
-        if phone.data.time:
+        if laptop.data.value and any(target == "b" and each.data.value for _, target, each in world.in_flight):
             return "The tombstone is standing guard.", "good"
-        if laptop.data.value:
-            return "The laptop has the photo again!", "wait"
-        return "Only a new postmark will get past the phone.", "good"
+        return f"Every copy is called “{_NAME}”. Try “Undo”.", "good"
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         new: Any = step.after.nodes[step.name]
         match step.subject:
-            case "gossip" if not old.data.time:
-                return "It reports that its copy is gone."
-            case "gossip" if old.data.value and _is_new(old.seen):
-                return "The same old photo goes out in a fresh envelope, with a new postmark."
-            case str():
-                return super().explain(step)
-            case _ if step.name == "a" and _is_new(old.seen) and not _is_new(step.subject.seen):
-                return "That sync has an old postmark, so the phone refuses it."
-            case _ if step.name == "a" and new.data.value and not old.data.value:
-                return "The postmark is new, so the photo must be new too. In it goes."
-            case _ if step.name == "a" and old.data != new.data:
-                return "The laptop’s copy is gone, so the phone tidies its tombstone away."
-            case _ if old.data.value and not new.data.value:
-                return "It deletes its copy and keeps no tombstone. From now on, its syncs get a new postmark."
-            case _ if old.data != new.data:
-                return "Nobody told the laptop to check postmarks, so it saves the photo again."
-            case _ if not step.subject.data.value:
-                return "This sync tells it nothing new."
+            case "update":
+                return f"A tombstone takes its place. It says “No {_NAME}, ever again”."
+            case "gossip" if old.has_spare:
+                return "It sends both files." if old.data.value else f"It sends the tombstone, and “{_SPARE_NAME}” too."
+            case _Spare() if new.has_spare:
+                return f"The tombstone says nothing about “{_SPARE_NAME}”. Come on in!"
+            case _Spare():
+                return "It still has the original to compare it with, so it skips the duplicate."
+            case _ if new.has_spare and not old.has_spare:
+                return f"That name is taken, so it saves the same photo again as “{_SPARE_NAME}”."
+            case _ if new.has_spare and old.data != new.data:
+                return f"It deletes “{_NAME}”, exactly as it was told."
         return super().explain(step)
+
+    def harm(self, world: World) -> str:
+        return "" if _stays_deleted_by_any_name(world) else "Back under a false name"
 
 
 # The changes ----------------------------------------------------------------------------------------------------------
@@ -170,19 +192,22 @@ _HOTFIXES = (
         arguments={"nodes": _photo_on_both(_AcknowledgedReplica)},
     ),
     Change(
-        title="Check the postmark",
-        boast="New plan. Hoard all the old syncs you like: the phone now reads the date.",
-        last_word="An old photo in a new envelope? That’s laundering.",
+        title="Keep the tombstone forever",
+        boast="No more tidying. You will never see party.jpg on that phone again.",
+        last_word="Technically, that isn’t party.jpg.",
         star=1,
-        rule="Once a device has deleted the photo, its syncs get a new postmark. The phone refuses old postmarks.",
-        so_far="Both devices have the photo. Once both have deleted it, neither will keep a tombstone.",
+        rule="A tombstone now blocks the photo’s name forever. To be safe, the laptop never overwrites a file.",
+        so_far="Ann’s phone and her laptop each have a copy of the photo.",
         why=(
-            "A stale sync gave the laptop the photo again, and the laptop passed it on with a new postmark. "
-            "A timestamp on the envelope says nothing about the age of the data inside."
+            "The laptop saved a duplicate under a new name, and the tombstone blocked only the old name. Receiving "
+            "a message twice should have the same effect as receiving it once. Engineers call that idempotence."
         ),
-        hint="Only the phone checks postmarks. Could anyone put an old photo into a new envelope?",
-        display=_Postmarks(),
-        arguments={"nodes": _photo_on_both(_PostmarkReplica, _TidyReplica)},
+        hint="What will the laptop do if the phone sends it a photo that it already has?",
+        display=_FileNames(),
+        arguments={
+            "nodes": _photo_on_both(_NamingReplica, _HoardingReplica),
+            "always": {"stays deleted": _stays_deleted_by_any_name},
+        },
     ),
 )
 

@@ -60,6 +60,7 @@ class _Versions(Photo):
 
     triumph = "Deleted for good"
     cause = "The old photo’s version was high enough to get in."
+    hides_empty_syncs = False
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]

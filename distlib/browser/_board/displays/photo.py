@@ -44,12 +44,12 @@ class Photo(Story):
 
     title = "Back from the dead"
     story = (
-        "Ann is about to take a photo that she’ll regret. Her phone keeps in step with her laptop, and never wastes a "
-        "byte. “Sync” copies the photo across. A deleted photo leaves a tombstone, which blocks old copies until it’s "
-        "tidied away."
+        "Ann has taken a party photo that she already regrets. “Sync” copies it between her phone and her laptop. "
+        "A deleted photo leaves a tombstone to block old copies, and each sync tidies up to save space."
     )
     goal = "Bring the deleted photo back to Ann’s phone."
-    opening = "Start with “Take a photo”."
+    prelude = ("timer a update",)
+    opening = "Ann has taken a photo that she regrets. You choose when she deletes it."
     normal = "Ann deletes the photo, and the tombstone turns the laptop’s old copy away."
     normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
     experiments = (
@@ -72,7 +72,7 @@ class Photo(Story):
             _appears_from_nowhere,
         ),
     )
-    hint = "Once the tombstone is gone, where could an old copy come from?"
+    hint = "You need a spare copy, and a phone with no tombstone. When does the phone tidy up?"
     why = (
         "The phone tidied its tombstone away without telling the laptop. With nothing left to say that Ann had "
         "deleted the photo, the laptop’s old copy looked new. Engineers call this zombie data."
@@ -82,17 +82,17 @@ class Photo(Story):
     scenery = "party"
     cause = "The laptop helpfully restored what Ann deleted."
     """What the stake says once the photo is back."""
-    sync_with_tombstone = "Tidy away, then sync"
-    """The label of the phone's sync button while the phone holds a tombstone."""
+    hides_empty_syncs = True
+    """Whether to leave out a sync that carries neither the photo nor its tombstone, and the button that sends it."""
     names: ClassVar = {"a": "Phone", "b": "Laptop"}
     symbols: ClassVar = {"a": "phone", "b": "laptop"}
     timers: ClassVar = {"gossip": "Sync", "update": "Take a photo"}
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Return a button's label, which says what pressing it will do to the photo or its tombstone."""
+        """Return a button's label, or an empty string if the device has nothing to sync."""
         node: Any = world.nodes[name]
-        if (name, timer) == ("a", "gossip") and _has_tombstone(world):
-            return self.sync_with_tombstone
+        if timer == "gossip" and self.hides_empty_syncs and not node.data.time:
+            return ""
         return "Delete it" if timer == "update" and node.seen.get(name) else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
@@ -123,6 +123,10 @@ class Photo(Story):
             return Label("Photo", "wait")
         return Label("Nothing to copy")  # a tombstone is dropped before it can be sent
 
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Return whether a sync is empty, and so can't affect the photo."""
+        return self.hides_empty_syncs and not message.data.time
+
     def explain(self, step: Happening) -> str:
         """Return what a step means for the photo."""
         old: Any = step.before.nodes[step.name]
@@ -133,7 +137,7 @@ class Photo(Story):
             case "update":
                 return "A tombstone takes its place. It says “Ann deleted this”, so the phone will refuse old copies."
             case "gossip" if old.data != new.data:
-                return "Who needs a tombstone for a photo that’s gone? Out it goes, so the sync is empty."
+                return "It tidies the tombstone away to save space, and has nothing left to send."
             case "gossip" if new.data.value:
                 return "A copy of the photo is now in flight."
             case "gossip":
@@ -142,13 +146,17 @@ class Photo(Story):
             return _explain_saving(step)
         if not step.subject.data.value:
             return "This sync carries nothing, so nothing changes. Only a tombstone could delete a photo."
-        return "It already has this photo." if new.data.value else "The tombstone is newer, so it refuses the photo."
+        return "It already has this photo." if new.data.value else "The tombstone turns the old copy away."
+
+    def has_copy(self, device: Any) -> bool:
+        """Return whether a device holds any copy of the photo."""
+        return bool(device.data.value)
 
     def stake(self, world: World) -> Stake:
         """Return the photo's fate and the number of devices that have it."""
         phone: Any = world.nodes["a"]
         laptop: Any = world.nodes["b"]
-        photos = [Token("photo", is_missing=not device.data.value) for device in (phone, laptop)]
+        photos = [Token("photo", is_missing=not self.has_copy(device)) for device in (phone, laptop)]
         copies = sum(not photo.is_missing for photo in photos)
         fate = "back" if self.harm(world) else ("not taken", "taken", "deleted")[phone.seen.get("a", 0)]
         figures = [("Photo", fate), ("On devices", str(copies))]
@@ -164,7 +172,7 @@ class Photo(Story):
         if phone.data.value:
             return ("A copy has left the phone.", "wait") if is_copied else ("Only the phone has the photo.", "good")
         if not is_copied:
-            return "The photo never left the phone. Try “Undo”.", "good"
+            return "There’s no copy to bring back. Try “Undo”.", "good"
         if phone.data.time:
             return "The tombstone is standing guard.", "good"
         if not _has_photo("b", world):  # the player may have lost the only copy
