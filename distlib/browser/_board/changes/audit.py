@@ -196,9 +196,10 @@ def _move_time(guard: Any) -> str:
     return clock_time(max(guard.versions)) if has_committed(guard) else ""
 
 
-def _has_one_timestamp(world: World) -> bool:
-    """The guards never commit the move on different sides of noon."""
-    return len({_move_time(guard) for guard in world.of(Shard) if has_committed(guard)}) < 2
+def _reports_add_up(world: World) -> bool:
+    """Once both guards have reported, exactly one of them has reported the crown."""
+    answers = given_answers(world)
+    return len(answers) < len(world.of(Shard)) or sum(answers.values()) == 1
 
 
 class Timestamped(Audit):
@@ -246,8 +247,10 @@ class Timestamped(Audit):
             return stake._replace(note=f"The crown left at {left}, and arrived at {arrived}.")
         if left and left == arrived:
             return stake._replace(note=f"Both guards say {left}, so the audit will add up.", tone="good")
+        if not _reports_add_up(world):
+            return stake._replace(note=f"Both noon reports say {in_words(given_answers(world)['x'])}…", tone="wait")
         if left and arrived:
-            return stake._replace(note=f"The Tower says {left}, but the Palace says {arrived}.", tone="wait")
+            return stake._replace(note="The logbooks disagree, but one guard is waiting for noon.", tone="wait")
         if left or arrived:
             return stake._replace(note=f"One logbook says {left or arrived}. What will the other say?", tone="wait")
         return stake._replace(note="Neither guard has logged the move yet.", tone="good")
@@ -283,7 +286,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="One move, two timestamps. Please let me be the one to tell Her Majesty.",
             star=2,
             rule="Each guard logs the time when “Move it” arrives, and tells the auditor where the crown was at noon.",
-            so_far="The Queen has said “Move it”. Each guard has a clock, and you decide when it strikes noon.",
+            so_far="The Queen has said “Move it”. Each guard reports when you make that guard’s clock strike noon.",
             why=(
                 "One guard logged the move before noon and the other after it, so only one report included it. Even "
                 "perfect clocks can give a move two timestamps, because one “Move it” can arrive later than the other."
@@ -292,7 +295,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             display=Timestamped(),
             arguments={
                 **_with_decision_in_flight(),
-                "always": {"whole transfer": consistent_snapshot, "one timestamp": _has_one_timestamp},
+                "always": {"whole transfer": consistent_snapshot, "reports add up": _reports_add_up},
             },
         ),
     )
