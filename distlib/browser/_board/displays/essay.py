@@ -369,7 +369,7 @@ class _SlowMove(CarefulMove):
     )
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
     prelude = ("timer directory move", "deliver directory>s1")
-    opening = "The file has just left, without Ann’s essay."
+    opening = "The file has just left, without Ann’s essay. The old server’s copy is frozen, so nobody can change it."
     experiments = (
         Experiment(
             "Cold shoulder",
