@@ -58,12 +58,13 @@ def follow_the_hints(board: Locator) -> str:
 def break_the_false_guarantees(board: Locator) -> list[str]:
     """Follow the hints by keyboard until only the true guarantee is left, and return the two headlines."""
     headlines = []
-    for _ in range(2):
+    for is_second in (False, True):
+        if is_second:
+            board.locator("[data-do='next guarantee']:focus").press("Enter")
+            board.locator(".db-stamp .db-verdict").wait_for(state="detached")
         turn_on_the_hints(board)
         follow_the_hints(board)
         headlines.append(str(board.locator(".db-stamp .db-verdict").text_content()))
-        board.locator("[data-do='next guarantee']:focus").press("Enter")
-        board.locator(".db-stamp .db-verdict").wait_for(state="detached")
     return headlines
 
 

@@ -18,7 +18,7 @@ def deliver_after_failing(board):
 
 
 def lose_the_order(board):
-    press(board, "deliver customer", "next", "plug", "start", "timer customer", "deliver customer", "deliver shop>")
+    press(board, "deliver customer", "next", "plug", "start", "timer customer", "deliver customer")
 
 
 def open_puzzle(page, name):
@@ -28,16 +28,16 @@ def open_puzzle(page, name):
     return board
 
 
-def test_breaking_both_false_guarantees_and_testing_the_third_solves_the_puzzle(page):
+def test_breaking_both_false_guarantees_earns_the_star_and_the_model_checker_then_confirms_the_third(page):
     board = open_puzzle(page, SHOP)
     lose_the_order(board)
     expect(board.locator(".db-verdict")).to_have_text("Paid for, never sent")
+    assert not page.locator(".solved").count()
     press(board, "next guarantee")
     deliver_after_failing(board)
     expect(board.locator(".db-verdict")).to_have_text("“Failed”, but delivered")
-    press(board, "next guarantee")
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
     expect(board.locator("[data-do=declare]")).to_be_focused()
-    assert not page.locator(".solved").count()
     press(board, "declare")
     expect(board.locator(".db-guarantee[data-tone=good]")).to_contain_text("Mia never gets a bike without paying.")
     assert not page.locator(".why:visible").count()  # it would repeat the board's explanation
@@ -50,7 +50,7 @@ def test_breaking_both_false_guarantees_and_testing_the_third_solves_the_puzzle(
 def test_a_guarantee_stays_broken_after_an_undo_and_cannot_be_broken_twice(page):
     board = open_puzzle(page, SHOP)
     lose_the_order(board)
-    press(board, "undo", "deliver shop>")
+    press(board, "undo", "deliver customer")
     board.locator("[aria-busy=false]").wait_for()
     expect(board.locator(".db-wording")).to_have_text("“Failed” means that no bike will come.")
     assert not board.locator(".db-verdict, [data-do=declare]").count()
@@ -60,7 +60,7 @@ def test_a_guarantee_cannot_be_broken_before_the_engineer_has_made_it(page):
     board = open_puzzle(page, SHOP)
     deliver_after_failing(board)
     board.locator("[aria-busy=false]").wait_for()
-    expect(board.locator(".db-wording")).to_have_text("If Mia pays, we send “Ship #1”.")
+    expect(board.locator(".db-wording")).to_have_text("The shop never forgets to tell the warehouse.")
     assert not board.locator(".db-verdict").count()
 
 
@@ -78,10 +78,9 @@ def test_the_gold_ring_forfeits_the_star_until_both_guarantees_are_broken_again_
     press(board, "reset", "declare")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 0 of 3")
     press(board, "reset")
-    for attack in (lose_the_order, deliver_after_failing):
-        attack(board)
-        press(board, "next guarantee")
-    press(board, "declare")
+    lose_the_order(board)
+    press(board, "next guarantee")
+    deliver_after_failing(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
 
 
@@ -90,9 +89,9 @@ def test_the_deaf_banks_recovery_restarts_the_coordinator_and_has_the_bank_ask(p
     abort_too_early = ("timer coordinator", "deliver coordinator>p1 Decision", "deliver coordinator>p1 Prepare")
     press(board, *abort_too_early, "next guarantee")
     block_both = ("deliver coordinator>p1 Prepare", "crash coordinator", "timer p2", "deliver p2>p1")
-    press(board, *block_both, "next guarantee", "declare")
+    press(board, *block_both, "declare")
     expect(board.locator(".db-stamp .db-held")).to_have_text("Not a penny lost")
-    expect(board.locator(".db-card .db-pill")).to_have_text(["has cancelled"] * 3)
+    expect(board.locator(".db-card .db-pill")).to_have_text(["awake again, says “Cancel”", *["has cancelled"] * 2])
     press(board, "replay")
     board.get_by_role("slider").press("End")
     expect(board.locator(".db-diagram")).to_contain_text("What do I do?")
@@ -110,13 +109,11 @@ def test_the_guarantees_and_their_endings_fit_a_phone_and_are_accessible(page, t
         assert board.locator("dialog").evaluate("screen => screen.scrollHeight <= screen.clientHeight")
         assert not barriers(page)
 
-    for attack in (lose_the_order, deliver_after_failing):
+    for attack, onward in ((lose_the_order, "next guarantee"), (deliver_after_failing, "declare")):
         attack(board)
         check()
-        press(board, "next guarantee")
+        press(board, onward)
         check()
-    press(board, "declare")
-    check()
 
 
 def test_the_covers_tabs_give_way_to_a_to_do_list(page):
@@ -129,12 +126,12 @@ def test_the_covers_tabs_give_way_to_a_to_do_list(page):
     expect(page.locator(".board-levels")).to_be_hidden()
 
 
-def test_no_hint_can_displace_the_model_checker_at_the_last_guarantee(page):
+def test_each_guarantee_highlights_the_rule_that_it_rests_on(page):
     board = open_puzzle(page, SHOP)
-    expect(board.locator("[data-do=hint]")).to_be_visible()
-    break_the_false_guarantees(board)
-    expect(board.get_by_role("button", name="Send in the model checker")).to_be_visible()
-    expect(board.locator("[data-do=hint]")).to_have_count(0)
+    lose_the_order(board)
+    expect(board.locator(".db-rule")).to_contain_text("tells the warehouse")
+    press(board, "next guarantee")
+    expect(board.locator(".db-rule")).to_contain_text("if it times out")
 
 
 def test_no_empty_box_is_left_where_the_stake_was_once_the_last_guarantee_holds(page):

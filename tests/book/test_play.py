@@ -95,7 +95,7 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
         else:
             headlines = [guarantee.headline for guarantee in DISPLAYS[name].guarantees if guarantee.is_broken_by]
             assert break_the_false_guarantees(board) == headlines
-            board.get_by_role("button", name="Send in the model checker").press("Enter")
+            board.locator("[data-do=declare]:focus").press("Enter")
             board.locator(".db-held").wait_for()
     assert not [url for url in loaded if "pyodide" in url]
 
@@ -104,7 +104,7 @@ def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-page-for-two]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver r1>cache", "timer r1 patience", "timer r2 come", "deliver r2>cache")
+    press(board, "timer r1 patience", "timer r2 come", "deliver r2>cache")
     board.locator("[data-do=finale]").wait_for()
     assert not page.locator(".solved").count()
     press(board, "finale")
@@ -221,7 +221,7 @@ def test_a_message_that_must_wait_for_an_earlier_one_says_so(page: Page) -> None
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=money-in-flight]")
     board.scroll_into_view_if_needed()
-    waiting = board.locator(".db-envelope", has_text="Behind “$10”")
+    waiting = board.locator(".db-envelope", has_text="“$10” must arrive first")
     expect(waiting.locator(".db-letter")).to_have_attribute("data-do", re.compile("^deliver a>b Marker"))
 
 
@@ -229,9 +229,9 @@ def test_another_move_finishes_a_to_do_list_only_if_the_player_has_not_started_o
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=vote-then-save]")
     board.scroll_into_view_if_needed()
-    disk = board.get_by_role("group", name="Bob’s bank", exact=True).locator(".db-disk")
+    disk = board.get_by_role("group", name="Sparky", exact=True).locator(".db-disk")
     press(board, "deliver coordinator>p2", "deliver p1>coordinator")
-    expect(disk).to_contain_text("expects")
+    expect(disk).to_contain_text("head")
     press(board, "reset", "deliver coordinator>p2", "next")
     board.locator("[aria-busy=false] [data-do^='deliver p1>coordinator']").press("Enter")
     board.locator(".db-note").get_by_text("Finish the to-do list first").wait_for()
@@ -284,7 +284,7 @@ def test_the_essay_is_gone_only_once_the_player_has_lost_its_envelope(page: Page
         ("one-yes", "Pj0ed6pOx", "Lola in custard"),
         ("a-file-moves", "iF_sykTY05mL", "Ann’s essay is gone"),
         ("a-page-for-two", "TOnS7MiVD", "Bob is locked out"),
-        ("vote-then-save", "Pj0ed6pOxgXVPeU", "$40 vanished"),
+        ("vote-then-save", "Pj0ed6pOxgXVPeU", "Half a horse"),
         ("everyone-has-acknowledged", "MJT6YiSlqDnc", "Two tables for one"),
     ],
 )

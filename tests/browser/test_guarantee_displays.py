@@ -41,7 +41,7 @@ def test_a_false_guarantee_has_a_hint_an_explanation_and_reactions_and_each_fits
     for guarantee in GAMES[name].guarantees:
         assert len(guarantee.text) <= PHONE_LINE
         if guarantee.is_broken_by:
-            assert all(guarantee)
+            assert all((guarantee.hint, guarantee.why, guarantee.last_word))
             assert guarantee.headline in REACTIONS
             assert len(guarantee.last_word) <= PHONE_BUBBLE
 

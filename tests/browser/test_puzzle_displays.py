@@ -214,8 +214,8 @@ def test_of_two_equally_short_endings_the_board_shows_the_worse():
 def test_the_photo_button_says_what_it_will_do_next():
     phones = [scene["nodes"][0] for scene in tour("back from the dead").scenes]
     labels = {(phone["entries"][0]["text"], timer["text"]) for phone in phones for timer in phone["timers"]}
-    actions = {("No photo", "Take a photo"), ("party.jpg", "Delete it"), ("Tombstone", "Tidy away, then sync")}
-    assert {pair for pair in labels if pair[1] != "Sync"} == actions
+    actions = {("No photo", "Take a photo"), ("party.jpg", "Delete it")}
+    assert {pair for pair in labels if pair[1] not in ("Sync", "")} == actions
 
 
 def test_a_crash_during_start_up_is_told_in_the_words_of_the_story():

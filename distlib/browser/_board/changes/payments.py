@@ -1,23 +1,19 @@
-"""Shared code for the payment puzzles' second rounds: starting states, invariants, amounts and purchases."""
+"""Shared code for the payment puzzles' second rounds: starting states, invariants and amounts."""
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import Any, ClassVar, Self
+from typing import Any, Self
 
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.display import Happening, Label, Stake, Token
-from distlib.browser._board.displays.banks import COIN, OPENING, OWNERS, TRANSFER, is_settled, state_of, tpc
-from distlib.browser._board.displays.payments import Payment
-from distlib.node import Map, Save, Send, SetTimer, Step, World
+from distlib.browser._board.display import Happening
+from distlib.browser._board.displays.banks import OWNERS, TRANSFER, is_settled, state_of, tpc
+from distlib.node import Map, Save, Send, Step, World
 from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
 
 AMOUNTS = Map(p1=-1, p2=1)
-DOLLARS_PER_UNIT = 40
-PURCHASE = "purchase"
-"""The name of the timer with which a customer goes shopping, and of the log entry that records the purchase."""
 BOTH_VOTE = (Move("deliver customer"), Move("deliver coordinator>p1 Prepare"), Move("deliver coordinator>p2 Prepare"))
 LAST_VOTE_IN_FLIGHT = "Both banks have voted yes. The coordinator has Bob’s vote, and Alice’s is still in flight."
 
@@ -101,76 +97,3 @@ class AmountBank(tpc.Bank):  # type: ignore[misc]
             return super().on_message(source, message)
         log = Map({message.transfer: tpc.Entry(tpc.IN_DOUBT, message.amount)}) | self.log
         return replace(self, log=log).settle(message.transfer, message.state)
-
-
-class WithAmount(Payment):
-    """Shows the amount on a `CommitWithAmount`."""
-
-    def message(self, message: Any) -> Label:
-        if isinstance(message, CommitWithAmount):
-            return Label("Commit", "good", "pay $40" if message.amount < 0 else "receive $40")
-        return super().message(message)
-
-
-def dollars(log: Any) -> int:
-    """Return the balance that results from the committed entries of a bank's log."""
-    committed = (entry.amount for entry in (log or {}).values() if entry.state == tpc.COMMITTED)
-    return OPENING + DOLLARS_PER_UNIT * int(sum(committed))
-
-
-class ShoppingBank(AmountBank):
-    """A bank whose customer can make one purchase, if enough of the balance isn't on hold."""
-
-    price: ClassVar[int]  # in units
-
-    def can_pay(self, units: int) -> bool:
-        held = sum(max(0, -self.log[transfer].amount) for transfer in self.in_doubt())
-        return bool(dollars(self.log) >= DOLLARS_PER_UNIT * (units + held))
-
-    def open_shop(self) -> tuple[SetTimer, ...]:
-        return () if PURCHASE in self.log else (SetTimer(PURCHASE, self.timeout),)
-
-    def on_timer(self, name: str) -> Any:
-        if name != PURCHASE:
-            return super().on_timer(name)
-        if not self.can_pay(self.price):
-            return self, self.open_shop()
-        log = self.log | {PURCHASE: tpc.Entry(tpc.COMMITTED, -self.price)}
-        return replace(self, log=log), (Save(log),)
-
-    def label(self) -> Any:
-        return tpc.latest([entry.state for name, entry in self.log.items() if name != PURCHASE])
-
-
-def has_shopped(bank: str, world: World) -> bool:
-    """Return whether a purchase is on a bank's disk."""
-    log: Any = world.saved[bank] or {}
-    return PURCHASE in log
-
-
-class Shopping(Payment):
-    """Shows a payment during which a customer can go shopping, so that the total isn't what is at stake."""
-
-    coordinator_timer = ""
-    shopper = ""
-    """The bank whose customer can go shopping."""
-    purchase = ""
-    """The label of the button that makes the purchase."""
-
-    def timer(self, name: str, timer: Hashable) -> str:
-        return self.purchase if timer == PURCHASE else super().timer(name, timer)
-
-    def balance(self, bank: str, world: World) -> int:
-        return dollars(world.saved[bank])
-
-    def figure(self, name: str, world: World) -> str:
-        return super().figure(name, world).replace("$-", "−$")
-
-    def stake(self, world: World) -> Stake:
-        figures = [(f"{OWNERS[self.shopper]} has", self.figure(self.shopper, world))]
-        held, group = self.balance(self.shopper, world) // COIN, 0 if self.shopper == "p1" else 2
-        coins = [Token("$", group, is_missing=held < 0)] * abs(held)
-        if self.harm(world):
-            return Stake(self.verdict, "bad", figures, coins)
-        warning = self.warning(world)
-        return Stake(warning or "Every dollar is accounted for.", "wait" if warning else "good", figures, coins)

@@ -59,7 +59,7 @@ class Horse(Story):
     offstage: Sequence[str] = ("customer",)
     without_plug: Sequence[str] = (MAYOR, SPARKY)
     names: ClassVar = {**ROBOTS, MAYOR: "Mayor", "customer": "The village"}
-    symbols: ClassVar = {RUSTY: "server", SPARKY: "server", MAYOR: "person", "customer": "person"}
+    symbols: ClassVar = dict.fromkeys((*ROBOTS, MAYOR, "customer"), "person")
 
     def status(self, name: str, world: World) -> Label:
         state = state_of(name, world)

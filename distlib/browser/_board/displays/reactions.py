@@ -48,7 +48,6 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     ],
     "Two yes votes, no payment": [("Bob", "Everybody agreed to pay me. So where’s my money?")],
     "Both banks are stuck": [("Alice", "My $40 is on hold, and so is my phone call.")],
-    "Alice is overdrawn": [("Alice", "You said I could afford them. I’m keeping the boots.")],
     "“Cancelled”, but Alice paid": [("Alice", "If it was cancelled, why is Bob thanking me?")],
     "Ann is married. Bob isn’t.": [("Ann", "I’d like you to meet my husband. He’s single.")],
     "Bob is married. Ann isn’t.": [("Bob", "My wife says that she’s never been married.")],
@@ -61,7 +60,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Ann", "My tutor will never believe the network ate it."),
         ("Ann", "Three thousand words, and some of them were good."),
     ],
-    "Sent to the wrong door": [("Ann", "Wasn’t I just here?")],
+    "Sent to the wrong door": [("Ann", "I can see the new server from here. It’s waving.")],
     "The essay survives": [
         ("Ann", "Every word is still there, including the typos."),
         ("Ann", "It moved? Nobody told me."),
@@ -78,7 +77,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Bob is locked out": [("Bob", "Tell my grandchildren to keep refreshing.")],
     "Stampede!": [("Reporter", "Hello? Hello? One at a time! Wait, why is everybody cheering?")],
     "A free bike": [("Mia", "I never knew that shopping could be so affordable.")],
-    "Paid for, never sent": [("Mia", "It says “Confirmed”. I’ll just wait here by the door.")],
+    "Paid for, never sent": [("Mia", "I’ve paid, so it must be coming. I’ll just wait here by the door.")],
     "“Failed”, but delivered": [("Mia", "It said “Failed”, so I bought one somewhere else!")],
     "No free bikes": [("Mia", "I was told there’d be a free bike.")],
     "The photo is back": [
@@ -132,9 +131,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "A right royal deadlock": [("Auditor", "I can wait. I charge by the hour.")],
     "The crown is out to lunch": [("Auditor", "It left at 11:59 and arrived at 12:01. Where was it at noon?")],
     "Exactly one crown": [("Auditor", "One. Seven years of training, and the answer is one.")],
-    "Ann misses her deadline": [("Ann", "I had a whole minute to spare. That’s early, for me!")],
     "The count never ends": [("Ann", "Will one of you please just count? The puppy is growing up.")],
-    "The scoreboard is haunted": [("Bob", "Ann is out for pizza, and she got the lease instead of me?")],
     "An endless pizza break": [("Bob", "How big is that pizza?")],
     "One call feeds the crowd": [("Bob", "Is it in yet? Is it in yet? Oh, 2–1!")],
     "Lola in custard": [("Lola", "I said I was ready. I never said that he was.")],
@@ -160,6 +157,20 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "They get the puppy": [("Ann", "All $300! We’re calling him Marker.")],
     "The pony is back": [("Cat", "We counted one $10 twice, and now I can’t get to the fridge.")],
     "$300 at the first count": [("Bob", "Not a dollar was late. Who’s walking the puppy?")],
+    "Back where she started": [("Ann", "Wasn’t I just here? It’s lucky I’m not in a hurry.")],
+    "Ann hands in the rude draft": [("Ann", "Perhaps he’ll stop before the bit about his beard.")],
+    "One essay, two opinions": [("Ann", "So do I get an A or a zero? Can I pick the server?")],
+    "Back under a false name": [("Ann", "That’s the same photo in a false moustache.")],
+    "A rude awakening": [("Reporter", "It’s 2–1. It’s on the scoreboard. Good night, Bob.")],
+    "Half a horse": [
+        ("Mayor", "And it isn’t even the good half."),
+        ("Mayor", "Children, please don’t feed that end."),
+        ("Mayor", "The rest of the horse will be along next year."),
+    ],
+    "A parade with no horse": [("Mayor", "Ladies and gentlemen, please imagine a horse.")],
+    "A horse with two heads": [("Mayor", "Is it coming or going?")],
+    "The horse delivers pizza": [("Mayor", "Why does the back of my horse smell of pepperoni?")],
+    "One whole horse": [("Mayor", "A head at one end and a tail at the other. I could weep.")],
 }
 """The (speaker, words) pairs for each headline. Games that share a headline take turns with its remarks."""
 

@@ -104,7 +104,7 @@ class BikeShop(Story):
     )
     guarantees = (
         Guarantee(
-            "The shop never jumps from step 1 to step 3.",
+            "The shop never forgets to tell the warehouse.",
             lambda step: _has_skipped(step.after) and not _has_skipped(step.before),
             hint="The shop works through a to-do list. What if it crashes halfway, and then gets the order again?",
             headline="Paid for, never sent",

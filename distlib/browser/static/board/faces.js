@@ -29,6 +29,7 @@
       "M15 32c-3-28 37-28 34 0l-3-9q-5 0-6-4-4 2-8-1-4 3-8 1-1 4-6 4z",
       "M15 43a8 8 0 0 1-6-12 8 8 0 0 1 3-13 9 9 0 0 1 11-10 13 13 0 0 1 18 0 9 9 0 0 1 11 10 8 8 0 0 1 3 13 8 8 0 0 1-6 12z",
     ],
+    plated: ["M14 30V16q0-4 4-4h28q4 0 4 4v14l-3-9H17z", "M18 12h28q4 0 4 4v32q0 5-5 5H19q-5 0-5-5V16q0-4 4-4z"],
     bunches: ["M16 33C10 17 20 9 32 9s22 8 16 24c-1-12-11-11-16-16-5 5-15 4-16 16z", "M15 9a7.5 7.5 0 1 0 .01 0zm34 0a7.5 7.5 0 1 0 .01 0z"],
   };
 
@@ -54,6 +55,7 @@
   const pillbox = () => [shape("M20 17l1-11q11-4 22 0l1 11q-12-3-24 0z", RED), line("M21 15q11-3 22 0", GOLD, 2.2)];
   const visor = () => [line("M16 20q16-9 32 0", "#17694a", 3), shape("M11 24q21-17 42 0-21-6-42 0z", "#2fa873")];
   const headphones = () => [line("M13 31C9 2 55 2 51 31", WHITE, 3), pair(line("M14 31v7", NAVY, 7)), pair(line("M11.5 32v5", WHITE, 4))];
+  const aerial = (metal) => [line("M32 12V6", metal, 2), dot(32, 5, 3, RED), pair(line("M12 29v9", GOLD, 5)), line("M20 16.5h.01M28 16.5h.01M36 16.5h.01M44 16.5h.01", WHITE, 2)];
   const topHat = () => [shape("M21 17 19 1h26l-2 16z", BLACK), line("M21.5 13h21", RED, 3.5), line("M13 18q19-4 38 0", BLACK, 4)];
   const tiara = () => [shape("M22 16l-1-8 6 4 5-8 5 8 6-4-1 8q-10-3-20 0z", GOLD), dot(32, 11, 1.6, RED)];
   // At the circus, a shock always means the same thing.
@@ -85,6 +87,8 @@
       lola: [SKY, TAN, "bun", BLACK, "#d6408f", pearls, tiara, earrings, custard],
       hugo: [LILAC, FAIR, "bald", BROWN, RED, stripes, moustache, custard],
       ringmaster: [TEAL, OLIVE, "crop", BLACK, RED, bowTie, topHat, moustache, custard],
+      rusty: [SKY, ["#f0b98c", "#c98450"], "plated", "#a8562a", "#a8562a", null, aerial],
+      sparky: [SUN, ["#dbe4f2", "#9fadc6"], "plated", "#66789e", "#66789e", null, aerial],
       director: [SUN, FAIR, "crop", "#8a5a3c", BLACK, scarf(RED), beard, beret],
     }),
   );

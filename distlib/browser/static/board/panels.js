@@ -44,8 +44,9 @@
     const timer = ({ id: which, text: words, isNamed }) =>
       move(`timer ${which}`, { look: "timer", symbol: !isNamed && "timer", label: text("fireTimer", { node: name, timer: words }) }, words);
     const send = ({ action, label, unsent }) => offer(game, action, () => game.send(unsent), { look: "timer", isOff: !unsent.length }, label);
+    const isWorthOffering = ({ unsent }) => !run.isAtStart || unsent.some((one) => run.move(`deliver ${one.id}`)?.outcomes.length);
     return [
-      run.offers(id).map(send),
+      run.offers(id).filter(isWorthOffering).map(send),
       timers.filter(({ text: words }) => words).map(timer),
       !game.level.withoutPlug?.includes(id) && move(`crash ${id}`, { look: "crash", symbol: "plug", label: text("unplugNode", { node: name }) }),
       move(`start ${id}`, { look: "start", symbol: "power", label: text("plugInNode", { node: name }) }, text("plugIn")),
@@ -125,8 +126,7 @@
     const hasOthers = run.now.scene.moves?.some((move) => move.kind === "other" && isWanted(move));
     const hasClaims = level.claims.length > 0;
     const isStuck = !game.wasNudged && (game.movesMade >= MOVES_BEFORE_HELP || (game.advice?.verdict === "safe" && !options.isPuzzle));
-    const price = level.hint && !game.wasNudged ? "freeHint" : "costlyHint";
-    const hintWord = game.stars !== undefined && !game.wasGuided ? price : "hint";
+    const costsStar = game.stars !== undefined && !game.wasGuided && (game.wasNudged || !level.hint);
     const isSettled = isOver || Boolean(run.flawedFrame);
     const question = el("span.question", { "aria-hidden": true }, icon("shield"), text("thinkItsSafe"));
     const [symbol, ...verdict] = game.showsGuarantees ? ["shield", text("checker")] : [null, question, " ", text("nobodyCan")];
@@ -137,8 +137,8 @@
       options.isPuzzle && button("story", () => game.view.showStory(options.rounds?.game.level ?? level), { symbol: "page" }, text("story")),
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
       run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend),
-      hasClaims && !game.isAtLastGuarantee && tool("hint", () => game.hint(), "hint", hintWord, isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
-      hasClaims && game.acceptsVerdict && !game.proof && !game.isAtLastGuarantee && declare,
+      hasClaims && tool("hint", () => game.hint(), "hint", costsStar ? "costlyHint" : "hint", isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
+      hasClaims && game.acceptsVerdict && !game.proof && declare,
     ];
   };
 
@@ -149,23 +149,24 @@
 
   const headlineOf = ({ won, breach, level }) => (breach ? breach.harm : won ? won.harm || text("broken") : level.triumph || text("held"));
 
+  /* Return the button that leads on from a broken guarantee. The model checker takes on the last one. */
+  const afterBreach = (game) => {
+    const looks = { look: "invitation", symbol: "next" };
+    if (game.guarantees.hasTarget) return offer(game, "next guarantee", () => game.nextGuarantee(), looks, text("nextGuarantee"));
+    return offer(game, "declare", () => game.declare(), looks, text("whatHolds"));
+  };
+
   /* Return the verdict on the stage, a character's reaction to it, and the invitation to the next round. */
   const stamp = (game) => {
     const { won, level, options } = game;
     const headline = headlineOf(game);
     const onward = options.rounds && button("onward", options.onward.go, { look: "invitation", symbol: "next" }, options.onward.label);
-    const nextGuarantee = offer(game, "next guarantee", () => game.nextGuarantee(), { look: "invitation", symbol: "next" }, text("nextGuarantee"));
-    const invitation = game.breach ? nextGuarantee : onward || secondRound(game, "invitation");
+    const invitation = game.breach ? afterBreach(game) : onward || secondRound(game, "invitation");
     return [el(won || game.breach ? ".verdict" : ".verdict.held", {}, headline), dsBoard.reactionTo(headline, level), invitation];
   };
 
-  const lastGuaranteeNote = (game) => [
-    el(".said", {}, say("testLastGuarantee")),
-    el(".actions", {}, offer(game, "declare", () => game.declare(), { look: "primary", symbol: "shield" }, text("sendInChecker"))),
-  ];
-
-  const breachNote = ({ breach, guarantees }) => [
-    el(".headline", {}, text(guarantees.hasTarget ? "firstBreach" : "secondBreach")),
+  const breachNote = ({ breach, guarantees: { hasTarget }, stars }) => [
+    el(".headline", {}, text(hasTarget ? "firstBreach" : "secondBreach"), !hasTarget && stars !== undefined && dsBoard.drawStars(stars)),
     el(".facts.disproved", {}, text("disproved"), " ", el("s", {}, breach.text)),
     el(".said", {}, breach.why),
   ];
@@ -226,7 +227,10 @@
     const hasMail = run.now.flying.length > 0;
     const mayLose = hasMail && (run.keepsMessages || has("lose"));
     const mayDeliver = hasMail && soFar(level); // otherwise the prompt says how
-    return el(".key", {}, mayDeliver && el("span", {}, text("begin")), mayLose && item("cross", "keyLose"), has("crash") && run.now.scene.crashes !== null && item("plug", "keyCrash"));
+    const mayCrash = has("crash") && run.now.scene.crashes !== null;
+    const mayResend = level.isChange && run.keepsMessages; // a later round allows duplicates only if they matter
+    const items = [mayLose && item("cross", "keyLose"), mayCrash && item("plug", "keyCrash"), mayResend && el("span", {}, text("keyResend"))];
+    return el(".key", {}, mayDeliver && el("span", {}, text("begin")), items);
   };
 
   /* Return the step counter. A puzzle has none, because its goal is the harm, which takes more taps than the flaw does. */
@@ -243,7 +247,7 @@
     if (crashed) return el(".facts.quiet", {}, say("quietWhileDown", { node: crashed.name }));
     const mayResend = run.resendable().some(({ id }) => run.move(`deliver ${id}`)?.outcomes.length);
     const hasButtons = nodes.some((node) => cardButtons(game, node).flat().some(Boolean));
-    if (hasButtons) return el(".facts.quiet", {}, say(mayResend ? "quietOrResend" : "quiet"));
+    if (hasButtons) return el(".facts.quiet", {}, say(mayResend && (!game.options.isPuzzle || game.advice?.resent) ? "quietOrResend" : "quiet"));
     return mayResend ? el(".facts.quiet", {}, say("quietButResend")) : el(".remark", {}, say("exhausted"));
   };
 
@@ -252,7 +256,6 @@
     const { now, job } = run;
     const copy = (part) => part?.cloneNode?.(true) ?? part; // a redraw would take the original out of the page
     if (game.message) return [el(".said.message", {}, [game.message].flat(Infinity).map(copy)), guidance(game)];
-    if (game.isAtLastGuarantee) return lastGuaranteeNote(game);
     if (job) {
       const isLesson = !run.isMidway && run.frames.filter((frame) => frame.job).length < LESSONS;
       const said = el(".said", {}, view.cast.narrate({ event: job.event, scene: now.scene }, true));
@@ -270,7 +273,7 @@
     if (now.finale) {
       const isContinued = run.frames.at(-2).finale;
       const request = now.finale.event.kind === "lose" ? "fatalLoss" : isContinued ? "nextFinale" : "finale";
-      return [el(".said", {}, view.cast.narrate(now)), el(".remark", {}, text(request))];
+      return [el(".said", {}, view.cast.narrate(now, !now.isAftermath)), el(".remark", {}, text(request))];
     }
     const { effects, done } = now.event;
     const step = !now.isAftermath && [counter(game), " "];
@@ -326,7 +329,7 @@
     const hint = pointed && !finale && text("hintIs", { move: pointed.getAttribute("aria-label") ?? pointed.textContent });
     const sentences = [...view.note.querySelectorAll(".db-headline, .db-said, .db-facts, .db-remark")].map((part) => part.textContent);
     const finding = !run.job && experiments.list[game.newMedal]?.finding;
-    const guarantee = game.isAtLastGuarantee || isFresh ? game.guarantees.current?.text : "";
+    const guarantee = isFresh ? game.guarantees.current?.text : "";
     view.announce(guarantee, ...sentences, finding, line && text("upNext", { line }), scene.stake?.tone !== "good" && scene.stake?.note, hint);
   };
 })();

@@ -62,7 +62,7 @@
       return this.proof ? undefined : this.guarantees.breachAt(this.run.now);
     }
 
-    /* Whether the engineer has just made the last guarantee, and the player hasn't moved since. */
+    /* Whether the engineer has just made the last guarantee, which the model checker is now testing. */
     get isAtLastGuarantee() {
       const { guarantees, run } = this;
       return guarantees.latest === run.now && !guarantees.hasTarget && !this.breach && !this.proof && !run.job;
@@ -242,7 +242,8 @@
       this.isBorrowed = false;
       if (this.guarantees.credit(this.run.now, this.wasGuided)) {
         this.awaitsApplause = true;
-        this.wasNudged = false; // each guarantee has a free hint of its own
+        this.wasNudged = false; // each guarantee has a nudge of its own
+        if (!this.guarantees.hasTarget) this.report(); // the last guarantee holds, so the player's part is done
       }
       if (!this.experiments.credit(this.run.now)) return;
       this.place.dispatchEvent(new CustomEvent("boardticked", { bubbles: true, detail: [...this.experiments.done] }));
