@@ -246,6 +246,12 @@ def test_the_deliveries_that_the_deaf_banks_stored_links_contain_are_still_steps
     assert run_of(tour("a deaf bank").board, *restart, *notices).endswith("umTqUz")
 
 
+def test_the_ignored_save_and_the_deletion_in_the_slow_moves_stored_links_are_still_steps():
+    freeze = ("timer directory move", "deliver directory>s1")
+    finish = ("deliver s1>s2", "deliver s2>directory", "deliver directory>s1 Drop")
+    assert run_of(tour("a file moves slowly").board, *freeze, "deliver client>s1", *finish) == "TY05mLiF_L2RnIBBGz"
+
+
 def test_a_win_does_not_tell_bob_to_wait_if_he_has_heard_that_already():
     board = tour("a page for two").board
     refusal = ("timer r1 come", "deliver r1>cache", "timer r2 come", "deliver r2>cache")

@@ -28,6 +28,18 @@ def was_sent(world: World, kind: type) -> bool:
 
 
 @dataclass(frozen=True)
+class _TrackedServer(sharding.Server):  # type: ignore[misc]
+    """An old server that records that it has ignored a write. That makes the delivery a step, as in stored links."""
+
+    has_ignored_save: bool = False
+
+    def on_write(self, client: str, word: str) -> Any:
+        if self.copy.state == sharding.SERVES or self.copy.text:
+            return super().on_write(client, word)
+        return replace(self, has_ignored_save=True), ()
+
+
+@dataclass(frozen=True)
 class _TrackedClient(sharding.Client):  # type: ignore[misc]
     """A client that records where it was when it was sent to the old server, so that the board can show it there."""
 
@@ -428,8 +440,8 @@ class _SlowMove(CarefulMove):
     triumph = "The essay survives"
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Replace the client with one that records Ann's wasted trips."""
-        return {**nodes, "client": _TrackedClient(**vars(nodes["client"]))}
+        """Replace the old server and the client with ones that record Ann's misfortunes."""
+        return {**nodes, "s1": _TrackedServer(nodes["s1"].copy), "client": _TrackedClient(**vars(nodes["client"]))}
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Let Ann ask for directions from the start, so that a true answer can go stale on its way to her."""
@@ -442,7 +454,8 @@ class _SlowMove(CarefulMove):
         if name == "s2":
             return Label("ready, in charge", "good") if world.saved[name] else Label("not ready")
         if name == "s1" and _old_copy_state(world) == sharding.STOPPED:
-            return Label("frozen: no changes", "wait")
+            has_ignored_save = getattr(world.nodes[name], "has_ignored_save", False)
+            return Label("frozen: ignored Ann" if has_ignored_save else "frozen: no changes", "wait")
         if name == "client" and _came_from(world):
             return Label("back at old server" if _came_from(world) == "s2" else "stuck at old server", "wait")
         return super().status(name, world)
@@ -461,10 +474,6 @@ class _SlowMove(CarefulMove):
     def stake(self, world: World) -> Stake:
         """Omit the figures, which would only repeat the cards."""
         return super().stake(world)._replace(figures=())
-
-    def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the order to delete too, because no guarantee or medal needs it."""
-        return isinstance(message, sharding.Drop) or super().is_redundant(target, message)
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
         """Finish the move, and then let Ann retry until she sees “Saved”."""
