@@ -110,7 +110,8 @@ class Guarantee(NamedTuple):
     Without `is_broken_by`, it is the puzzle's own claim in the words of the story, and needs no other texts.
     Otherwise the `hint` is a nudge towards breaking it. Once that has been done, the board stamps the `headline` on the
     stage, explains `why` it broke, and gives the engineer the `last_word`. A `rule` is the part of the protocol that
-    this guarantee rests on, which the board highlights in place of the story's key sentence.
+    this guarantee rests on, which the board highlights in place of the story's key sentence. `on_loss` takes the place
+    of the display's attribute of that name.
     """
 
     text: str
@@ -120,6 +121,7 @@ class Guarantee(NamedTuple):
     why: str = ""
     last_word: str = ""
     rule: str = ""
+    on_loss: str = ""
 
 
 def plain(value: object) -> str:
@@ -167,6 +169,8 @@ class Display:
     """
     hint: str = ""
     """A nudge that is shown before the board gives away any moves."""
+    on_loss: str = ""
+    """Why losing messages isn't enough. The board says this at a dead end, if the player has lost any."""
     why: str = ""
     """The explanation that is shown once the puzzle is solved."""
     triumph: str = ""

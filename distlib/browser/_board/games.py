@@ -63,7 +63,8 @@ def _guarantees(display: Display, scenes: Sequence[Json]) -> list[Json]:
         broken |= {number for number, guarantee in enumerate(display.guarantees) if not guarantee.is_broken_by}
     guarantees = [
         {key: getattr(guarantee, key) for key in ("text", "hint", "why", "rule")}
-        | {"harm": guarantee.headline, "lastWord": guarantee.last_word, "number": number, "holds": number not in broken}
+        | {"harm": guarantee.headline, "lastWord": guarantee.last_word, "onLoss": guarantee.on_loss}
+        | {"number": number, "holds": number not in broken}
         for number, guarantee in enumerate(display.guarantees)
     ]
     return sorted(guarantees, key=itemgetter("holds"))

@@ -53,7 +53,7 @@ class Painter:
         experiments = [
             {"title": each.title, "text": each.text, "finding": each.finding} for each in display.experiments
         ]
-        texts |= {"role": display.role, "prompt": display.opening}
+        texts |= {"role": display.role, "prompt": display.opening, "onLoss": display.on_loss}
         texts |= {"boast": display.boast, "lastWord": display.last_word}
         layout = {"top": [*top], "keySentence": display.key_sentence, "scenery": display.scenery}
         layout |= {"offstage": [*display.offstage], "withoutPlug": [*display.without_plug]}

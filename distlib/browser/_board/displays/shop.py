@@ -113,6 +113,7 @@ class BikeShop(Story):
                 "“#1 paid” and just confirmed. Saving and sending are two steps, and a crash can come between them."
             ),
             last_word="We did steps 1 and 3. Two out of three isn’t bad.",
+            on_loss="Losing a message doesn’t count: the shop did remember to send it.",
         ),
         Guarantee(
             "Mia never gets a bike without paying.",

@@ -203,6 +203,12 @@
     ];
   };
 
+  /* A lost message often looks like a win, so a level may say why it isn't one. */
+  const whyDeadEnd = ({ run, level, guarantees }) => {
+    const hasLost = run.frames.slice(run.start).some(({ event }) => event?.kind === "lose");
+    return (hasLost && (guarantees.current ?? level).onLoss) || text("deadEndWhy");
+  };
+
   const guidance = (game) => {
     const { advice, isGuided, run } = game;
     if (advice?.verdict === "safe" && (isGuided || !run.job)) {
@@ -210,7 +216,7 @@
       if (!isGuided && (game.isHuntingMedals || !game.isKnownBreakable)) return playedOut;
       if (advice.isHopeless) return el(".remark", {}, text("noWay"));
       const rewind = offer(game, "rewind", () => game.rewind(), { look: "primary", symbol: "undo" }, text("rewind"));
-      return el(".actions", {}, el(".remark", {}, el("b", {}, text("deadEnd")), " ", text("deadEndWhy")), rewind);
+      return el(".actions", {}, el(".remark", {}, el("b", {}, text("deadEnd")), " ", whyDeadEnd(game)), rewind);
     }
     if (!advice || !isGuided) return null;
     if (advice.verdict === "unknown") return el(".remark", {}, say("unknown", { count: advice.states.toLocaleString("en") }));
