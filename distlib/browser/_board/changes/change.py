@@ -49,7 +49,7 @@ class Change:
         display.title, display.story, display.why, display.hint = self.title, self.rule, self.why, self.hint
         display.boast, display.last_word, display.prelude = self.boast, self.last_word, ()
         display.opening, display.normal, display.experiments, display.plays_on = self.so_far, "", (), False
-        display.guarantees = ()
+        display.guarantees, display.on_loss = (), ""
         return Board(display=display, **{**original, **self.arguments})
 
     def level(self, original: Mapping[str, Any]) -> Json:
