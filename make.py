@@ -322,7 +322,8 @@ class Tasks:
     def live(self) -> None:
         """Bundle the Python runtime and the package that run editable cells in the browser."""
         self.need("pages")
-        if not self.changed(self.bundle, self.built, "tools/bundle_python.py", "tools/memory.cjs", *package_files()):
+        tools = ("tools/bundle_python.py", "tools/bundle_pictures.py", "tools/memory.cjs")
+        if not self.changed(self.bundle, self.built, *tools, *package_files()):
             return
         if run(self.python, "-m", "tools.bundle_python", self.bundle.parent, check=False):
             remove(self.bundle)  # Otherwise an incomplete bundle would count as up to date.

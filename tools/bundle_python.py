@@ -30,6 +30,7 @@ from playwright._impl._driver import compute_driver_executable
 from book._ext.page_scripts import draws_a_run
 from distlib.browser.cells import MISSING
 from tools.bundle_editor import fetch_editor
+from tools.bundle_pictures import fetch_pictures
 
 ROOT = Path(__file__).parents[1]
 PACKAGE = "pyodide@0.29.5"
@@ -70,6 +71,7 @@ def main(folder: Path, book: Path = ROOT, words: Mapping[str, Any] = MappingProx
     if not is_current(folder):
         fetch(folder)
     fetch_editor(folder / "codemirror")
+    fetch_pictures(folder / "pictures.css")
     (folder / "cells.json").write_text(json.dumps(all_cells(book)), encoding="utf-8")
     pack(folder / "distlib.zip", book, words)
     names = [*PYODIDE, "distlib.zip", MEMORY, "worker.js"]

@@ -141,3 +141,9 @@ def test_no_empty_box_is_left_where_the_stake_was_once_the_last_guarantee_holds(
     press(board, "declare")
     board.locator(".db-stamp .db-held").wait_for()
     expect(board.locator(".db-stake")).to_be_hidden()
+
+
+def test_a_dead_end_after_a_loss_explains_why_the_loss_was_not_a_win(page):
+    board = open_puzzle(page, SHOP)
+    press(board, "deliver customer", "all", "lose shop>warehouse")
+    expect(board.locator(".db-remark")).to_contain_text("the shop did remember to send it")

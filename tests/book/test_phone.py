@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import re
 
 import pytest
 from playwright.sync_api import expect
@@ -246,3 +247,24 @@ def test_a_returning_reader_sees_the_goal_of_the_covers_third_round_before_the_f
     page.get_by_role("button", name="Round 3").click()
     expect(page.locator("dialog[open] .db-guarantee")).to_be_in_viewport(ratio=1)
     expect(page.locator("dialog[open] [data-do=hint]")).to_be_in_viewport(ratio=1)
+
+
+def test_envelopes_spread_into_a_neighbours_empty_lane_rather_than_make_the_screen_scroll(phone):
+    phone.set_viewport_size({"width": 390, "height": 760})
+    phone.goto("/book/puzzles.html")
+    board = enter(phone, "a-file-moves-slowly")
+    ask = ("timer client", "deliver client>directory")
+    press(board, *ask, "deliver s1>s2", "deliver s2>directory", *ask)
+    expect(board.locator("[aria-busy=false] .db-envelope")).to_have_count(4)
+    assert board.locator("dialog").evaluate("screen => screen.scrollHeight <= screen.clientHeight")
+
+
+@pytest.mark.parametrize("edition", ["", "/zh"])
+def test_a_card_shows_a_colour_picture_in_place_of_its_line_icon(phone, edition):
+    phone.goto(f"{edition}/book/puzzles.html")
+    board = phone.locator("[data-boards=a-shop-and-its-warehouse]")
+    board.scroll_into_view_if_needed()
+    board.locator("[data-do=enter]").click()
+    bike = board.locator(".db-entry > [data-icon=bike]").first
+    expect(bike).to_have_css("background-image", re.compile("^url"))
+    expect(bike).to_have_css("stroke", "none")

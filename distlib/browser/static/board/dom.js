@@ -41,6 +41,7 @@
     shop: "M3 10l2-6h14l2 6zM5 10v10h14V10M10 20v-5h4v5",
     parcel: "M12 3l8 4v10l-8 4-8-4V7zM4 7l8 4 8-4M12 11v10",
     lock: "M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4M12 15v2",
+    unlock: "M5 11h14v10H5zM8 11V7a4 4 0 0 1 7.7-1.5M12 15v2",
     bolt: "M13 2 5 14h6l-1 8 9-12h-7z",
     lens: "M10 3.5a6.5 6.5 0 1 0 .01 0M15 15l6 6",
     mask: "M4 4c5 2 11 2 16 0v8a8 9 0 0 1-16 0zM8 10l2 1M16 10l-2 1M9 16c2 1 5 0 6-1.5",
@@ -55,6 +56,9 @@
     puppy: "M7 5q5-2 10 0M7 5C3 4 1 11 3 14c3 0 4-5 4-9zM17 5c4-1 6 6 4 9-3 0-4-5-4-9zM5.5 13c0 10 13 10 13 0M9.5 11h.01M14.5 11h.01M11 14h2l-1 1.2zM9.5 17q2.5 1 2.5-1.8 0 2.8 2.5 1.8",
     fish: "M7 12c4-8 12-7 15 0-3 7-11 8-15 0L2 7v10zM17.5 11h.01M13.5 9q-1.5 3 0 6",
     pony: "M18 2v2.5l4 4.5-1.5 2-3-1.5-1.5 5V21M18 4.5C14 4.5 14 10 11 10.5H8q-3 0-3 4V21M5.5 12Q2 11 2 17M8 21v-4.5h5V21M18.5 7.2h.01",
+    head: "M13 2v2.5l4 4.5-1.5 2-3-1.5-1.5 5V21M13 4.5C9 4.5 9 10 6 10.5v6h2V21M13.5 7.2h.01",
+    tail: "M17 10.5h-5q-3 0-3 4V21M9.5 12Q6 11 6 17M12 21v-4.5h5v-6",
+    heads: "M19 2v2.5l4 4.5-1.5 2-3-1.5-1.5 5V21M19 4.5C15 4.5 15 10 12 10.5 9 10 9 4.5 5 4.5M5 2v2.5L1 9l1.5 2 3-1.5 1.5 5V21M10 21v-4.5h4V21",
     rings: "M8.5 9a6 6 0 1 0 .01 0M15.5 9a6 6 0 1 0 .01 0M8.5 9l-3-3.5L7 3h3l1.5 2.5z",
     heart: "M12 21C-4 10 6-1 12 7c6-8 16 3 0 14z",
     heartbreak: "M12 21C-4 10 6-1 12 7c6-8 16 3 0 14zM12 7l-2 4 4 3-2 3",
@@ -92,7 +96,7 @@
     const element = document.createElementNS("http://www.w3.org/2000/svg", tag);
     return build(element, { class: classes(names), ...attributes }, children);
   };
-  const icon = (name) => svg("svg.icon", { viewBox: "0 0 24 24", "aria-hidden": true }, svg("path", { d: ICONS[name] }));
+  const icon = (name) => svg("svg.icon", { viewBox: "0 0 24 24", "aria-hidden": true, "data-icon": name }, svg("path", { d: ICONS[name] }));
   const isIcon = (name) => Object.hasOwn(ICONS, name);
 
   /* Return a button. `action` identifies it to hints, and lets the focus survive a redraw. `isOff` leaves it focusable. */

@@ -87,12 +87,14 @@
       return [...groups].map(([to, own]) => new Tray(to, this.box(this.cardOf(to)), own.map((envelope) => slots.get(envelope))));
     }
 
-    /* Return the lanes that hold envelopes. `side` is -1 for the upper row of cards, and 1 for the lower row. */
-    lanes(area) {
+    /* Return the lanes that hold envelopes. `side` is -1 for the upper row of cards, and 1 for the lower row.
+     * If `mayBorrow`, a lane takes over the room of a neighbour that has no mail waiting. */
+    lanes(area, mayBorrow) {
       const cards = this.cast.ids.map((id) => ({ id, ...this.box(this.cardOf(id)) }));
       const lanes = new Map();
       const sideOf = ({ y }) => Math.sign(y - area.y);
-      const isBusy = (card) => sideOf(card) > 0 || this.receivers.has(card.id); // an upper card that gets no mail needs no lane
+      const hasMail = (card) => this.order.some((id) => this.envelopes.get(id)?.message.to === card.id);
+      const isBusy = (card) => (mayBorrow ? hasMail(card) : sideOf(card) > 0 || this.receivers.has(card.id)); // an upper card that gets no mail needs no lane
       const hasOneHub = cards.filter((card) => sideOf(card) < 0 && isBusy(card)).length === 1;
       for (const envelope of this.order.map((id) => this.envelopes.get(id)).filter(Boolean)) {
         const [sender, receiver] = [envelope.message.from, envelope.message.to].map((name) => cards.find(({ id }) => id === name));
@@ -189,11 +191,11 @@
     }
 
     /* Return a layout that fits the network as it is, moving as few envelopes as possible, or undefined if none fits. */
-    plan(obstacle) {
+    plan(obstacle, mayBorrow = false) {
       const { hasTrays } = this;
       this.network.classList.toggle("db-sorted", hasTrays);
       const area = this.box(this.network);
-      const lanes = this.lanes(area);
+      const lanes = this.lanes(area, mayBorrow);
       const [least, most] = hasTrays ? [Tray.LEAD, Tray.LEAD] : [LEAST_LEAD, MOST_LEAD];
       for (const { room, queue } of lanes) for (const { element } of queue) element.style.maxWidth = `${room - GAP - (hasTrays ? 2 * Tray.RIM : 0)}px`;
       for (const envelope of this.envelopes.values()) envelope.size = { width: envelope.element.offsetWidth, height: envelope.element.offsetHeight };
@@ -205,7 +207,7 @@
           if (slots) return slots;
         }
       }
-      return undefined;
+      return hasTrays && !mayBorrow && this.width < NARROW_PIXELS ? this.plan(obstacle, true) : undefined;
     }
 
     /* Give the envelopes and the network their usual size again. Until then, they don't keep changing shape. */

@@ -20,6 +20,7 @@
   /* What the engineer says on playing those tricks against the player. */
   const GLOATS = { lose: "onOwnLoss", crash: "onOwnCrash", duplicate: "onOwnDuplicate", overtake: "onOwnOvertaking" };
 
+  const DOUBTS = ["onCloseCall", "onAnotherCloseCall", "onYetAnotherCloseCall"];
   const PLEAS = ["onLastStep", "onAnotherLastStep", "onYetAnotherLastStep"];
   const SECOND_BOASTS = ["secondBoast", "anotherSecondBoast", "yetAnotherSecondBoast"];
   const THIRD_BOASTS = ["thirdBoast", "anotherThirdBoast", "yetAnotherThirdBoast"];
@@ -63,7 +64,7 @@
     if (run.job) return remark("worried", "onToDoList");
     const { isKnownBreakable, distance } = game;
     if (isKnownBreakable ? distance === null : game.isPlayedOut) return remark("happy", "onDeadEnd");
-    if (isKnownBreakable && run.length && distance <= CLOSE_CALL_STEPS) return remark("worried", distance === 1 ? dsBoard.variantFor(level, PLEAS) : "onCloseCall");
+    if (isKnownBreakable && run.length && distance <= CLOSE_CALL_STEPS) return remark("worried", dsBoard.variantFor(level, distance === 1 ? PLEAS : DOUBTS));
     const boasts = [level.boast, ...[SECOND_BOASTS, THIRD_BOASTS].map((keys) => text(dsBoard.variantFor(level, keys)))];
     return complaint(game) ?? { mood: "smug", words: boasts[game.guarantees.brokenCount] };
   };

@@ -153,7 +153,7 @@
   const afterBreach = (game) => {
     const looks = { look: "invitation", symbol: "next" };
     if (game.guarantees.hasTarget) return offer(game, "next guarantee", () => game.nextGuarantee(), looks, text("nextGuarantee"));
-    return offer(game, "declare", () => game.declare(), looks, text("whatHolds"));
+    return offer(game, "declare", () => game.declare(), looks, text("testLastGuarantee"));
   };
 
   /* Return the verdict on the stage, a character's reaction to it, and the invitation to the next round. */
@@ -165,10 +165,11 @@
     return [el(won || game.breach ? ".verdict" : ".verdict.held", {}, headline), dsBoard.reactionTo(headline, level), invitation];
   };
 
-  const breachNote = ({ breach, guarantees: { hasTarget }, stars }) => [
+  const breachNote = ({ breach, guarantees: { hasTarget, truth }, stars }) => [
     el(".headline", {}, text(hasTarget ? "firstBreach" : "secondBreach"), !hasTarget && stars !== undefined && dsBoard.drawStars(stars)),
-    el(".facts.disproved", {}, text("disproved"), " ", el("s", {}, breach.text)),
+    hasTarget && el(".facts.disproved", {}, text("disproved"), " ", el("s", {}, breach.text)),
     el(".said", {}, breach.why),
+    !hasTarget && el(".remark", {}, say("lastGuarantee", truth)),
   ];
 
   /* Return the sentences that say how short a win was, or how thorough a proof was. */

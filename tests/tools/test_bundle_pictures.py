@@ -1,0 +1,26 @@
+"""The puzzles' cards show colour pictures if npm can download them, and line icons otherwise."""
+
+import re
+
+from tests.repository import ROOT
+from tools import bundle_pictures
+
+
+def test_every_picture_replaces_an_icon_that_the_board_can_draw():
+    script = (ROOT / "distlib/browser/static/board/dom.js").read_text(encoding="utf-8")
+    assert set(bundle_pictures.EMOJI) <= set(re.findall(r'^    (\w+): "M', script, re.MULTILINE))
+
+
+def test_without_npm_the_style_sheet_is_empty_and_the_build_says_why(tmp_path, monkeypatch, capsys):
+    monkeypatch.setenv("PATH", str(tmp_path))
+    bundle_pictures.fetch_pictures(tmp_path / "pictures.css")
+    assert (tmp_path / "pictures.css").read_text() == ""
+    assert "line icons" in capsys.readouterr().out
+
+
+def test_a_failed_download_keeps_the_pictures_from_an_earlier_build(tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", str(tmp_path))
+    sheet = tmp_path / "pictures.css"
+    sheet.write_text("/* an earlier build */")
+    bundle_pictures.fetch_pictures(sheet)
+    assert sheet.read_text() == "/* an earlier build */"
