@@ -235,8 +235,6 @@ class Banning(Scores):
 class Live(Banning):
     """Shows a score that changes, and the leases' numbers."""
 
-    goal = "Get the old score stuck on the scoreboard."
-
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
         return "Check again" if timer == "come" and node.score else self.timer(name, timer)
@@ -302,6 +300,26 @@ class Live(Banning):
         return "The goal that never was" if bob.score == OLD and not _is_fresh(world) else super().harm(world)
 
 
+class _Stale(Live):
+    """Shows a game without Bob, which ends as soon as the old score sticks."""
+
+    goal = "Get the old score stuck on the scoreboard."
+
+    def status(self, name: str, world: World) -> Label:
+        return Label("furious", "bad") if name == "database" and self.harm(world) else super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name == "database" and self.harm(world):
+            return [Entry(f"“It’s {NEW}, you useless plank!”", shade=4, symbol="bolt")]
+        return super().entries(name, world)
+
+    def stake(self, world: World) -> Stake:
+        return super().stake(world) if self.harm(world) else Stake(self.outlook(world), "wait")
+
+    def harm(self, world: World) -> str:
+        return "" if _is_fresh(world) else f"Stuck at {OLD}"
+
+
 def _with_bans() -> dict[str, Any]:
     """Return a game in which both fans have just asked, and every message arrives exactly once."""
     nodes: Any = {"r1": Reader(), "r2": Reader(), "cache": Cache("ban", "nothing"), "database": Database()}
@@ -319,6 +337,13 @@ def after_a_goal(ann: Any, bob: Any, cache: Cache) -> dict[str, Any]:
     }
     nodes = {"r1": ann, "r2": bob, "cache": cache, "database": Database()}
     return {"nodes": nodes, "start": start, "always": {"the cache is fresh": _is_fresh}}
+
+
+def _with_names() -> dict[str, Any]:
+    """Return that game without Bob. No lease expires, which spares the player a button."""
+    arguments = after_a_goal(Reader(), Reader(), Cache("wait", "name"))
+    del arguments["nodes"]["r2"]
+    return {**arguments, "messages": "multiset"}
 
 
 _SHORTCUTS = (
@@ -349,9 +374,8 @@ _SHORTCUTS = (
             "only her name. A cached value that is out of date is called stale."
         ),
         star=1,
-        display=Live(),
-        # No lease expires, which spares the player a button.
-        arguments={**after_a_goal(Reader(), Reader(), Cache("wait", "name")), "messages": "multiset"},
+        display=_Stale(),
+        arguments=_with_names(),
     ),
 )
 

@@ -14,7 +14,7 @@ from distlib.browser._board.displays.scores_story import Scores
 from distlib.node import CancelTimer, Message, Send, World
 from distlib.runtimes.trace import Kind
 
-_QUERY = Send("database", site.Fetch(PAGE))
+QUERY = Send("database", site.Fetch(PAGE))
 
 
 @dataclass(frozen=True)
@@ -23,70 +23,52 @@ class _WakeUp(Message):
 
 
 @dataclass(frozen=True)
-class _Receipt(Message):
-    """The database's acknowledgement of a query."""
+class Receipt(Message):
+    """An acknowledgement."""
 
 
-class AcknowledgingDatabase(site.Database):  # type: ignore[misc]
+class _AcknowledgingDatabase(site.Database):  # type: ignore[misc]
     """A database that acknowledges every query."""
 
     def on_fetch(self, reader: str, page: str) -> Any:
         node, effects = super().on_fetch(reader, page)
-        return node, (Send(reader, _Receipt()), *effects)
+        return node, (Send(reader, Receipt()), *effects)
 
 
 @dataclass(frozen=True)
-class Resending:
-    """A mixin that resends a node's query until it is acknowledged or answered, or the node has left."""
-
-    resends: bool = True
-    is_acknowledged: bool = False
-
-    def on_timer(self, name: str) -> Any:
-        return self._timed(*((self, (_QUERY,)) if name == "resend" else super().on_timer(name)))  # type: ignore[misc]
-
-    def on_message(self, source: str, message: Any) -> Any:
-        if isinstance(message, _Receipt):
-            return replace(self, is_acknowledged=True), (CancelTimer("resend"),)
-        return self._timed(*super().on_message(source, message))  # type: ignore[misc]
-
-    def _timed(self, node: Any, effects: Any) -> Any:
-        """Return a handler's result, with the timer set after a query and cancelled once the node stops waiting."""
-        if not self.resends:
-            return node, effects
-        if not (node.holder if isinstance(node, Cache) else node.state == "waiting"):
-            return node, (CancelTimer("resend"), *effects)
-        return node, (*effects, site.timer("resend", 1.0)) if _QUERY in effects else effects
-
-
-@dataclass(frozen=True)
-class Cache(Resending, site.Cache):  # type: ignore[misc]
-    """A cache that either fetches the score itself or gives its lock to a reader, and may wake those that wait."""
+class Cache(site.Cache):  # type: ignore[misc]
+    """A cache that fetches the score itself. It may retry its query until that is acknowledged, and may wake Bob."""
 
     pages: frozenset[str] = frozenset()
-    fetches: bool = True
+    resends: bool = True
     wakes: bool = False
-    holder: str = ""
+    holder: str = ""  # "cache" while it is fetching
+    is_acknowledged: bool = False
     owes_bob_a_call: bool = False
 
     def on_get(self, reader: str, page: str) -> Any:
         if self.pages:
             return self, (Send(reader, site.Hit()),)
-        if not (self.holder or self.fetches):
-            return replace(self, holder=reader), (Send(reader, site.Miss()),)
-        owes = self.owes_bob_a_call or (self.wakes and reader == "r2")
-        query = () if self.holder else (_QUERY,)
-        return replace(self, holder=self.holder or "cache", owes_bob_a_call=owes), (Send(reader, site.Wait()), *query)
+        query = () if self.holder else self.query()
+        return replace(self, holder="cache", owes_bob_a_call=self.wakes), (Send(reader, site.Wait()), *query)
 
-    def on_fill(self, source: str, page: str) -> Any:
+    def on_timer(self, resend: str) -> Any:
+        return self, self.query()
+
+    def on_receipt(self, database: str) -> Any:
+        return replace(self, is_acknowledged=True), (CancelTimer("resend"),)
+
+    def on_row(self, database: str, page: str) -> Any:
         call = (Send("r2", _WakeUp()),) if self.owes_bob_a_call else ()
-        return replace(self, pages=frozenset({page}), holder="", owes_bob_a_call=False), call
+        return replace(self, pages=frozenset({page}), holder="", owes_bob_a_call=False), (CancelTimer("resend"), *call)
 
-    on_row = on_fill
+    def query(self) -> tuple[Any, ...]:
+        """Return the effects that query the database."""
+        return (QUERY, site.timer("resend", 1.0)) if self.resends else (QUERY,)
 
 
 @dataclass(frozen=True)
-class NappingReader(runs.PatientReader):  # type: ignore[misc]
+class _NappingReader(runs.PatientReader):  # type: ignore[misc]
     """A reader that sleeps when it is told to wait, and asks again when it is woken."""
 
     is_asleep: bool = False
@@ -108,7 +90,7 @@ def _can_be_filled(world: World) -> bool:
     return not has_stopped or is_in_flight or bool(nodes["database"].running)
 
 
-ONE_LOSS: dict[str, Any] = {
+_ONE_LOSS: dict[str, Any] = {
     "messages": "multiset",
     "losses": 1,
     "timers": {"cache": 2, "r2": 0},
@@ -125,7 +107,7 @@ class Fetching(Scores):
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        if name == "cache" and node.fetches and not node.pages:
+        if name == "cache" and not node.pages:
             return Label("fetching" if node.holder else "idle")
         return super().status(name, world)
 
@@ -133,17 +115,17 @@ class Fetching(Scores):
         if isinstance(message, _WakeUp):
             return Label("Wake up!", "good", "the score is in")
         return (
-            Label("Got it", "calm", "your call", "check") if isinstance(message, _Receipt) else super().message(message)
+            Label("Got it", "calm", "your call", "check") if isinstance(message, Receipt) else super().message(message)
         )
 
     def outlook(self, world: World) -> str:
         cache: Any = world.nodes["cache"]
-        return "Bob is waiting for the score." if cache.fetches and not cache.pages else super().outlook(world)
+        return "Bob is waiting for the score." if not cache.pages else super().outlook(world)
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
         match step.subject:
-            case site.Get() if node.fetches and not node.pages:
+            case site.Get() if not node.pages:
                 return (
                     "It has no score yet, so it says “Wait”."
                     if node.holder
@@ -160,7 +142,7 @@ class Fetching(Scores):
         return super().explain(step)
 
 
-class Napping(Fetching):
+class _Napping(Fetching):
     """Shows Bob asleep."""
 
     goal = "Make Bob sleep through the match."
@@ -203,7 +185,7 @@ class Napping(Fetching):
         return "Bob sleeps through the match" if nodes["r2"].is_asleep and not is_called else ""
 
 
-class Retrying(Fetching):
+class _Retrying(Fetching):
     """Shows a cache that retries its query until the database acknowledges it."""
 
     goal = "Keep the scoreboard blank forever."
@@ -225,11 +207,11 @@ class Retrying(Fetching):
         match step.subject:
             case site.Row() if step.kind is Kind.LOSE:
                 return "The reporter has no idea that the answer is gone."
-            case site.Fetch() | _Receipt() if step.kind is Kind.LOSE:
+            case site.Fetch() | Receipt() if step.kind is Kind.LOSE:
                 return "" if self.harm(step.after) else "The scoreboard can simply call again, so that did no harm."
             case site.Fetch() if not node.running:
                 return "The reporter confirms the call with “Got it”, and checks the score."
-            case _Receipt():
+            case Receipt():
                 return "The call got through, so the scoreboard needn’t make another."
             case "resend":
                 return "The scoreboard hasn’t heard “Got it”, so it calls again."
@@ -242,19 +224,19 @@ class Retrying(Fetching):
 def _with_naps() -> dict[str, Any]:
     """Return a game in which the cache has just handled Bob's request, and every message arrives exactly once."""
     cache = Cache(resends=False, wakes=True)
-    nodes = {"r2": NappingReader(), "cache": cache, "database": site.Database(slices=1)}
-    start = {"r2": (NappingReader(state="waiting"), ()), "cache": cache.on_get("r2", PAGE)}
+    nodes = {"r2": _NappingReader(), "cache": cache, "database": site.Database(slices=1)}
+    start = {"r2": (_NappingReader(state="waiting"), ()), "cache": cache.on_get("r2", PAGE)}
     return {"nodes": nodes, "start": start, "messages": "multiset"}
 
 
 def _with_retries() -> dict[str, Any]:
     """Return a game in which Bob has been told to wait, and the cache has just sent its query."""
-    nodes = {"r2": runs.StubbornReader(), "cache": Cache(), "database": AcknowledgingDatabase(slices=1)}
+    nodes = {"r2": runs.StubbornReader(), "cache": Cache(), "database": _AcknowledgingDatabase(slices=1)}
     start = {
         "r2": runs.StubbornReader(state="waiting").on_wait("cache"),
         "cache": Cache(holder="cache").on_timer("resend"),
     }
-    return {"nodes": nodes, "start": start, **ONE_LOSS}
+    return {"nodes": nodes, "start": start, **_ONE_LOSS}
 
 
 _PATCHES = (
@@ -270,7 +252,7 @@ _PATCHES = (
             "“Wake up!” overtook “Wait”, so Bob got his call first and fell asleep afterwards. This is called a lost "
             "wake-up, although no message was lost."
         ),
-        display=Napping(),
+        display=_Napping(),
         arguments=_with_naps(),
     ),
     Change(
@@ -285,7 +267,7 @@ _PATCHES = (
             "“Got it” is an acknowledgement: it proves that the call arrived, but not that the answer will. You lost "
             "the answer, and the scoreboard stopped asking."
         ),
-        display=Retrying(),
+        display=_Retrying(),
         arguments=_with_retries(),
     ),
 )

@@ -1,174 +1,220 @@
-"""The blueprint for the cache whose lock never expires: who fetches, when retries stop, and how Bob waits."""
+"""The blueprint for a cache that fetches the score itself: how the cache and Bob each recover from a lost message."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from typing import Any
 
-from distlib.browser._board.changes.scores import game
-from distlib.browser._board.changes.scores_lock import (
-    ONE_LOSS,
-    AcknowledgingDatabase,
-    Cache,
-    Fetching,
-    Napping,
-    NappingReader,
-    Resending,
-    Retrying,
-)
+from distlib.browser._board.changes.scores import PAGE, game
+from distlib.browser._board.changes.scores_lock import QUERY, Cache, Fetching, Receipt
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.displays.scores_nodes import Fan, runs, site
-from distlib.node import World
+from distlib.browser._board.display import Entry
+from distlib.browser._board.displays.scores_nodes import runs, site
+from distlib.node import CancelTimer, Send, World
 
 
 @dataclass(frozen=True)
-class _Ann(Resending, Fan):
-    """A reader that may leave."""
+class _Cache(Cache):
+    """A cache that may double its query, acknowledge the result, or send the score to a reader that it turned away."""
+
+    calling: str = "retry"
+    pushes: bool = False
+
+    def query(self) -> tuple[Any, ...]:
+        return {"retry": super().query(), "twice": (QUERY, QUERY), "repeat": (QUERY,)}[self.calling]
+
+    def on_row(self, database: str, page: str) -> Any:
+        node, effects = super().on_row(database, page)
+        receipt = (Send(database, Receipt()),) if self.calling == "repeat" else ()
+        score = (Send("r2", site.Hit()),) if self.pushes and self.holder else ()
+        return node, (*effects, *receipt, *score)
 
 
 @dataclass(frozen=True)
-class _AskingBob(Resending, runs.StubbornReader):  # type: ignore[misc]
-    """A reader that keeps asking."""
+class _RepeatingDatabase(site.Database):  # type: ignore[misc]
+    """A database that resends its result until it is acknowledged."""
+
+    running: tuple[Any, ...] = ()
+    is_repeating: bool = False
+
+    def on_timer(self, name: str) -> Any:
+        return replace(self, running=(), is_repeating=True), (Send("cache", site.Row(PAGE)), site.timer(name, 1.0))
+
+    def on_receipt(self, cache: str) -> Any:
+        return replace(self, is_repeating=False), (CancelTimer("slice"),)
 
 
 @dataclass(frozen=True)
-class _NappingBob(Resending, NappingReader):
-    """A reader that sleeps until it is woken."""
+class _PassiveReader(runs.PatientReader):  # type: ignore[misc]
+    """A reader that asks only once."""
+
+    def on_wait(self, cache: str) -> Any:
+        return self, ()
 
 
-class _Abandoned(Fetching):
-    """Shows Ann leaving with the lock."""
+@dataclass(frozen=True)
+class _PromptedReader(runs.PatientReader):  # type: ignore[misc]
+    """A reader that asks again whenever it is told to wait."""
+
+    def on_wait(self, cache: str) -> Any:
+        return self.on_timer("again")
+
+
+def _is_in_flight(world: World, *kinds: type) -> bool:
+    return any(isinstance(message, kinds) for *_, message in world.in_flight)
+
+
+def _cache_can_be_filled(world: World) -> bool:
+    """A cache that is fetching the score will retry, or its query is still in flight or being answered."""
+    nodes: Any = world.nodes
+    cache, database = nodes["cache"], nodes["database"]
+    is_answering = bool(database.running) or getattr(database, "is_repeating", False)
+    return not cache.holder or cache.calling == "retry" or is_answering or _is_in_flight(world, site.Fetch, site.Row)
+
+
+def _bob_can_be_served(world: World) -> bool:
+    """Bob has the score, will retry, or is due a message that gets him further."""
+    nodes: Any = world.nodes
+    bob, cache = nodes["r2"], nodes["cache"]
+    is_due = _is_in_flight(world, site.Wait) if isinstance(bob, _PromptedReader) else bool(cache.holder)
+    needs_nothing = bob.state == "served" or isinstance(bob, runs.StubbornReader)
+    return needs_nothing or is_due or _is_in_flight(world, site.Get, site.Hit)
+
+
+_LOSSES: dict[str, Any] = {
+    "messages": "multiset",
+    "losses": 2,
+    "timers": {"cache": 0, "r2": 0, "database": 2},
+    "eventually_possible": {},
+    "always": {"the cache can be filled": _cache_can_be_filled, "Bob can be served": _bob_can_be_served},
+}
+"""Rules that lose messages for good, unlike the default. Retries are limited, so dead ends are stated as invariants."""
+
+
+class _Designed(Fetching):
+    """Shows any of the designs."""
+
+    triumph = "Pestering pays"
+    when_stuck = "Nothing will ever bring Bob the score."
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name == "r2" and self.harm(world):
+            return [Entry("Growing a long beard", shade=1, symbol="bench")]
+        return super().entries(name, world)
 
     def harm(self, world: World) -> str:
-        return "Bob is locked out" if ("cache", "r2", site.Wait()) in world.in_flight else ""
+        if not _cache_can_be_filled(world):
+            return "The phone never rings"
+        return "" if _bob_can_be_served(world) else "Bob is the last to know"
 
 
-class _Served(Fetching):
-    """Shows the design that gets Bob the score."""
-
-    triumph = "One call feeds the crowd"
-
-
-_ANN_ASKS = (Move("deliver r1>cache Get"), Move("deliver cache>r1 Wait"))
-_BOB_ASKS = (Move("deliver r2>cache Get"), Move("deliver cache>r2 Wait"))
+_ASKS = Move("deliver r2>cache Get", "It has no score, so it says “Wait” and calls the reporter.")
+_ANSWERED = (Move("deliver cache>database Fetch"), Move("timer database slice"))
 
 _ENDINGS: dict[str, dict[str, Any]] = {
-    "fan": {
-        "display": _Abandoned(),
-        "so_far": "Both fans have asked the blank scoreboard for the score.",
+    "twice": {
         "script": (
-            Move("deliver r1>cache Get", "Ann is first, so the scoreboard sends her the lock."),
-            Move("timer r1 patience", "The engineer holds back the lock until Ann leaves for pizza."),
+            Move(_ASKS.key, "It has no score, so it says “Wait” and calls the reporter twice."),
+            Move("lose cache>database Fetch", "What luck that there’s a spare!"),
+            Move("lose cache>database Fetch", "That was the spare."),
         ),
-        "why": "Ann left before calling, so there was nothing to retry. The scoreboard is still waiting for her.",
-        "last_word": "I learned that one from you. I even ordered her the pizza.",
+        "why": "A network that can lose one call can lose two. No fixed number of spares is enough.",
+        "last_word": "Do try three. I have all afternoon.",
     },
-    "nap": {
-        "display": Napping(),
-        "so_far": "The scoreboard has called the reporter for Ann. Bob’s request is in flight.",
-        "script": (
-            *_ANN_ASKS,
-            Move("deliver cache>database Fetch"),
-            Move("deliver r2>cache Get", "The scoreboard sends Bob “Wait”, but the engineer delays it."),
-            Move("timer database slice"),
-            Move("deliver database>cache Row"),
-            Move("deliver cache>r2 _WakeUp"),
-        ),
-        "why": "“Wake up!” overtook “Wait”, so Bob fell asleep after his only wake-up call.",
-        "last_word": "Shh. He looks so peaceful.",
+    "repeat": {
+        "script": (_ASKS, Move("lose cache>database Fetch", "The reporter has no idea that anybody wants the score.")),
+        "why": "The reporter would have repeated any answer, but never heard the question. The only call was lost.",
+        "last_word": "You guarded the way back, so I waited on the way there.",
     },
-    "receipt": {
-        "display": Retrying(),
-        "so_far": "Both fans are waiting, and the scoreboard has called the reporter.",
+    "push": {
         "script": (
-            *_ANN_ASKS,
-            *_BOB_ASKS,
-            Move("deliver cache>database Fetch", "The call arrives safely, and the reporter says “Got it”."),
-            Move("deliver database>cache"),
-            Move("timer database slice"),
-            Move("lose database>cache Row", "The engineer drops the answer instead of the call."),
+            _ASKS,
+            Move("deliver cache>r2 Wait", "Bob sits back, because the score will be sent to him."),
+            *_ANSWERED,
+            Move("deliver database>cache Row", "It posts the score, and sends it to Bob."),
+            Move("lose cache>r2 Hit", "The scoreboard thinks that Bob knows. Bob thinks that there’s no news."),
         ),
-        "why": "“Got it” proved that the call had arrived, so the retries stopped. Then the answer was lost.",
-        "last_word": "You guarded the way there, so I waited on the way back.",
+        "why": "The scoreboard sent the score once, and couldn’t tell that it was lost. Bob never asked again.",
+        "last_word": "It’s 2–1, by the way. I read his post.",
+    },
+    "prompt": {
+        "script": (
+            _ASKS,
+            Move("deliver cache>r2 Wait", "That’s his cue, so he asks again."),
+            Move("deliver r2>cache Get"),
+            Move("lose cache>r2 Wait", "Without a “Wait”, Bob has no cue to ask again."),
+        ),
+        "why": "Bob retried only when he got a reply, so one lost reply silenced him for good.",
+        "last_word": "He only speaks when he’s spoken to. Lovely manners.",
     },
     "none": {
-        "display": _Served(),
-        "so_far": "Both fans are waiting. The scoreboard has called the reporter, and the answer is in flight.",
+        "so_far": "The scoreboard has told Bob to wait, and has called the reporter.",
         "script": (
-            *_ANN_ASKS,
-            *_BOB_ASKS,
-            Move("deliver cache>database Fetch"),
-            Move("timer database slice"),
-            Move("timer r1 patience", "Your old trick: Ann leaves for pizza. This time, nothing depends on her."),
-            Move("lose database>cache Row", "The engineer gets desperate and drops the answer."),
-            Move("timer cache resend", "The scoreboard still has no score, so it retries."),
-            Move("deliver cache>database Fetch", "The reporter picks up again."),
-            Move("timer database slice", "The reporter answers again."),
+            Move(_ASKS.key),
+            Move("lose cache>r2 Wait", "The engineer starts with Bob’s reply."),
+            Move("lose cache>database Fetch", "The call goes too, so nothing is in flight."),
+            Move("timer cache resend", "Ten seconds have passed, and the scoreboard is still blank."),
+            *_ANSWERED,
             Move("deliver database>cache Row"),
-            Move("timer r2 again", "Bob needs no wake-up call, because he keeps asking."),
+            Move("timer r2 again", "Bob has heard nothing, but his watch still works."),
             Move("deliver r2>cache Get"),
-            Move("deliver cache>r2 Hit", "2–1! Bob has the score, and Ann has her pizza."),
+            Move("deliver cache>r2 Hit"),
         ),
         "why": (
-            "The scoreboard never goes out for pizza. Both it and Bob retry until they have the score. Sharing one "
-            "call among all the fans is called request coalescing."
+            "Any message can be lost, but the network can’t stop a clock. Bob and the scoreboard each ask again if "
+            "the score hasn’t come in ten seconds. That time limit is called a timeout, and asking again is a retry."
         ),
         "last_word": "Keep asking until you get an answer. My five-year-old does that.",
     },
 }
 """Each attack and its explanation, keyed by the option that it targets."""
 
-_RULES: dict[str, dict[str, Any]] = {
-    "nap": {"messages": "multiset", "timers": {"cache": 1}},
-    "receipt": ONE_LOSS,
-}
-"""The default network can deliver a lost or used message after all. These attacks need one that doesn't."""
+_READERS = {"push": _PassiveReader, "prompt": _PromptedReader, "poll": runs.StubbornReader}
 
 
-def _draft(fetcher: str, until: str, waiting: str) -> Draft:
+def _draft(calling: str, waiting: str) -> Draft:
     nodes = {
-        "r1": _Ann(),
-        "r2": _NappingBob() if waiting == "nap" else _AskingBob(),
-        "cache": Cache(fetches=fetcher == "cache", wakes=waiting == "nap"),
-        "database": (AcknowledgingDatabase if until == "receipt" else site.Database)(slices=1),
+        "r2": _READERS[waiting](),
+        "cache": _Cache(calling=calling, pushes=waiting == "push"),
+        "database": (_RepeatingDatabase if calling == "repeat" else site.Database)(slices=1),
     }
-    target = next((option for option in (fetcher, waiting, until) if option in _ENDINGS), "none")
-    return Draft(arguments=game(nodes, "r1", "r2", **_RULES.get(target, {})), **_ENDINGS[target])
+    target = next((option for option in (calling, waiting) if option in _ENDINGS), "none")
+    arguments = game(nodes, "r2", **({} if target == "none" else _LOSSES))
+    return Draft(
+        display=_Designed(), arguments=arguments, **{"so_far": "Bob has asked for the score.", **_ENDINGS[target]}
+    )
 
 
 BLUEPRINTS = {
     "a page for two": Blueprint(
         goal="Make sure that Bob gets the score.",
-        premise="Ann may leave, and messages may be late or lost.",
+        premise="The scoreboard calls the reporter itself. Any message may be lost.",
         decisions=(
             Decision(
-                "fetcher",
-                "Who fetches the score?",
-                (
-                    Option("fan", "The first fan fetches", "That fan gets the lock, and the others wait.", "person"),
-                    Option("cache", "The scoreboard fetches", "It makes the call itself, and every fan waits.", "bolt"),
-                ),
-            ),
-            Decision(
-                "until",
-                "How long is the call retried?",
+                "calling",
+                "How does the score reach the scoreboard?",
                 (
                     Option(
-                        "result",
-                        "Retry until the answer arrives",
-                        "Even if the reporter has already picked up.",
-                        "send",
+                        "repeat",
+                        "Repeat the answer",
+                        "The reporter resends it until the scoreboard says “Got it”.",
+                        "check",
                     ),
-                    Option("receipt", "Retry until “Got it”", "There’s no need to nag a busy reporter.", "check"),
+                    Option("retry", "Call every ten seconds", "The scoreboard stops once it has the score.", "phone"),
+                    Option("twice", "Make a spare call", "If a call or an answer is lost, there’s another.", "send"),
                 ),
             ),
             Decision(
                 "waiting",
-                "What does Bob do when told to wait?",
+                "How does the score reach Bob?",
                 (
-                    Option("nap", "Bob naps", "The scoreboard wakes him when the score is in.", "bed"),
-                    Option("ask", "Bob keeps asking", "He pesters the scoreboard until it has the score.", "timer"),
+                    Option("push", "Send Bob the score", "The scoreboard sends it the moment that it’s in.", "bolt"),
+                    Option(
+                        "prompt", "Bob asks after each “Wait”", "He asks again as soon as he is turned away.", "person"
+                    ),
+                    Option("poll", "Bob checks every ten seconds", "He may get the score a little late.", "timer"),
                 ),
             ),
         ),

@@ -40,6 +40,16 @@ def _has_ann_hung_up(world: World) -> bool:
     return has_ann_walked_off(world) and bool(node_of("database", world).running)
 
 
+def _is_waiting_for_ann(name: str, world: World) -> bool:
+    """Return whether this is Bob, who has heard “Wait”, and Ann still holds the lock."""
+    return name == "r2" and node_of(name, world).has_heard_wait and holder_of(world) == "Ann"
+
+
+def _is_buried(name: str, world: World) -> bool:
+    """Return whether this is Bob, and he is waiting for Ann although she has left without an answer."""
+    return _is_waiting_for_ann(name, world) and has_ann_walked_off(world) and not _has_sent(world, site.Row)
+
+
 def _is_napping(world: World) -> bool:
     """Return whether the cache has been filled and the database is idle."""
     return bool(node_of("cache", world).pages) and not node_of("database", world).running
@@ -83,6 +93,7 @@ class Locked(Scores):
     prelude = ("timer r1 come", "deliver r1>cache")
     opening = "Ann asked first, so she is being sent the lock: the only permit to call the reporter."
     stand_ins = WITH_LOCK
+    timers: ClassVar = {**Scores.timers, "patience": "Skip 10 minutes"}
     experiments = (
         Experiment(
             "Join the queue",
@@ -103,7 +114,8 @@ class Locked(Scores):
             lambda step: isinstance(step.subject, site.Fill) and has_ann_walked_off(step.before),
         ),
     )
-    hint = "Bob will wait all day for the fan with the lock. Is Ann as patient?"
+    hint = "If you lose one of Bob’s messages, he asks again. What if you lose one of Ann’s?"
+    on_loss = "The score is up, so Bob can keep asking until a reply gets through."
     why = (
         "You stopped Bob by stopping Ann: the scoreboard stays locked until she brings it the score. Any lock without "
         "a time limit can get stuck like this. On a real website, the page is in a cache and the reporter is a "
@@ -119,12 +131,10 @@ class Locked(Scores):
             return "The scoreboard stays locked until Ann’s post arrives."
         if has_ann_walked_off(world):
             return "Ann has left. What will the scoreboard tell Bob?"
-        if "Bob" in told(world, site.Wait):
-            return "Bob has hope until Ann gives up."
         return "It’s Ann’s job to fetch the score."
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        is_over = self._is_doomed(name, world) or (name == "database" and _has_ann_hung_up(world))
+        is_over = _is_buried(name, world) or (name == "database" and _has_ann_hung_up(world))
         return "" if is_over else super().action(name, timer, world)
 
     def status(self, name: str, world: World) -> Label:
@@ -133,37 +143,34 @@ class Locked(Scores):
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == "database" and _has_ann_hung_up(world):
             return [Entry("Hello? Hello?", shade=3, symbol="phone")]
-        if not self._is_doomed(name, world):
-            return super().entries(name, world)
-        if _has_sent(world, site.Row):  # the score may still be on the board, so don't bury him yet
+        if _is_buried(name, world):
+            return [Entry("Here lies Bob", shade=1, symbol="tombstone")]
+        if _is_waiting_for_ann(name, world):
             return [Entry("Growing a long beard", shade=1, symbol="bench")]
-        return [Entry("Here lies Bob", shade=1, symbol="tombstone")]
-
-    def _is_doomed(self, name: str, world: World) -> bool:
-        """Return whether this is Bob, and he has been told to wait for a score that will never come."""
-        return name == "r2" and node_of(name, world).has_heard_wait and bool(self.harm(world))
+        return super().entries(name, world)
 
     def explain(self, step: Happening) -> str:
         match step.subject:
-            case site.Wait() if step.name == "r2" and self.harm(step.after):
-                if _has_sent(step.after, site.Row):
-                    return "Bob waits for Ann’s post, and his beard begins to grow."
+            case site.Wait() if _is_buried(step.name, step.after):
                 return "Bob waits. The match ends. The season ends. Bob waits."
+            case site.Wait() if _is_waiting_for_ann(step.name, step.after):
+                return "However often he asks, he must wait for Ann. His beard begins to grow."
             case site.Fetch() if _has_ann_hung_up(step.after):
                 return "The reporter picks up, but Ann has already hung up."
             case "patience" if has_called("r1", step.before):
-                return "Hunger wins. Ann hangs up and goes out for pizza, with the lock in her pocket."
+                return "Ann gets tired of waiting, and goes out for pizza with the lock in her pocket."
         return super().explain(step)
 
     def is_conceded(self, world: World) -> bool:
-        # Ann sends nothing more once she has left or has the score, so losing what she has sent is enough.
+        # Ann never retries, so the board declares the win once the latest message of her errand has been lost.
         return bool(self.harm(world))
 
     def is_last_copy(self, message: Any) -> bool:
-        return isinstance(message, site.Fetch | site.Row | site.Fill)
+        return isinstance(message, site.Miss | site.Fetch | site.Row | site.Fill)
 
     def harm(self, world: World) -> str:
-        is_stuck = holder_of(world) == "Ann" and node_of("r1", world).state != "waiting"
+        is_on_the_phone = is_fetching("r1", world) and node_of("database", world).running
+        is_stuck = holder_of(world) == "Ann" and not is_on_the_phone
         return "Bob is locked out" if is_stuck and "Bob" in told(world, site.Wait) else ""
 
     def brings_bad_news(self, target: str, message: Any) -> bool:

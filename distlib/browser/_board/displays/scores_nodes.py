@@ -6,8 +6,6 @@ from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any
 
-from distlib.node import Send
-
 site: Any = import_module("distlib.caching.fault_tolerance.protocol")
 runs: Any = import_module("distlib.caching.fault_tolerance.runs")
 _chapter: Any = import_module("distlib.caching.fault_tolerance")
@@ -35,23 +33,6 @@ class _TrackedLease(site.LeasingCache):  # type: ignore[misc]
 
 class _TrackedLock(_TrackedLease, _chapter.LockingCache):  # type: ignore[misc]
     """A cache whose lock never expires, with the same ghost field."""
-
-
-@dataclass(frozen=True)
-class Fan(site.Reader):  # type: ignore[misc]
-    """A reader that omits the cancellation if it has sent no query. The database would ignore it anyway."""
-
-    has_queried: bool = False
-
-    def on_miss(self, cache: str) -> Any:
-        """Query the database, and remember having done so."""
-        node, effects = super().on_miss(cache)
-        return replace(node, has_queried=True), effects
-
-    def leave(self) -> Any:
-        """Stop waiting, and cancel the query if there is one."""
-        node, effects = super().leave()
-        return node, tuple(each for each in effects if self.has_queried or each != Send("database", site.Cancel()))
 
 
 @dataclass(frozen=True)

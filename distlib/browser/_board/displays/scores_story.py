@@ -207,12 +207,14 @@ class Scores(Story):
                 return f"It takes the score from {fan}, {self.permit} or no {self.permit}."
             case site.Fill():
                 return f"It shows the score and takes back the {self.permit}. Any fan who asks will get an answer."
+            case "come" if fan == "Bob":
+                return "The tea can wait. There’s a match on!"
             case "come" | "again":
-                return f"{fan} asks the scoreboard for the score."
+                return f"{fan} is hoping for good news."
             case "slice" if node.running:
                 return f"The answer goes to {FANS[node.running[0].reader]}, not to the scoreboard."
             case "patience":
-                return "Hunger wins. Ann goes out for pizza, and nobody tells the scoreboard."
+                return "Ann gets tired of waiting and goes out for pizza. Nobody tells the scoreboard."
         return ""
 
     def stake(self, world: World) -> Stake:
