@@ -10,13 +10,15 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.branches import (
     OPENING,
+    RULE,
     TOTAL,
     Branches,
     delivers_counted_payment,
+    has_counted_payment,
     is_finished,
     is_open,
     misses_payment,
-    reported,
+    paid_to_cat,
     snapshot,
     uncounted,
 )
@@ -52,49 +54,43 @@ def _adds_up(world: World) -> bool:
     return not is_finished(world) or snapshot.adds_up(world) == TOTAL
 
 
-def _surplus(world: World) -> int:
-    """Return how much more than their $200 Ann and Bob have reported."""
-    ann, bob, _ = world.of(snapshot.Branch)
-    return reported(ann) + reported(bob) - 2 * OPENING
-
-
 class _Reordered(Branches):
-    """Shows branches whose links may reorder messages. Only Ann makes a payment."""
+    """Shows branches whose links may reorder messages."""
 
-    goal = "Get the same $10 counted twice."
+    goal = "Get the $20 counted twice."
 
-    def status(self, name: str, world: World) -> Label:
-        return Label("counted Ann’s $10", "bad") if name == "b" and _surplus(world) > 0 else super().status(name, world)
+    def cats_status(self, world: World) -> Label:
+        return Label("counted Bob’s $20 too", "bad") if self.harm(world) else super().cats_status(world)
 
     def harm(self, world: World) -> str:
         return "" if _is_within_total(world) else "The pony is back"
 
     def mistake(self, world: World) -> str:
+        _, bob, _ = world.of(snapshot.Branch)
         if self.harm(world):
-            return "Ann and Bob both counted the same $10."
-        if _surplus(world) > 0:
-            return "Both counted the $10! Now get Cat to count."
-        is_missed = _surplus(world) < 0 and "b" not in uncounted(world) and not is_open("b", world)
-        return "That hid the $10. Can you get it counted twice instead?" if is_missed else ""
+            return "Bob and Cat both counted the same $20."
+        if has_counted_payment(bob):
+            if "c" in uncounted(world):
+                return "Bob has counted the $20. Will Cat?"
+            return "" if is_open("c", world) else "Cat has stopped adding, so she won’t count the $20."
+        if is_finished(world) and paid_to_cat(world):
+            return "That hid the $20. Can you get it counted twice instead?"
+        return "Bob paid first, so the $20 isn’t in his count." if bob.balance < OPENING else ""
 
     def explain(self, step: Happening) -> str:
-        if delivers_counted_payment(step) and ("b" in uncounted(step.before) or is_open("b", step.before)):
-            return "The $10 overtook Ann’s “Count!”, so Bob can’t tell that she has counted it."
-        if misses_payment(step):
-            return "Ann’s “Count!” overtook the $10, so Bob wrongly assumes that she has counted it."
-        if step.subject == "look":
-            return f"Ann counts ${reported(step.after.nodes['a'])} and hands her letters to two couriers."
+        if delivers_counted_payment(step) and not is_finished(step.before):
+            return "The $20 overtook Bob’s “Count!”, so Cat doesn’t know that he has counted it."
         return super().explain(step)
 
 
 class _Impatient(Branches):
-    """Shows a branch that may close its report before its payer's marker arrives. Only Bob makes a payment."""
+    """Shows a branch that may close its report before its payer's marker arrives."""
 
     goal = "Make $20 vanish from the final total."
-    timers: ClassVar = {**Branches.timers, "patience": "Stop waiting"}
+    timers: ClassVar = {**Branches.timers, "patience": "Stop adding"}
 
-    def status(self, name: str, world: World) -> Label:
-        return Label("gave up too soon", "bad") if name == "c" and self.harm(world) else super().status(name, world)
+    def cats_status(self, world: World) -> Label:
+        return Label("gave up too soon", "bad") if self.harm(world) else super().cats_status(world)
 
     def harm(self, world: World) -> str:
         return "" if _adds_up(world) else "$20 fell off the van"
@@ -109,18 +105,15 @@ class _Impatient(Branches):
             return "Too late! Cat gets the $20, but she has already finished her count."
         return super().explain(step)
 
-    def brings_bad_news(self, target: str, message: Any) -> bool:
-        return isinstance(message, snapshot.Money)
+
+SO_FAR = "Ann has counted her $100 and told the others to count."
 
 
-def _bank_with_one_payer(payer: str) -> dict[str, Any]:
-    return {name: node if name == payer else replace(node, pays=()) for name, node in checkpointing.bank().items()}
-
-
-def _impatient_audit() -> dict[str, Any]:
-    """Return a game in which Ann has counted, and Cat may time out."""
-    nodes = {**_bank_with_one_payer("b"), "c": checkpointing.bank(_ImpatientBranch)["c"]}
-    return {"nodes": nodes, "start": {"a": nodes["a"].record_state()}}
+def started_audit(**replacements: Any) -> dict[str, Any]:
+    """Return the arguments for a game in which Ann has counted, and only Bob pays. Keywords replace nodes."""
+    bank = checkpointing.bank()
+    ann = replace(bank["a"], pays=())
+    return {"nodes": {**bank, "a": ann, **replacements}, "start": {"a": ann.record_state()}}
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
@@ -128,25 +121,22 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Hire couriers",
             star=1,
-            rule="Every envelope gets its own courier, so the mail can arrive in any order.",
+            rule=f"Now one envelope can overtake another. {RULE}",
             why=(
-                "Ann counted the $10 and then mailed it. The money overtook her “Count!”, so Bob counted it too. "
+                "Bob counted the $20 and then mailed it. The money overtook his “Count!”, so Cat counted it too. "
                 "A marker works only if mail on the same route stays in order: first in, first out (FIFO)."
             ),
-            hint="Ann has to count the $10 before mailing it. What must reach Bob first?",
+            hint="Bob has to count the $20 before mailing it. What must reach Cat first?",
             boast="No more queueing! The count will be over by lunchtime.",
             last_word="It was over by lunchtime, and we made a profit. What more do you want?",
             display=_Reordered(),
-            arguments={
-                "nodes": _bank_with_one_payer("a"),
-                "messages": "multiset",
-                "always": {"adds up": _is_within_total},
-            },
+            so_far=SO_FAR,
+            arguments={**started_audit(), "messages": "multiset", "always": {"adds up": _is_within_total}},
         ),
         Change(
             title="Don’t wait all day",
             star=2,
-            rule="The mail stays in order again. After counting, Cat may give up waiting for late money from Bob.",
+            rule="The mail is back in order. If Bob’s “Count!” is slow, Cat may stop adding late money without it.",
             why=(
                 "Bob mailed the $20 before he counted, and Cat stopped waiting before the money arrived. A timeout "
                 "can’t tell an empty route from a slow one. Only Bob’s marker can."
@@ -155,8 +145,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="If it isn’t here by five o’clock, it isn’t coming.",
             last_word="It came at one minute past five, didn’t it?",
             display=_Impatient(),
-            so_far="Ann has counted her $100 and told the others to count.",
-            arguments={**_impatient_audit(), "always": {"adds up": _adds_up}},
+            so_far=SO_FAR,
+            arguments={**started_audit(c=checkpointing.bank(_ImpatientBranch)["c"]), "always": {"adds up": _adds_up}},
         ),
     )
 }

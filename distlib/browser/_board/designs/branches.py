@@ -1,203 +1,170 @@
-"""The blueprint of a snapshot that records only balances: when a branch counts, and when it sends its markers."""
+"""The blueprint of the Chandy-Lamport snapshot: when a branch sends its markers, and which payments it records."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Any, Self
+from typing import Any, ClassVar, Self
 
-from distlib.browser._board.changes.branches import checkpointing
+from distlib.browser._board.changes.branches import SO_FAR, checkpointing, started_audit
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.branches import PAYERS, TOTAL, Branches, is_finished, snapshot
-from distlib.node import Send, Step, World
+from distlib.browser._board.displays.branches import TOTAL, Branches, paid_to_cat, snapshot, uncounted
+from distlib.node import SetTimer, Step, World
 
 
 @dataclass(frozen=True)
-class _BalanceBranch(snapshot.Branch):  # type: ignore[misc]
-    """A branch that records only its balance. Its `count` and `send` are the keys of the chosen options."""
+class _EarlyPayer(snapshot.Branch):  # type: ignore[misc]
+    """A branch that sends its markers first, and records its balance some time later."""
 
-    recorded: int | None = None
-    count: str = "payer"
-    send: str = "counted"
-    payer: str = ""
-    heard: frozenset[str] = frozenset()  # the branches whose markers have arrived
+    has_written: bool = False
 
     def record_state(self) -> Step[Self]:
-        return replace(self, recorded=self.balance), self._markers()
-
-    def on_marker(self, sender: str) -> Step[Self]:
-        if self.recorded is not None:
+        if self.has_written:
             return self, ()
-        node = replace(self, heard=self.heard | {sender})
-        is_ready = not node.missing_markers()
-        is_sending = is_ready if self.send == "counted" else not self.heard
-        return replace(node, recorded=self.balance) if is_ready else node, self._markers() if is_sending else ()
+        _, markers = super().record_state()
+        return replace(self, has_written=True), (*markers, SetTimer("count", (1, 1)))
 
-    def missing_markers(self) -> set[str]:
-        """Return the particular branches whose markers must still arrive before this branch may count."""
-        needed = {"first": (), "payer": (self.payer,), "both": self.others}[self.count]
-        return {*needed} - self.heard
-
-    def _markers(self) -> tuple[Send, ...]:
-        return tuple(Send(other, snapshot.Marker()) for other in self.others)
+    def on_timer(self, what: Any) -> Any:
+        return (super().record_state()[0], ()) if what == "count" else super().on_timer(what)
 
 
-def _balances_add_up(world: World) -> bool:
-    """Once every branch has counted, the balances alone account for every dollar."""
-    return not is_finished(world) or snapshot.adds_up(world) == TOTAL
+@dataclass(frozen=True)
+class _Payee(snapshot.Branch):  # type: ignore[misc]
+    """A branch that records late payments from Bob according to `add`, the key of the chosen option."""
+
+    balance: int
+    in_flight: int = 0
+    add: str = "until"
+
+    def is_adding(self) -> bool:
+        """Return whether a payment that arrived now would be recorded as in flight."""
+        has_marker = "b" not in self.awaiting_marker
+        return self.recorded is not None and {"all": True, "until": not has_marker, "after": has_marker}[self.add]
+
+    def on_money(self, sender: str, amount: int) -> Step[Self]:
+        late = amount if self.is_adding() else 0
+        return replace(self, balance=self.balance + amount, in_flight=self.in_flight + late), ()
 
 
-def _is_deadlocked(world: World) -> bool:
-    """Return whether Bob and Cat have each heard from Ann, and will send no marker until the other has."""
-    _, *payees = world.of(_BalanceBranch)
-    return all(each.send == "counted" and each.count == "both" and each.heard == {"a"} for each in payees)
+def _is_over(world: World) -> bool:
+    """Return whether every branch has counted and the payment has arrived."""
+    return not uncounted(world) and paid_to_cat(world) > 0
 
 
-class _Balances(Branches):
-    """Shows branches whose counts are final as soon as they are made."""
+def _adds_up(world: World) -> bool:
+    """Once every branch has counted and the payment has arrived, the total is $300."""
+    return not _is_over(world) or snapshot.adds_up(world) == TOTAL
 
-    triumph = "$300 at the first count"
 
-    def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
-        if node.recorded is not None or name == "a" or node.count == "first":
-            return super().status(name, world)
-        awaited = node.missing_markers() if node.count == "both" else {node.payer}
-        return Label("waiting for both" if len(awaited) > 1 else f"waiting for {self.name(min(awaited))}", "wait")
+class _Designed(Branches):
+    """Shows whether Cat is adding late money under the player's rule."""
+
+    triumph = "The puppy comes home"
+    timers: ClassVar = {**Branches.timers, "count": "Count the money"}
+
+    def cats_status(self, world: World) -> Label:
+        _, _, cat = world.of(snapshot.Branch)
+        return Label("adds late money", "wait") if cat.is_adding() else Label("isn’t adding")
 
     def explain(self, step: Happening) -> str:
         return ""  # every step that is shown has a scripted note
 
     def harm(self, world: World) -> str:
-        return "" if _balances_add_up(world) else f"${TOTAL - snapshot.adds_up(world)} vanished"
+        if _adds_up(world):
+            return ""
+        return "$20 counted twice" if snapshot.adds_up(world) > TOTAL else "$20 vanished"
 
     def mistake(self, world: World) -> str:
-        if self.harm(world):
-            return f"Everybody has counted, and ${TOTAL - snapshot.adds_up(world)} is missing."
-        return "Bob is waiting for Cat, and Cat is waiting for Bob." if _is_deadlocked(world) else ""
+        return f"They have ${TOTAL}, but they counted ${snapshot.adds_up(world)}." if self.harm(world) else ""
 
 
-_PAY_AND_START = (Move("timer a b"), Move("timer a look"))
-_PAID = "Ann has mailed Bob $10, counted the remaining $90 and told the others to count."
-_STARTED = "Ann has counted her $100 and told the others to count."
-
-_ENDINGS: dict[str, dict[str, Any]] = {
-    "hasty": {
-        "so_far": _PAID,
-        "script": (
-            *_PAY_AND_START,
-            Move("deliver a>c Marker", "The engineer delays the $10. Cat counts $100 and passes the word on."),
-            Move("deliver c>b Marker", "Bob counts $100 while the $10 is still in the mail."),
-        ),
-        "why": (
-            "Cat’s letter said nothing about the mail from Ann, so Bob counted before the $10 arrived. "
-            "This time, he can’t add it later."
-        ),
-        "last_word": "I simply sent the news via Cat.",
-    },
-    "early": {
-        "so_far": _STARTED,
-        "script": (
-            Move("timer a look"),
-            Move("deliver a>c Marker", "Cat doesn’t count yet, but she passes the word on immediately."),
-            Move("deliver c>b Marker", "Bob still needs Ann’s letter, but he passes the word on."),
-            Move("deliver b>c Marker", "Cat has Bob’s letter, so she expects no more money and counts $100."),
-            Move("timer b c", "Bob still hasn’t counted, and now he mails Cat $20."),
-            Move("deliver a>b Marker", "Bob counts $80. The $20 is in neither his count nor Cat’s."),
-        ),
-        "why": (
-            "Cat took Bob’s letter to mean that he had counted, but he hadn’t. "
-            "The $20 left before his count, and will arrive after hers."
-        ),
-        "last_word": "“Count!” said Bob, and went to lunch.",
-    },
-    "deadlock": {
-        "so_far": _STARTED,
-        "script": (
-            Move("timer a look"),
-            Move("deliver a>b Marker", "Bob won’t count, or pass the word on, until Cat’s letter arrives."),
-            Move("deliver a>c Marker", "Cat won’t count, or pass the word on, until Bob’s letter arrives."),
-        ),
-        "why": (
-            "Bob and Cat are each waiting for the other’s letter, which is a deadlock. "
-            "Does Bob really need to hear from somebody who never pays him?"
-        ),
-        "last_word": "“After you.” “No, after you.” I didn’t even have to cheat.",
-    },
-    "aligned": {
-        "so_far": _PAID,
-        "script": (
-            *_PAY_AND_START,
-            Move("deliver a>c Marker", "The engineer tries to rush Cat, but she waits for Bob’s letter."),
-            Move("deliver a>b Money", "Ann’s letter is behind the $10, so the money has to reach Bob first."),
-            Move("timer b c", "The engineer has Bob mail $20 just before he counts."),
-            Move("deliver a>b Marker", "Bob counts $90, and his letter joins the queue behind the $20."),
-            Move("deliver b>c Money", "Again, the money has to arrive first."),
-            Move("deliver b>c Marker", "Cat counts $120. That makes $300."),
-        ),
-        "why": (
-            "The payer’s “Count!” can’t overtake the money, so waiting for that letter means nothing is missed. "
-            "This is called barrier alignment."
-        ),
-        "last_word": "Every dollar counted, just as I guaranteed. Eventually. With help.",
-    },
-}
-"""Each attack and its explanation."""
+_CAT_COUNTS = Move("deliver a>c Marker", "Cat counts $100. Any money that reaches her now is late.")
 
 
-def _ending(count: str, send: str) -> str:
-    if count == "first":
-        return "hasty"
-    if send == "heard":
-        return "early"
-    return "deadlock" if count == "both" else "aligned"
-
-
-def _draft(count: str, send: str) -> Draft:
-    nodes = {
-        name: replace(node, count=count, send=send, payer=PAYERS.get(name, ""))
-        for name, node in checkpointing.bank(_BalanceBranch).items()
+def _counted_twice(add: str, send: str) -> dict[str, Any]:
+    """Return the attack on a payee that adds money after the payer's marker."""
+    counting = {
+        "together": (Move("deliver a>b Marker", "Bob counts $100 and passes the word on."),),
+        "early": (Move("deliver a>b Marker", "Bob passes the word on."), Move("timer b count", "Then he counts $100.")),
     }
-    arguments = {"nodes": nodes, "always": {"adds up": _balances_add_up}}
-    return Draft(display=_Balances(), arguments=arguments, **_ENDINGS[_ending(count, send)])
+    reaction = {"all": "Cat carries on adding late money.", "after": "Cat starts adding late money."}
+    return {
+        "script": (
+            _CAT_COUNTS,
+            *counting[send],
+            Move("timer b c, 20", "The engineer has Bob mail $20 that he has already counted."),
+            Move("deliver b>c Marker", reaction[add]),
+            Move("deliver b>c Money", "Cat adds the $20, so it’s in both counts."),
+        ),
+        "why": "Bob counted the $20, and then Cat added it again. What should his “Count!” have told her?",
+        "last_word": "I hope you kept the saddle.",
+    }
+
+
+_MISSED: dict[str, Any] = {
+    "script": (
+        _CAT_COUNTS,
+        Move("deliver a>b Marker", "Bob passes the word on, but he hasn’t counted yet."),
+        Move("deliver b>c Marker", "Cat thinks that Bob has counted, so she stops adding."),
+        Move("timer b c, 20", "The engineer has Bob mail $20."),
+        Move("timer b count", "Bob finally counts, and finds $80."),
+        Move("deliver b>c Money", "Cat has stopped adding, so nobody counts the $20."),
+    ),
+    "why": "Cat took Bob’s letter to mean that he had counted, but he hadn’t. They both missed the $20.",
+    "last_word": "“Count!” said Bob, and went to lunch.",
+}
+
+_EXACT: dict[str, Any] = {
+    "script": (
+        _CAT_COUNTS,
+        Move("timer b c, 20", "The engineer has Bob mail $20 just before he counts."),
+        Move("deliver a>b Marker", "Bob counts $80. His “Count!” can’t overtake the $20."),
+        Move("deliver b>c Money", "Cat is still adding late money, so she catches it."),
+        Move("deliver b>c Marker", "Cat stops adding. That makes $300."),
+    ),
+    "why": (
+        "Bob’s “Count!” marks the moment when he counted, which is why it’s called a marker. Cat adds the money that "
+        "he sent before that moment. Any money that he sends later is already in his count."
+    ),
+    "last_word": "Every dollar counted, just as I guaranteed. Eventually. With help.",
+}
+
+
+def _draft(add: str, send: str) -> Draft:
+    bob = checkpointing.bank(_EarlyPayer if send == "early" else snapshot.Branch)["b"]
+    cat = replace(checkpointing.bank(_Payee)["c"], add=add)
+    arguments = {**started_audit(b=bob, c=cat), "always": {"adds up": _adds_up}}
+    ending = {"early": _MISSED, "together": _EXACT}[send] if add == "until" else _counted_twice(add, send)
+    return Draft(display=_Designed(), arguments=arguments, so_far=SO_FAR, **ending)
 
 
 BLUEPRINTS = {
     "money in flight": Blueprint(
-        goal="Get three counts that add up to $300.",
-        premise="Now every count is final, so nobody adds late money. As before, Ann pays Bob and Bob pays Cat.",
+        goal="Get Bob’s $20 counted exactly once.",
+        premise="Bob may pay Cat before or after he counts. The mail stays in order.",
         decisions=(
             Decision(
-                "count",
-                "When do Bob and Cat count?",
+                "add",
+                "When should Cat add late money?",
                 (
-                    Option("first", "Count at the first letter", "Anybody’s letter will do.", "bolt"),
-                    Option("payer", "Count at the payer’s letter", "Bob waits for Ann, and Cat for Bob.", "timer"),
-                    Option("both", "Count after both letters", "Each waits to hear from both of the others.", "shield"),
+                    Option("all", "Always add late money", "Cat never lets a dollar slip past.", "shield"),
+                    Option(
+                        "until", "Stop adding at Bob’s “Count!”", "Cat adds money until his letter arrives.", "timer"
+                    ),
+                    Option("after", "Start adding at Bob’s “Count!”", "Cat waits for his go-ahead.", "check"),
                 ),
             ),
             Decision(
                 "send",
-                "When do they pass the word on?",
+                "When should Bob mail his “Count!”?",
                 (
-                    Option(
-                        "heard",
-                        "Pass the word on immediately",
-                        "The news spreads even before they count.",
-                        "send",
-                    ),
-                    Option(
-                        "counted",
-                        "Pass the word on after counting",
-                        "They keep the others waiting until they have counted.",
-                        "check",
-                    ),
+                    Option("early", "Bob mails “Count!” and counts later", "Cat gets the news sooner.", "bolt"),
+                    Option("together", "Bob mails “Count!” as he counts", "He does nothing else in between.", "send"),
                 ),
             ),
         ),
         draft=_draft,
-        is_done=is_finished,
-        standstill="The count never ends",
+        is_done=_is_over,
     )
 }

@@ -16,6 +16,7 @@ TOTAL = 300
 OPENING = 100
 PAYERS = {"b": "a", "c": "b"}
 """Each payee's only payer. Only that payer's marker stops the payee from recording in-flight payments."""
+RULE = "Cat adds late money, but stops when Bob’s “Count!” arrives."
 
 
 def uncounted(world: World) -> list[str]:
@@ -23,19 +24,14 @@ def uncounted(world: World) -> list[str]:
     return [name for name, node in world.nodes.items() if getattr(node, "recorded", None) is None]
 
 
-def reported(branch: Any) -> int:
-    """Return a branch's recorded balance plus the in-flight payments that it has recorded."""
-    return int((branch.recorded or 0) + branch.in_flight)
-
-
-def _has_counted_payment(payer: Any) -> bool:
+def has_counted_payment(payer: Any) -> bool:
     """Return whether a branch recorded its balance before it paid. Paying always takes it below its opening balance."""
     return payer.recorded is not None and payer.recorded >= OPENING
 
 
 def delivers_counted_payment(step: Happening) -> bool:
     """Return whether a step delivers money that its sender's recorded balance includes."""
-    return isinstance(step.subject, snapshot.Money) and _has_counted_payment(step.before.nodes[str(step.source)])
+    return isinstance(step.subject, snapshot.Money) and has_counted_payment(step.before.nodes[str(step.source)])
 
 
 def is_open(name: str, world: World) -> bool:
@@ -61,20 +57,30 @@ def _balances(world: World) -> list[int]:
     return [each.recorded or 0 for each in world.of(snapshot.Branch)]
 
 
-def _payments(world: World) -> dict[str, int]:
+def payments(world: World) -> dict[str, int]:
     """Return the money that is in flight to each payee."""
     return {payee: each.amount for _, payee, each in world.in_flight if isinstance(each, snapshot.Money)}
 
 
+def paid_to_cat(world: World) -> int:
+    """Return how much of Bob's money has reached Cat."""
+    _, _, cat = world.of(snapshot.Branch)
+    return int(cat.balance - OPENING)
+
+
 def _missed(world: World) -> dict[str, int]:
     """Return the in-flight payments that no recorded balance includes, once every branch has one."""
-    payments = {} if uncounted(world) else _payments(world)
-    return {payee: each for payee, each in payments.items() if not _has_counted_payment(world.nodes[PAYERS[payee]])}
+    mail = {} if uncounted(world) else payments(world)
+    return {payee: each for payee, each in mail.items() if not has_counted_payment(world.nodes[PAYERS[payee]])}
 
 
 def _doubled(world: World) -> int:
-    """Return the money that is both in flight and in a recorded balance, once every branch has one."""
-    return 0 if uncounted(world) else sum(_payments(world).values()) - sum(_missed(world).values())
+    """Return the money that Cat would count again if she added all late money.
+
+    This is 0 once Bob's marker has returned to Ann, so that the board's recovery ends with the real total.
+    """
+    ann, bob, _ = world.of(snapshot.Branch)
+    return paid_to_cat(world) if has_counted_payment(bob) and "b" in ann.awaiting_marker else 0
 
 
 class Branches(Story):
@@ -94,15 +100,28 @@ class Branches(Story):
         """Return the error in Ann's total: positive if too high, negative if too low."""
         return int(snapshot.adds_up(world) - TOTAL) if self.harm(world) else 0
 
+    def is_settled(self, world: World) -> bool:
+        """Return whether Cat has been paid, and the final total is right."""
+        is_right = snapshot.adds_up(world) == TOTAL and not self.error(world)
+        return is_right and is_finished(world) and paid_to_cat(world) > 0
+
+    def late_money(self, name: str, world: World) -> int:
+        """Return the money that a friend has added after counting."""
+        return int(getattr(world.nodes[name], "in_flight", 0))
+
     def status(self, name: str, world: World) -> Label:
-        """Return Ann's reaction to the total, or whether a payee's count can still change."""
+        """Return Ann's reaction to the total, or whether a friend has counted."""
         if name in uncounted(world):
             return Label("hasn’t counted")
         if name != "a":
-            return Label("adds late money", "wait") if is_open(name, world) else Label("count is final", "good")
+            return self.cats_status(world) if name == "c" else Label("has counted")
         if error := self.error(world):
             return Label(f"spends ${error} too much" if error > 0 else f"thinks they’re ${-error} short", "bad")
-        return Label("choosing a name", "good") if is_finished(world) else Label("adding up the counts")
+        return Label("choosing a name", "good") if self.is_settled(world) else Label("adding up the counts")
+
+    def cats_status(self, world: World) -> Label:
+        """Return what Cat does with late money, once she has counted."""
+        return Label("adds late money", "wait") if is_open("c", world) else Label("stopped adding")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Return a friend's balance until it has been recorded, and then the count. Ann also has the pet."""
@@ -111,7 +130,7 @@ class Branches(Story):
         if node.recorded is None:
             money = Entry(f"Has ${node.balance}", shade=shade, is_firm=False, symbol="piggy")
         else:
-            late = f" +\xa0${node.in_flight}\xa0late" if node.in_flight else ""
+            late = f" +\xa0${added}\xa0late" if (added := self.late_money(name, world)) else ""
             money = Entry(f"Counted ${node.recorded}{late}", shade=shade, symbol="piggy")
         return [money, self._pet(world)] if name == "a" else [money]
 
@@ -120,7 +139,7 @@ class Branches(Story):
             return Entry(f"Pony: ${TOTAL + error}", shade=4, symbol="pony")
         if error:
             return Entry("Just a goldfish", shade=3, symbol="fish")
-        return Entry(f"Puppy: ${TOTAL}", shade=3, is_firm=is_finished(world), symbol="puppy")
+        return Entry(f"Puppy: ${TOTAL}", shade=3, is_firm=self.is_settled(world), symbol="puppy")
 
     def message(self, message: Any) -> Label:
         """Return the label of a payment or a marker."""
@@ -138,28 +157,26 @@ class Branches(Story):
             case snapshot.Money(amount=amount) if node.recorded is None:
                 return f"The ${amount} arrives in time for {friend}’s count."
             case snapshot.Money(amount=amount) if is_open(step.name, step.before):
-                return (
-                    f"It’s ahead of {sender}’s “Count!”, so {sender} didn’t count it. {friend} adds it as late money."
-                )
+                return f"{sender}’s “Count!” hasn’t arrived yet, so {friend} adds the ${amount} as late money."
             case snapshot.Money(amount=amount):
-                return f"It was behind {sender}’s “Count!”, so {sender} has counted it. {friend} doesn’t add it."
+                return f"{friend} has stopped adding, so the ${amount} is left out."
             case snapshot.Marker() | "look" if node.recorded is None:
                 return f"{friend} counts ${node.balance} and passes the word on."
             case snapshot.Marker() if is_open(step.name, step.before) and not is_open(step.name, step.after):
-                return f"{friend} now knows that {sender} has counted, and won’t add any money that follows."
+                return f"{sender} has counted, so {friend} stops adding late money."
             case snapshot.Marker():
                 return f"{friend} has already counted, so this letter changes nothing."
             case (_, amount) if node.recorded is None:
                 return f"The ${amount} has left, so it won’t be in {friend}’s count."
             case (_, amount):
-                return f"{friend} mails the ${amount}, but it’s still in {friend}’s count."
+                return f"{friend} has already counted this ${amount}, and now it’s in the mail."
         return ""
 
     def stake(self, world: World) -> Stake:
         """Return how much of the money the snapshot has found."""
-        found = snapshot.adds_up(world)
-        figures = [("Counted", f"${found} of ${TOTAL}"), ("In the mail", f"${sum(_payments(world).values())}")]
-        if is_finished(world) and found == TOTAL and not self.error(world):
+        found = sum(_balances(world)) + sum(self.late_money(name, world) for name in PAYERS)
+        figures = [("Counted", f"${found} of ${TOTAL}")]
+        if self.is_settled(world):
             return Stake("Every dollar is counted, so they get the puppy.", "good", figures)
         return Stake(self.mistake(world) or self._still_to_do(world), "bad" if self.harm(world) else "wait", figures)
 
@@ -170,25 +187,26 @@ class Branches(Story):
     def _still_to_do(self, world: World) -> str:
         if uncounted(world):
             return "No puppy until all three have counted."
-        name = next(name for name in PAYERS if is_open(name, world))
-        return f"{self.name(name)} adds late money until {self.name(PAYERS[name])}’s “Count!” arrives."
+        if payments(world):
+            return "Some money is still in the mail."
+        return "One last letter is on its way." if paid_to_cat(world) else "Bob still owes Cat $20."
 
 
 class _Savings(Branches):
-    """Round 1 shows why a snapshot needs markers: balances alone are too low, and adding all the mail is too high.
+    """Round 1 builds up the rule for late money: adding none is too little, and adding all of it is too much.
 
-    Both false guarantees are shortcuts that don't wait for the mail. The friends follow the same rule throughout.
+    Each false guarantee is a shortcut, whose total the cards show when it is wrong. The protocol never changes.
     """
 
     title = "Money in flight"
     story = (
-        "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but they keep "
-        "mailing money to each other. Friends count at their first “Count!” letter, and add late money as it arrives "
-        "unless its sender counted it."
+        "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but Bob is "
+        "about to mail Cat $20. When a “Count!” letter arrives, a friend counts their piggy bank and passes the "
+        "word on."
     )
     goal = "Get a final total that isn’t $300."
-    prelude = ("timer a b", "timer a look")
-    opening = "Ann mailed Bob $10, counted her own $90, and told the others to count. Letters on a route stay in order."
+    prelude = ("timer a b", "deliver a>b Money", "timer a look")
+    opening = "Together they have exactly $300. To check, Ann has counted her $90 and written to the others."
     normal = "The money keeps moving, and the friends still count all $300."
     experiments = (
         Experiment(
@@ -217,43 +235,38 @@ class _Savings(Branches):
             hint="The friends count only what’s in their piggy banks. Where else could some money be?",
             headline="Ann settles for a goldfish",
             why=(
-                "Ann added up the counts while money was still in the mail, or “in flight”. "
-                "Must she wait for it, or can she simply add whatever is in the mail?"
+                "The $20 was in the mail, or “in flight”, so it wasn’t in anybody’s piggy bank. "
+                "It will reach Cat too late for her count."
             ),
-            last_word="Just add the mail. What could go wrong?",
+            last_word="Fine. Cat can add it when it turns up. What could go wrong?",
         ),
         Guarantee(
-            "The counts plus the mail always make $300.",
+            "With late money added, the total is $300.",
             lambda step: _doubled(step.after) > _doubled(step.before),
-            hint="This time, make the total too high. Could the same money be in a count and in the mail?",
+            hint="This time, make the total too high. Could Bob and Cat both count the same $20?",
             headline="Ann orders a pony",
             why=(
-                "Bob counted the $20 and then mailed it, so Ann added it twice. Cat wouldn’t be fooled: the $20 was "
-                "mailed after Bob’s “Count!”, which tells her that he has counted it."
+                "Bob counted the $20, and then Cat added it again. His “Count!” arrived first, which showed that he "
+                "had counted before paying. From now on, that letter tells Cat to stop adding."
             ),
             last_word="Think of it as a very tall puppy.",
-            rule="Ann won’t wait for late money. Once all three have counted, she adds whatever is still in the mail.",
+            rule="Money that reaches Cat after she has counted is “late”. She now adds all late money to her count.",
         ),
-        Guarantee(
-            "After the mail arrives, the counts make $300.",
-            rule="Ann now waits for the mail. Late money is added only if it arrives ahead of its sender’s “Count!”.",
-        ),
+        Guarantee("Every dollar is counted exactly once.", rule=RULE),
     )
-    hint = "Late money is added only if it arrives before its sender’s “Count!”. Can either overtake the other?"
+    hint = "Can the $20 overtake Bob’s “Count!”, or the other way round?"
     why = (
-        "Letters on a route stay in order. Money ahead of Bob’s “Count!” isn’t in his count, so Cat includes it. Money "
-        "behind it is, so she doesn’t. That letter is called a marker, and the whole count is a snapshot."
+        "Bob’s mail stays in order. If he pays first, the $20 arrives first, and Cat includes it. If he counts first, "
+        "his “Count!” arrives first and stops her. That letter is called a marker, and the whole count is a snapshot."
     )
     triumph = "They get the puppy"
     boast = "It’s three piggy banks. How hard can counting be?"
     last_word = "Exactly $300. I trust you’ll name it after me."
     normal_moves = (
-        "timer a b",
+        *prelude,
         "timer b c",
-        "timer a look",
         "deliver a>c Marker",
         "deliver b>c Money",
-        "deliver a>b Money",
         "deliver a>b Marker",
         "deliver b>c Marker",
     )
@@ -262,33 +275,45 @@ class _Savings(Branches):
         """Return the error of the shortcut that has failed, if either has."""
         return _doubled(world) or -sum(_missed(world).values())
 
-    def status(self, name: str, world: World) -> Label:
-        """Say which shortcut gives Ann the wrong total, and whose count is behind the error."""
-        error = self.error(world)
-        if name == "a" and error:
-            return Label(f"{'counts + mail' if error > 0 else 'counts so far'} = ${TOTAL + error}", "bad")
-        if error > 0:
-            return Label("counted it, then mailed it", "bad") if name == "b" else super().status(name, world)
-        missed = _missed(world).get(name)
-        return Label(f"missed the ${missed}", "bad") if missed else super().status(name, world)
+    def late_money(self, name: str, world: World) -> int:
+        """Include the money that the second shortcut adds by mistake."""
+        return super().late_money(name, world) + (_doubled(world) if name == "c" else 0)
+
+    def cats_status(self, world: World) -> Label:
+        """Return what Cat knows, which is the same under every guarantee."""
+        if doubled := _doubled(world):
+            return Label(f"added the ${doubled} again", "bad")
+        if missed := _missed(world).get("c"):
+            return Label(f"missed the ${missed}", "bad")
+        return Label("has counted" if is_open("c", world) else "knows Bob has counted")
+
+    def explain(self, step: Happening) -> str:
+        """Explain a step without the rule for markers, which only the last guarantee introduces."""
+        friend = self.name(step.name)
+        if _doubled(step.after) > _doubled(step.before):
+            return "Cat adds the $20, although Bob has already counted it."
+        if _doubled(step.after) < _doubled(step.before):
+            return "Under the new rule, Cat leaves out the $20, because Bob’s “Count!” arrived first."
+        if not is_open(step.name, step.before):
+            return super().explain(step)
+        if isinstance(step.subject, snapshot.Money):
+            return f"{friend} has already counted, but there’s still time to add the ${step.subject.amount}."
+        if not is_open(step.name, step.after):
+            return f"Now {friend} knows that {self.name(PAYERS[step.name])} has counted."
+        return super().explain(step)
 
     def mistake(self, world: World) -> str:
         """Say which shortcut has failed, or else which can no longer fail, so that every dead end has a reason."""
         _, bob, _ = world.of(snapshot.Branch)
-        error, mail = self.error(world), _payments(world)
-        if error > 0:
-            return f"The ${error} is both in Bob’s count and in the mail."
+        if (error := self.error(world)) > 0:
+            return f"Adding all late money counts the ${error} twice."
         if error:
-            return f"The counts are ${-error} short. With the mail, it’s $300."
-        if _has_counted_payment(bob):
-            return "" if "b" in mail else "Bob counted before paying, so nothing gets missed."
-        if bob.balance >= OPENING:
-            return ""
-        return "Bob paid first, so the $20 isn’t in his count." if mail else "Both payments have arrived safely."
-
-    def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
-        """Finish the snapshot without making any more payments."""
-        return ("a", "look") if "a" in uncounted(world) else None
+            return f"The missing ${-error} is in the mail."
+        if has_counted_payment(bob):
+            return "Bob counted first, so the $20 is in his count."
+        if paid_to_cat(world):
+            return "The $20 arrived in time to be counted once."
+        return "Bob paid first, so the $20 isn’t in his count." if bob.balance < OPENING else ""
 
 
 DISPLAYS: dict[str, Display] = {"money in flight": _Savings()}
