@@ -129,16 +129,12 @@ def agency(**rules: Any) -> dict[str, Any]:
     return {**nodes, AIRLINE: _Company(asks=False), HOTEL: _Company()}
 
 
-def _one_vote_short(companies: tuple[str, ...], timers: dict[str, int], **rules: str) -> dict[str, Any]:
-    """Return a game with these companies, in which the agent lacks only the hotel's yes, which is in flight."""
-    nodes = {name: node for name, node in agency(**rules).items() if name in (APP, AGENT, *companies)}
-    agent, (save, *_, timer) = replace(nodes[AGENT], banks=companies)._call_a_vote()
-    hotel, effects = nodes[HOTEL].on_prepare(AGENT, FIRST, 0)
-    start = {APP: (nodes[APP], ()), HOTEL: (hotel, effects)}
-    if AIRLINE in companies:
-        agent, _ = agent.on_vote(AIRLINE, FIRST, "yes")
-        start[AIRLINE] = replace(hotel, asks=False), (Save(hotel.log),)
-    return {"nodes": nodes, "start": {**start, AGENT: (agent, (save, timer))}, "crashes": 0, "timers": timers}
+def _hotel_only(timers: dict[str, int], **rules: str) -> dict[str, Any]:
+    """Return a game without the airline, in which the hotel's yes is in flight."""
+    nodes = {name: node for name, node in agency(**rules).items() if name != AIRLINE}
+    agent, (save, _, timer) = replace(nodes[AGENT], banks=(HOTEL,))._call_a_vote()
+    start = {APP: (nodes[APP], ()), HOTEL: nodes[HOTEL].on_prepare(AGENT, FIRST, 0), AGENT: (agent, (save, timer))}
+    return {"nodes": nodes, "start": start, "crashes": 0, "timers": timers}
 
 
 def _booked(company: str, world: World) -> int:
@@ -242,7 +238,10 @@ class _Retrying(Numbered):
 
 
 class _Asking(Trip):
-    goal = "Make Alice pay for a cancelled holiday."
+    goal = "Make Alice pay for a cancelled room."
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        return [("", "awaits a vote")] if name == AGENT and node.missing else super().memory(name, node, changing)
 
     def timer(self, name: str, timer: Hashable) -> str:
         return "Ask for news"
@@ -255,19 +254,26 @@ class _Asking(Trip):
             case tpc.Ask() if before:
                 return "The commit is on its disk by now, so it answers “Commit”."
             case tpc.Ask():
-                return "Its disk has no commit yet, so it says “Abort”. But it’s still counting the votes!"
+                return "Its disk has no commit yet, so it says “Abort”. But it’s still waiting for the vote!"
             case tpc.Vote() if after and not before and has_announced_an_abort(step.before):
-                return "That makes two yes votes, so it commits and charges Alice, although it has said “Abort”!"
+                return "It commits and charges Alice, although it has already said “Abort”!"
+            case tpc.Vote() if after and not before:
+                return "That’s the yes it was waiting for, so it commits and charges Alice."
             case str():
                 return "It has held the room for a while, so it asks what the agent has decided."
         return ""
 
     def warning(self, world: World) -> str:
-        is_torn = has_announced_an_abort(world) and not state_of(AGENT, world)
-        return "The agent said “Abort”, but is still counting!" if is_torn else super().warning(world)
+        if state_of(AGENT, world):
+            return super().warning(world)
+        return (
+            "The agent said “Abort”, but the vote is still open!"
+            if has_announced_an_abort(world)
+            else "She needs a room."
+        )
 
-    def damage(self, world: World) -> float:
-        return self.harm(world) == self.no_holiday
+    def verdict(self, world: World) -> str:
+        return "She has paid, and strangers have her room."
 
 
 _SHORT_LOG = (
@@ -284,22 +290,22 @@ _SHORT_LOG = (
         last_word="She did say that she needed to get away more.",
         star=1,
         display=_Retrying(),
-        arguments={**_one_vote_short((HOTEL,), {HOTEL: 0}, retry="open"), "always": {"one room": _at_most_one_room}},
+        arguments={**_hotel_only({HOTEL: 0}, retry="open"), "always": {"one room": _at_most_one_room}},
     ),
     Change(
         title="No commit means abort",
-        rule="The hotel can ask for news. If the agent’s disk has no commit, the agent tells both to abort.",
-        so_far="Alice is flying again. The agent has the airline’s yes, and the hotel’s is on its way.",
+        rule="The hotel can ask for news. If the agent’s disk has no commit, the agent answers “Abort”.",
+        so_far="Alice is driving again, so only the hotel votes. Its yes is on its way.",
         hint="An aborted trip leaves the disk empty. When else is the disk empty?",
         why=(
             "The hotel’s question overtook its vote. The disk was empty because the agent hadn’t decided yet, so it "
             "said “Abort” and then committed. An empty disk means “Abort” only after voting has ended."
         ),
         boast="I save every commit. So an empty disk can mean only one thing.",
-        last_word="No flight and no bed. At least they match.",
+        last_word="The room is paid for, and somebody is enjoying it.",
         star=0,
         display=_Asking(),
-        arguments=_one_vote_short((AIRLINE, HOTEL), {AGENT: 0}, answer="disk"),
+        arguments=_hotel_only({AGENT: 0}, answer="disk"),
     ),
 )
 

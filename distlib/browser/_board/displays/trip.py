@@ -74,7 +74,7 @@ class Trip(Story):
     scenery = "resort"
     triumph = "A flight and a bed"
     no_holiday = f"A ${PRICE} staycation"
-    """The headline for a trip that the agent has committed and both companies have cancelled."""
+    """The headline for a trip that the agent has committed and every company has cancelled."""
 
     def status(self, name: str, world: World) -> Label:
         """Return Alice's remark. The other cards already show their state as a picture or in their memory."""
@@ -148,7 +148,8 @@ class Trip(Story):
 
     def explain(self, step: Happening) -> str:
         """Explain a step by this round's own rule if that applies, and otherwise by the rules of two-phase commit."""
-        before, after = state_of(step.name, step.before), state_of(step.name, step.after)
+        booking = getattr(step.subject, "transfer", TRANSFER)
+        before, after = (bookings(step.name, world).get(booking, "") for world in (step.before, step.after))
         if twist := self.twist(step, before, after):
             return twist
         if step.name == APP:
@@ -200,13 +201,12 @@ class Trip(Story):
         paid = paid_for(world)
         if len(paid) > 1:
             return _TWICE if is_booked(world) else ""
-        states = [bookings(name, world).get(booking) for booking in paid for name in COMPANIES]
+        states = [bookings(name, world).get(booking) for booking in paid for name in COMPANIES if name in world.nodes]
         if not paid or not {*states} <= {tpc.COMMITTED, tpc.ABORTED}:
             return ""
-        has_flight, has_bed = (state == tpc.COMMITTED for state in states)
-        if has_flight != has_bed:
-            return _NO_BED if has_flight else _NO_FLIGHT
-        return "" if has_flight else self.no_holiday
+        if len({*states}) > 1:
+            return _NO_BED if state_of(AIRLINE, world) == tpc.COMMITTED else _NO_FLIGHT
+        return self.no_holiday if tpc.ABORTED in states else ""
 
     def damage(self, world: World) -> float:
         """Rate half a holiday as worse than none."""
@@ -251,7 +251,7 @@ def _explain_company(step: Happening, before: str, after: str) -> str:
         case tpc.Prepare() if after == tpc.COMMITTED:
             return "It has already booked this trip, so it repeats its yes."
         case tpc.Prepare() if before:
-            return "It hasn’t heard “Abort”, so it votes yes again."
+            return "The booking is still on hold here, so it votes yes again."
         case tpc.Prepare():
             return "It holds a seat and votes yes." if is_airline else "It holds a room and votes yes."
         case tpc.Decision() if before == after:
@@ -314,8 +314,9 @@ class _ShortLog(Trip):
     )
     hint = "You need an “Abort” and a “Commit” for the same trip. What would make the agent decide twice?"
     why = (
-        "The agent aborted, crashed and forgot, so Alice’s retry looked like a new booking. It decided the same trip "
-        "twice, and each company obeyed whichever decision reached it first."
+        "The agent aborted, crashed and forgot, so Alice’s retry looked like a new booking. It can’t tell an old “Yes” "
+        "from a new one, so even a stale vote counts towards a commit. Each company obeyed whichever decision reached "
+        "it first."
     )
 
     def status(self, name: str, world: World) -> Label:
@@ -329,8 +330,13 @@ class _ShortLog(Trip):
             return ""
         if after == tpc.ABORTED:
             return "It calls the trip off. To keep its log short, it writes nothing to disk."
+        if state_of(str(step.source), step.before) == tpc.ABORTED:
+            return f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent commits!"
         is_reversal = _has_forgotten_an_abort(step.before)
         return "That makes two yes votes, so it commits a trip that it has already aborted!" if is_reversal else ""
+
+    def stake(self, world: World) -> Stake:
+        return super().stake(world)._replace(figures=())  # this round's goal isn't about the bill
 
     def warning(self, world: World) -> str:
         if state_of(AGENT, world) == tpc.ABORTED:
