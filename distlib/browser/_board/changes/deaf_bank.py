@@ -58,7 +58,8 @@ class _Tidy(PizzaOrder):
         if step.name != MANAGER:
             return ""
         if isinstance(step.subject, tpc.Decision):
-            return "He pays Bob, and shreds the order." if _pays_once(step.after) else "He pays Bob all over again."
+            ending = ", and shreds the order" if _pays_once(step.after) else " all over again"
+            return f"He sends Alice’s money to Bob{ending}."
         if not before and _times_done(MANAGER, step.before):
             return "“Ah, a new order!” He counts another 100,000 pennies."
         return ""
@@ -111,11 +112,11 @@ _DEAF_BANK = (
     Change(
         title="Shred the paperwork",
         star=0,
-        rule="The bank manager shreds an order as soon as he has paid for it.",
+        rule="Once the bank manager has sent Alice’s money to Bob, he shreds the order.",
         so_far="Bob has baked the pizzas. Once the bank is ready too, Alice will say “Go ahead”.",
         hint="Let Alice pay, and then use Resend. Which old letter would make the manager listen to “Go ahead” again?",
         why=(
-            "The manager had shredded the order, so a duplicate looked new, and a second “Go ahead” paid for it again. "
+            "The manager had shredded the order, so a duplicate looked new, and “Go ahead” charged Alice again. "
             "A server can only recognize a duplicate if it has kept a record."
         ),
         boast="Send “Go ahead” twice if you like. My bank will be deaf to the second one.",
@@ -139,7 +140,7 @@ _DEAF_BANK = (
             "must save a decision before it tells anybody else."
         ),
         boast="Bob gets a quick answer, and there’s no form to fill in!",
-        last_word="He said “Cancel”, forgot, and paid. This is why we have forms.",
+        last_word="He said “Cancel”, forgot, and charged her. This is why we have forms.",
         display=_Offhand(),
         arguments={
             **voting(tpc.Coordinator, _OffhandBank, counted=[BOB]),

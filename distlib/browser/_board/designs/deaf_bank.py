@@ -109,7 +109,7 @@ _SO_FAR = (Move(REQUEST), Move("deliver coordinator>p2 Prepare"), Move("timer co
 _BOB_CANCELS = Move("deliver coordinator>p2 Decision")
 _ABORT, _PREPARE = "deliver coordinator>p1 Decision", "deliver coordinator>p1 Prepare"
 _SAVED = Move(_ABORT, "“Cancel” arrives first, and he writes it down.")
-_CRASH = Move("crash p1", "The engineer whistles innocently.")
+_CRASH = Move("crash p1", "For a bank manager, that means a nap.")
 _COUNTS = Move(_PREPARE, "“Ah, an order!” He rolls up his sleeves and counts every last penny.")
 
 _ENDINGS: dict[str, dict[str, Any]] = {
@@ -200,7 +200,7 @@ def _draft(early: str, forget: str) -> Draft:
 BLUEPRINTS = {
     "a deaf bank": Blueprint(
         goal="Once the manager gets “Cancel”, he never starts counting.",
-        premise="The manager refuses any order that he knows is cancelled. The engineer will try all your tricks.",
+        premise="The manager refuses any order that he knows is cancelled. A nap wipes his memory, just like a crash.",
         decisions=(
             Decision(
                 "early",

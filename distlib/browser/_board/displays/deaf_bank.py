@@ -23,7 +23,7 @@ CARDS: dict[str, dict[str, Card]] = {
     MANAGER: {
         "": (Label("no order yet"), Entry("Doing the crossword", is_firm=False, symbol="page")),
         tpc.IN_DOUBT: (Label("ready, waiting"), Entry("100,000 pennies", shade=3, symbol=PENNIES)),
-        tpc.COMMITTED: (Label("has paid Bob", "good"), Entry("$1,000 paid", shade=2, symbol="check")),
+        tpc.COMMITTED: (Label("money sent", "good"), Entry("$1,000 paid", shade=2, symbol="check")),
         tpc.ABORTED: (Label("has cancelled"), Entry("Pennies in the vault", symbol="bank")),
     },
     BOB: {
@@ -56,8 +56,8 @@ class PizzaOrder(Story):
     scenery = "office"
     top: Sequence[str] = (ALICE,)
     offstage: Sequence[str] = ("customer",)
-    names: ClassVar = {ALICE: "Alice", MANAGER: "Bank manager", BOB: "Bob", "customer": "Alice’s guests"}
-    symbols: ClassVar = dict.fromkeys(names, "person")
+    names: ClassVar = {ALICE: "Alice’s phone", MANAGER: "Bank manager", BOB: "Bob", "customer": "Alice’s guests"}
+    symbols: ClassVar = {**dict.fromkeys(names, "person"), ALICE: "phone"}
     buttons: ClassVar[Mapping[str, str]] = {}
     """The label of each node's timeout, if the player may fire it."""
     asked: Sequence[str] = ()
@@ -71,10 +71,10 @@ class PizzaOrder(Story):
         if name in CARDS:
             return self.card(name, world)[0]
         if self.harm(world):
-            return Label("speechless", "bad")
+            return Label("“Wait, what?”", "bad")
         if state := state_of(name, world):
             return Label("has said “Go ahead”", "good") if state == tpc.COMMITTED else Label("has cancelled")
-        return Label("hungry" if getattr(world.nodes[name], "missing", None) else "“What pizzas?”")
+        return Label("“We’re hungry!”" if getattr(world.nodes[name], "missing", None) else "“What pizzas?”")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         return [self.card(name, world)[1]] if name in CARDS else None
@@ -126,18 +126,18 @@ class PizzaOrder(Story):
 
 def _explain_alice(step: Happening, before: str, after: str) -> str:
     if step.kind is Kind.CRASH:
-        return "She is fast asleep, and can’t answer anybody."
+        return "Nobody can reach Alice until it restarts."
     if step.kind is Kind.START:
-        return "Her decision is in her diary." if after else "Her diary is blank, so she has forgotten the order."
+        return "It finds Alice’s decision." if after else "It had no decision to save, so it has forgotten the order."
     if step.kind is Kind.TIMER:
-        return "She is tired of waiting, and will have toast instead."
+        return "Alice is tired of waiting, and will have toast instead."
     if _presumes_abort(step):
-        return "She can’t remember any pizzas, so she plays it safe and cancels."
+        return "It has no record of any pizzas, so it plays it safe and cancels."
     if before != after:
-        return "Both are ready, so she tells them to go ahead." if after == tpc.COMMITTED else "She cancels the order."
+        return "Both said “Ready”, so Alice goes ahead." if after == tpc.COMMITTED else "Alice cancels the order."
     if isinstance(step.subject, tpc.Ask):
-        return "She sends her decision again." if after else "She hasn’t decided yet."
-    return "Too late: she has made up her mind." if after else ""
+        return "It sends her decision again." if after else "Alice hasn’t decided yet."
+    return "Too late: Alice has made up her mind." if after else ""
 
 
 def _explain_participant(step: Happening, before: str, after: str) -> str:
@@ -167,7 +167,11 @@ def _explain_decision(name: str, before: str, decision: str) -> str:
         return "He knew that already." if before == decision else "Too late: the pizzas have been eaten."
     if name == BOB:
         return "He delivers the pizzas." if decision == tpc.COMMITTED else "He feeds 100 pizzas to the pigeons."
-    return "He pays Bob." if decision == tpc.COMMITTED else "He stops work, and the pennies go back in the vault."
+    return (
+        "He sends Alice’s money to Bob."
+        if decision == tpc.COMMITTED
+        else "He stops work, and the pennies go back in the vault."
+    )
 
 
 @dataclass(frozen=True)
@@ -233,8 +237,8 @@ class _DeafManager(PizzaOrder):
         ),
         Experiment(
             "Never heard of it",
-            "Make Alice cancel without using her button or sending her “I refuse”.",
-            "A crash made her forget the order, so “Cancel” was the only safe answer.",
+            "Make Alice’s phone cancel without using its button or sending it “I refuse”.",
+            "A crash made it forget the order, so “Cancel” was the only safe answer.",
             _presumes_abort,
         ),
     )
@@ -248,11 +252,12 @@ class _DeafManager(PizzaOrder):
                 "“Cancel” overtook the order, so the manager binned it, and then the order looked brand new. Networks "
                 "do this to computers too. It’s called message reordering."
             ),
-            last_word="He needed the exercise. And he can always tell Bob “Go ahead” or “Cancel”.",
+            last_word="He needed the exercise. Anyway, not a penny has left the bank.",
             rule="When Alice’s “Cancel” arrives, Bob and the bank manager stop any work in progress.",
+            on_loss="A lost “Cancel” doesn’t count. He must get it first, and then start work.",
         ),
         Guarantee(
-            "If Alice crashes, the bank knows what to do.",
+            "If the phone dies, the bank knows what to do.",
             lambda step: _is_blocked(step.after) and not _is_blocked(step.before),
             hint="Until the manager says “Ready”, he can always answer “Cancel”. What can he tell Bob afterwards?",
             headline="100 pizzas go cold",
@@ -260,18 +265,19 @@ class _DeafManager(PizzaOrder):
                 "“Ready” is a promise to do whatever Alice decides. Both have promised, and neither has heard her "
                 "decision, so all they can do is wait. This is called blocking."
             ),
-            last_word="So we wake Alice up. If she has forgotten the order, she’ll cancel. No charge!",
-            rule="Bob needs a “Go ahead” or a “Cancel”. If Alice crashes, he can ask the bank manager instead.",
+            last_word="So we restart the phone. If it has forgotten the order, it cancels. No charge!",
+            rule="Bob needs a “Go ahead” or a “Cancel”. If Alice’s phone crashes, he can ask the bank manager.",
+            on_loss="A lost message proves nothing, because Bob can always ask again.",
         ),
         Guarantee(
             "Alice never pays for a cancelled order.",
-            rule="Alice writes her decision in her diary. If she wakes from a crash and finds it blank, she cancels.",
+            rule="Alice’s phone saves her decision. If it restarts after a crash and finds none, it cancels.",
         ),
     )
-    hint = "The bank pays only after “Go ahead”. Can you get Alice to say that once she has cancelled?"
+    hint = "Her money moves only after “Go ahead”. Can you get Alice to say that once she has cancelled?"
     why = (
-        "If a crash makes Alice forget the order, she plays it safe and cancels. The bank pays only after “Go ahead”, "
-        "and she never changes a decision. Databases work this way too, and call it two-phase commit."
+        "If a crash makes the phone forget the order, it plays it safe and cancels. Money moves only after “Go ahead”, "
+        "and a decision never changes. Databases work this way too, and call it two-phase commit."
     )
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -287,7 +293,7 @@ class _DeafManager(PizzaOrder):
 
     def status(self, name: str, world: World) -> Label:
         if name == ALICE and state_of(ALICE, world) == tpc.ABORTED and _RESTART_NOTICE in world.in_flight:
-            return Label("awake again, says “Cancel”")
+            return Label("back on, says “Cancel”")
         return super().status(name, world)
 
     def card(self, name: str, world: World) -> Card:
@@ -305,12 +311,12 @@ class _DeafManager(PizzaOrder):
         if step.name == BOB and step.kind is Kind.TIMER:
             return "“Go ahead” or “Cancel”? Losing his question proves nothing, because he can always ask again."
         if step.name == MANAGER and isinstance(step.subject, tpc.Ask) and step.after.nodes[ALICE] is not None:
-            return "“No idea!” But Alice is awake, so Bob can still ask her." if before == tpc.IN_DOUBT else ""
+            return "“No idea!” But Alice’s phone is on, so Bob can still ask her." if before == tpc.IN_DOUBT else ""
         return ""
 
     def stake(self, world: World) -> Stake:
         if _is_blocked(world):
-            return Stake("Only Alice can say, and she’s asleep.", "wait")
+            return Stake("Only Alice can say, and her phone is dead.", "wait")
         if world.nodes[ALICE] is None and state_of(BOB, world) == tpc.IN_DOUBT and not is_settled(MANAGER, world):
             if _QUESTION in world.in_flight:
                 return Stake("It only counts if Bob’s question arrives.", "wait")
