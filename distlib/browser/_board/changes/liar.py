@@ -199,6 +199,10 @@ class _TwoPolls(Liar):
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         node = world.nodes[name]
+        if name == "liar":
+            (bob,) = world.of(_Treasurer)
+            wish = "Wants a jet" if bob.has_bought or bob.item == "jet" else "Pizza first, then a jet"
+            return [Entry("Owns a jet" if self.harm(world) else wish, is_firm=not _no_jet(world), symbol="plane")]
         if not isinstance(node, _Treasurer):
             return None
         missing = " and ".join(VOTERS[voter] for voter in "ac" if (voter, True) not in node.votes)
@@ -244,7 +248,9 @@ class _TwoPolls(Liar):
             is_stuck = not all(is_yes for _, is_yes in bob.votes) or all(each.was_asked for each in world.of(_Signer))
             note = "Nobody wants a jet. What could you resend?" if is_stuck else "The poll on the jet is open."
             return Stake(note, "wait", figures, tokens)
-        return Stake("Lunch is sorted." if is_fed else "First, there’s a poll on lunch.", "good", figures, tokens)
+        return Stake(
+            "Now Mal can ask for his jet." if is_fed else "First, there’s a poll on lunch.", "good", figures, tokens
+        )
 
     def harm(self, world: World) -> str:
         return "" if _no_jet(world) else "Voted for pizza, got a jet"
@@ -282,7 +288,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "A signature proves who said “Yes”, but these votes didn’t say which poll they were for. Reusing an "
                 "old signed message is called a replay attack."
             ),
-            so_far="Their friend Cat has joined. She and Ann have just voted for a pizza.",
+            so_far="Ann and her friend Cat have voted for a pizza. Once Bob has bought it, Mal can ask for a jet.",
             boast="Mal gets no vote, and he can’t forge one. What can he do, ask nicely?",
             last_word="I checked both signatures. Twice, now that I think of it.",
             star=0,
