@@ -8,7 +8,7 @@ from typing import Any
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.payments import LAST_VOTE_IN_FLIGHT, voting
+from distlib.browser._board.changes.payments import voting
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import Payment
@@ -101,8 +101,13 @@ def _is_counting_ready(node: Any) -> bool:
 
 
 class _ThreePhases(Payment):
+    goal = "Abort the payment, but charge Alice anyway."
     bank_timer = "Time out: abort"
-    verdict = "{moved} was ready and guessed “Commit”, but {idle} cancelled."
+    verdict = "{moved} guessed “Commit”, but the coordinator aborted."
+
+    def harm(self, world: World) -> str:
+        is_charged = state_of("p1", world) == tpc.COMMITTED
+        return "Charged for a failed payment" if is_charged and state_of("coordinator", world) == tpc.ABORTED else ""
 
     def message(self, message: Any) -> Label:
         return {_PreCommit: Label("Get ready"), _Ready: Label("Ready")}.get(type(message)) or super().message(message)
@@ -147,10 +152,14 @@ class _ThreePhases(Payment):
 
 
 class _Withdrawal(Request):
+    goal = "Get Bob his $40 without charging Alice."
     request, reply = Label("Withdraw my yes"), Label("You may cancel")
     bank_timer = "Withdraw yes"
     verdict = "{idle} withdrew its yes, but a duplicate was counted."
     coordinator_timer = ""
+
+    def harm(self, world: World) -> str:
+        return super().harm(world) and "Bob’s $40 is on the house"
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "coordinator" or not node.missing:
@@ -189,17 +198,21 @@ _A_BANK_TIMES_OUT = (
             "A commit now needs “Ready” from both banks. A bank that times out commits if it’s ready, and "
             "cancels if not."
         ),
-        so_far=LAST_VOTE_IN_FLIGHT,
+        so_far="The coordinator has a yes from Bob’s bank. Alice’s bank has voted yes too, and wants its lunch.",
         why=(
-            "A ready bank timed out and committed, but the payment was cancelled elsewhere. This protocol is "
-            "called three-phase commit, and is safe only if every message arrives on time."
+            "Alice’s bank was ready, so its timeout meant “Commit”, but the coordinator’s timeout meant “Abort”. This "
+            "protocol is called three-phase commit, and is safe only if every message arrives on time."
         ),
-        hint="Suppose only one bank hears “Get ready”. What will each bank do when it times out?",
+        hint="Suppose Alice’s bank is ready, but its “Ready” never arrives. Who can time out, and what will each do?",
         boast="Fixed it in the lift. A bank that’s at lunch can’t say “Ready”, so no commit.",
         last_word="Now they guess “Commit” too soon. I’ve only moved the problem, and I’m late.",
         star=0,
         display=_ThreePhases(),
-        arguments={**voting(_ThreePhaseCoordinator, _ThreePhaseBank, voted=["p1"], counted=["p2"]), "crashes": 0},
+        arguments={
+            **voting(_ThreePhaseCoordinator, _ThreePhaseBank, voted=["p1"], counted=["p2"]),
+            "crashes": 0,
+            "timers": {"p2": 0},
+        },
     ),
     Change(
         title="Take the yes back first",

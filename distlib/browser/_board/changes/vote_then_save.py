@@ -85,7 +85,7 @@ class _CheckedBank(mistakes.HastyBank):  # type: ignore[misc]
 
 
 class WorkingRobot(AmountBank):
-    """A participant that accepts another job unless it is keeping itself free for the transaction."""
+    """A participant that accepts another job unless it is reserved for the transaction."""
 
     def is_reserved(self) -> bool:
         return TRANSFER in self.log and self.log[TRANSFER].state != tpc.ABORTED
@@ -193,7 +193,11 @@ class Pizza(Horse):
     def explain(self, step: Happening) -> str:
         before, after = change_in(step)
         if step.subject == JOB:
-            return "Rusty is free, so it takes the order." if has_job(step.after) else "“Sorry, I’m a horse today.”"
+            return (
+                "Rusty knows of no promise, so it takes the order."
+                if has_job(step.after)
+                else "“Sorry, I’m a horse today.”"
+            )
         if step.name != RUSTY:
             return super().explain(step)
         match step.subject:
@@ -212,7 +216,7 @@ class Pizza(Horse):
     def warning(self, world: World) -> str:
         if has_job(world):
             return "Rusty said yes, and is now busy!" if has_sent_yes(RUSTY, world) else "Rusty never promised."
-        return "Rusty said yes, and thinks it’s free!" if has_forgotten(RUSTY, world) else super().warning(world)
+        return "Rusty said yes, and forgot!" if has_forgotten(RUSTY, world) else super().warning(world)
 
     def harm(self, world: World) -> str:
         return super().harm(world) if one_job_at_a_time(world) else _DELIVERING
@@ -227,7 +231,7 @@ _VOTE_THEN_SAVE = (
         rule="The mayor now follows each question with “Any crashes?”, and needs both a yes and an “All fine”.",
         so_far="Sparky is the head, and has given both answers. A robot that forgets its part always grabs a head.",
         why=(
-            "The health check overtook the question, so Rusty said “All fine”, and then said yes, crashed and forgot. "
+            "The health check arrived first, so Rusty said “All fine”, and then said yes, crashed and forgot. "
             "A check describes the past, and only a promise on disk covers the future."
         ),
         hint="“Any crashes?” is sent after “Be the tail?” Does it have to arrive after it?",
@@ -248,7 +252,7 @@ _VOTE_THEN_SAVE = (
         so_far="Sparky has promised to be the head. Rusty, who also delivers pizzas, is being asked to be the tail.",
         why=(
             "The crash erased Rusty’s promise, so it took another job. “Go!” could remind it of its part, but couldn’t "
-            "make it free again. A yes reserves something (a database calls this a lock), and that must be saved too."
+            "cancel the pizza. A yes reserves something (a database calls this a lock), and that must be saved too."
         ),
         hint="A busy Rusty says no, and a Rusty that has said yes turns down pizzas. For how long?",
         boast="New plan: let them forget! “Go!” will remind them.",

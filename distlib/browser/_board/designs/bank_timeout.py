@@ -31,7 +31,6 @@ class _Bank(tpc.Bank):  # type: ignore[misc]
     cue: str = ""
     duty: str = ""
     is_unanswered: bool = False
-    will_refuse: bool = False
 
     def on_timer(self, transfer: str) -> Any:
         if self.is_unanswered:
@@ -45,8 +44,6 @@ class _Bank(tpc.Bank):  # type: ignore[misc]
             return super().on_ask(bank, transfer) if has_voted else (self, (answer,))
         if self.duty == "warn":
             return self, (Send("coordinator", MayICancel(transfer)), answer)
-        if self.duty == "refuse":
-            return replace(self, will_refuse=True), (answer,)
         node, effects = self.settle(transfer, tpc.ABORTED)
         return node, (*effects, answer)
 
@@ -55,8 +52,6 @@ class _Bank(tpc.Bank):  # type: ignore[misc]
             return self.settle(message.transfer, tpc.ABORTED)
         if isinstance(message, _NotVoted):
             return replace(self, is_unanswered=False), ()
-        if isinstance(message, tpc.Prepare) and self.will_refuse:
-            return replace(self, will_refuse=False), (Send(source, tpc.Vote(message.transfer, "no")),)
         return super().on_message(source, message)
 
 
@@ -69,10 +64,6 @@ class _AskAround(Request):
 
     def message(self, message: Any) -> Label:
         return Label("I haven’t voted") if isinstance(message, _NotVoted) else super().message(message)
-
-    def status(self, name: str, world: World) -> Label:
-        will_refuse = getattr(world.nodes[name], "will_refuse", False)
-        return Label("will vote no", "wait") if will_refuse else super().status(name, world)
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         is_unanswered = getattr(world.nodes[name], "is_unanswered", False)
@@ -103,7 +94,6 @@ _TIMEOUT = Move("timer p1", "It used to cancel here, but now it asks Bob’s ban
 _ANSWERS = {
     "warn": "It says that it hasn’t voted, and asks the coordinator to abort.",
     "cancel": "It cancels its own half on disk, and then says that it hasn’t voted.",
-    "refuse": "It says that it hasn’t voted, and will refuse the next “Prepare”.",
 }
 _PREPARE, _YES = "deliver coordinator>p2 Prepare", "deliver p2>coordinator Vote(transfer t1, answer yes)"
 
@@ -148,32 +138,19 @@ def _draft(cue: str, duty: str) -> Draft:
         )
     leaving = Move("deliver p2>p1", "Bob’s bank hasn’t voted, so it cancels its half and goes to lunch.")
     start = (*_ALICE_IS_COUNTED, *question, leaving)
-    commit = Move(_YES, "That makes two yes votes, so it commits.")
     if duty == "warn":
-        return Draft(
-            so_far=_SO_FAR,
-            script=(*start, Move(_PREPARE, "It hasn’t heard “Abort”, so it votes yes as usual."), commit),
-            why=(
-                "Bob’s yes overtook “Please abort”, so the coordinator committed. Alice’s bank had relied on “I "
-                "haven’t voted”, but nothing guaranteed that this would stay true."
-            ),
-            last_word="Your warning is important to us, and will be delivered shortly.",
-            **protocol,
-        )
-    if duty == "refuse":
         return Draft(
             so_far=_SO_FAR,
             script=(
                 *start,
-                Move(_PREPARE, "It votes no, as planned. The engineer delays that vote."),
-                Move(_PREPARE, "A duplicate! It has used up its one refusal, so this time it votes yes."),
-                commit,
+                Move(_PREPARE, "It hasn’t heard “Abort”, so it votes yes as usual."),
+                Move(_YES, "“Please abort” is still in flight. With two yes votes, the coordinator commits."),
             ),
             why=(
-                "Bob’s bank refused one “Prepare”, but said yes to a duplicate, and the yes overtook the no. Alice’s "
-                "bank had cancelled for good, relying on a refusal that worked only once."
+                "The engineer delayed “Please abort”, so Bob’s bank went on to vote yes and the coordinator committed. "
+                "“I haven’t voted” was true when Bob’s bank said it, but it wasn’t a promise."
             ),
-            last_word="It said no, so I asked again. I used to work in sales.",
+            last_word="Your warning is important to us, and will be delivered shortly.",
             **protocol,
         )
     return Draft(
@@ -181,7 +158,6 @@ def _draft(cue: str, duty: str) -> Draft:
         script=(
             *start,
             Move(_PREPARE, "One more yes would commit the payment. But it has cancelled, so it votes no."),
-            Move(_PREPARE, "The engineer tries a duplicate. The answer is still no."),
             Move("deliver p2>coordinator Vote", "It aborts, and is the last to know."),
         ),
         why=(
@@ -229,18 +205,17 @@ BLUEPRINTS = {
                 "duty",
                 "What does a bank do if it’s asked before it has voted?",
                 (
-                    Option("cancel", "If asked early, cancel too", "It cancels its own half, and then answers.", "ban"),
                     Option(
                         "warn",
                         "If asked early, tell the coordinator",
-                        "It answers, and asks the coordinator to abort.",
+                        "It answers “I haven’t voted”, and asks the coordinator to abort.",
                         "send",
                     ),
                     Option(
-                        "refuse",
-                        "If asked early, vote no next time",
-                        "It answers, and says no to the next “Prepare” that arrives.",
-                        "shield",
+                        "cancel",
+                        "If asked early, cancel for good",
+                        "It answers “I haven’t voted”, and cancels its half without permission.",
+                        "ban",
                     ),
                 ),
             ),

@@ -20,8 +20,8 @@ _SILENCE = "silence"
 
 
 @dataclass(frozen=True)
-class _NotVoted(Message):
-    """A participant's report that it hasn't voted."""
+class _HoldOn(Message):
+    """A participant's reply that it hasn't voted, but may still vote yes."""
 
 
 @dataclass(frozen=True)
@@ -36,7 +36,7 @@ class _Partner(tpc.Bank):  # type: ignore[misc]
             return self._on_shared_doubt(transfer)
         if transfer in self.log or self.unvoted == "refuse":
             return super().on_ask(partner, transfer)
-        return self, (Send(partner, _NotVoted()),)
+        return self, (Send(partner, _HoldOn()),)
 
     def _on_shared_doubt(self, transfer: str) -> Any:
         if self.both == "withdraw":
@@ -45,9 +45,7 @@ class _Partner(tpc.Bank):  # type: ignore[misc]
         return self, (SetTimer(_SILENCE, self.timeout),) if self.both == "silence" else ()
 
     def on_message(self, source: str, message: Any) -> Any:
-        if isinstance(message, _NotVoted):
-            return self.settle(TRANSFER, tpc.ABORTED) if self.unvoted == "report" else (self, ())
-        return super().on_message(source, message)
+        return (self, ()) if isinstance(message, _HoldOn) else super().on_message(source, message)
 
     def on_timer(self, name: str) -> Any:
         return self.settle(TRANSFER, tpc.ABORTED) if name == _SILENCE else super().on_timer(name)
@@ -59,7 +57,7 @@ class _Notes(Wedding):
     triumph = "Happily ever after"
 
     def message(self, message: Any) -> Label:
-        return Label("Not asked yet", symbol="timer") if isinstance(message, _NotVoted) else super().message(message)
+        return Label("Hold on", symbol="pause") if isinstance(message, _HoldOn) else super().message(message)
 
     def timer(self, name: str, timer: Hashable) -> str:
         return "Give up" if timer == _SILENCE else super().timer(name, timer)
@@ -75,28 +73,9 @@ _ANNS_YES = Move("deliver p1>coordinator Vote")
 _BOBS_YES = Move("deliver p2>coordinator Vote(transfer t1, answer yes)")
 _WRITE = Move("timer p1", "Ann is tired of waiting, so she tells Bob that she is in doubt.")
 _READ = "deliver p1>p2 Ask"
-_ONLY_ANN = "The registrar has Ann’s “I do”. Bob has yet to be asked."
-_BOTH_IN_DOUBT = "Both have said “I do”. The registrar has Ann’s, and Bob’s is still in the post."
 
-_STALE_REPORT: dict[str, Any] = {
-    "so_far": _ONLY_ANN,
-    "script": (
-        _ANN_ANSWERS,
-        _ANNS_YES,
-        _WRITE,
-        Move(_READ, "Bob truthfully replies that he hasn’t been asked yet."),
-        Move("deliver p2>p1", "There’s no wedding without Bob, so Ann calls it off."),
-        _BOB_ANSWERS._replace(note="Now the question arrives, and nothing stops Bob from saying “I do”."),
-        _BOBS_YES._replace(note="That’s both of them, so the registrar signs the register."),
-    ),
-    "why": (
-        "“Not asked yet” was true when Bob wrote it, but it wasn’t a promise. Ann called the wedding off on the "
-        "strength of it, and then Bob said “I do” after all."
-    ),
-    "last_word": "He said he hadn’t. He never said he wouldn’t.",
-}
 _LATE_WITHDRAWAL: dict[str, Any] = {
-    "so_far": _BOTH_IN_DOUBT,
+    "so_far": "Both have said “I do”. The registrar has Ann’s, and Bob’s is still in the post.",
     "script": (
         _ANN_ANSWERS,
         _ANNS_YES,
@@ -130,14 +109,14 @@ _SILENT_COMMIT: dict[str, Any] = {
     "last_word": "He called it off on their first anniversary.",
 }
 _NEEDLESS_WAIT: dict[str, Any] = {
-    "so_far": _ONLY_ANN,
+    "so_far": "The registrar has Ann’s “I do”. Bob has yet to be asked.",
     "script": (
         _ANN_ANSWERS,
         _ANNS_YES,
         Move("crash coordinator", "The engineer can leave the registrar asleep for years."),
         Move("lose coordinator>p2 Prepare", "The question is lost, so Bob has nothing to answer."),
         _WRITE,
-        Move(_READ, "Bob replies that he hasn’t been asked yet, and that Ann should hold on."),
+        Move(_READ, "Bob tells Ann to hold on for a question that will never reach him."),
         Move("deliver p2>p1", "Ann keeps the dress on. The cake grows cobwebs."),
     ),
     "why": (
@@ -147,7 +126,7 @@ _NEEDLESS_WAIT: dict[str, Any] = {
     "last_word": "I do love a long engagement.",
 }
 _TERMINATION: dict[str, Any] = {
-    "so_far": _BOTH_IN_DOUBT,
+    "so_far": "Your first rule spares Ann a needless wait, so the engineer holds off until both have said “I do”.",
     "script": (
         _ANN_ANSWERS,
         _ANNS_YES,
@@ -159,17 +138,15 @@ _TERMINATION: dict[str, Any] = {
         Move("deliver coordinator>p2 Decision", "Bob still has the ring. The engineer catches the bouquet."),
     ),
     "why": (
-        "Both had said “I do”, so only the registrar could decide, and they were right to wait. Your other rule wasn’t "
-        "needed this time: if Bob hasn’t been asked, they can’t be married yet, so calling it off is safe."
+        "Both of your rules are right. Before Bob says “I do”, they can’t be married, so he can safely call it off. "
+        "Afterwards, they may be married without knowing it, so they must wait for the registrar."
     ),
     "last_word": "I came to object, and stayed for the cake.",
 }
 
 
 def _draft(unvoted: str, both: str) -> Draft:
-    if unvoted == "report":
-        attack = _STALE_REPORT
-    elif both == "wait":
+    if both == "wait":
         attack = _TERMINATION if unvoted == "refuse" else _NEEDLESS_WAIT
     else:
         attack = _LATE_WITHDRAWAL if both == "withdraw" else _SILENT_COMMIT
@@ -188,25 +165,19 @@ BLUEPRINTS = {
         decisions=(
             Decision(
                 "unvoted",
-                "What if Bob hasn’t been asked yet?",
+                "What if Bob hasn’t said “I do” yet?",
                 (
                     Option(
-                        "report",
-                        "If unasked, let Ann go",
-                        "Bob replies “Not asked yet”, so Ann can call it off.",
-                        "undo",
+                        "wait",
+                        "Before “I do”, Bob says “Hold on”",
+                        "The registrar’s question may reach him at any moment.",
+                        "pause",
                     ),
                     Option(
                         "refuse",
-                        "If unasked, call it off",
-                        "Bob calls it off himself, and tells Ann to do the same.",
+                        "Before “I do”, Bob calls it off",
+                        "He tells Ann, and will answer the registrar with “I don’t”.",
                         "heartbreak",
-                    ),
-                    Option(
-                        "wait",
-                        "If unasked, hold on",
-                        "Bob tells Ann to wait, as he may yet say “I do”.",
-                        "pause",
                     ),
                 ),
             ),
@@ -216,20 +187,20 @@ BLUEPRINTS = {
                 (
                     Option(
                         "wait",
-                        "If both are in doubt, wait",
-                        "Bob waits for the registrar, however long that takes.",
+                        "After “I do”, Bob just waits",
+                        "He waits for the registrar, however long that takes.",
                         "question",
                     ),
                     Option(
                         "withdraw",
-                        "If both are in doubt, back out",
-                        "Bob calls it off, and sends the registrar “I don’t”.",
+                        "After “I do”, Bob takes it back",
+                        "He calls it off, and sends the registrar “I don’t”.",
                         "send",
                     ),
                     Option(
                         "silence",
-                        "If both are in doubt, time out",
-                        "Bob calls it off after a whole year without news.",
+                        "After “I do”, Bob sets a deadline",
+                        "He calls it off after a whole year without news.",
                         "timer",
                     ),
                 ),

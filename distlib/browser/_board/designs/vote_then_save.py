@@ -101,8 +101,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_PIZZA, "The engineer orders a pizza. Rusty has had no answer yet, so it takes the order."),
         ),
         "why": (
-            "The promise survived the crash, but Rusty didn’t stay free to keep it. It took another job while it was "
-            "waiting for an answer, and the network can make that wait as long as it likes."
+            "The promise survived the crash, but Rusty took another job while it was waiting for the mayor’s answer. "
+            "The network can make that wait as long as it likes."
         ),
         "last_word": "I delayed one little question, and I got lunch out of it.",
     },
@@ -110,14 +110,14 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "script": (
             _CRASH,
             _GO,
-            Move("start p1", "This time, the promise is on its disk. Rusty stays free, and asks the mayor for news."),
+            Move("start p1", "This time, the promise is on its disk. Rusty asks the mayor for news, and waits."),
             Move(_PIZZA, "The engineer orders a pizza. “Sorry, I’m a horse today.”"),
-            Move(_TELL_RUSTY, "Rusty knows its part and is still free, so it climbs into the tail."),
+            Move(_TELL_RUSTY, "Rusty knows its part and has no pizza to deliver, so it climbs into the tail."),
             Move(_TELL_SPARKY, "Sparky takes the head. The crash only made the parade late."),
         ),
         "why": (
             "The promise is on disk before the yes leaves, which is called write-ahead logging. After a crash, Rusty "
-            "reads it and stays free until the mayor decides. The price is that every yes waits for the disk."
+            "reads it and turns down other work until the mayor decides. The price: every yes waits for the disk."
         ),
         "last_word": "It’s slow, it’s right, and I never got my pizza.",
     },

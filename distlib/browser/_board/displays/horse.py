@@ -17,6 +17,7 @@ from distlib.runtimes.trace import Kind
 
 RUSTY, SPARKY, MAYOR = "p1", "p2", "coordinator"
 ROBOTS = {RUSTY: "Rusty", SPARKY: "Sparky"}
+_PARTNERS = {RUSTY: ROBOTS[SPARKY], SPARKY: ROBOTS[RUSTY]}
 _HALF, _TWO_HEADS, _NO_HORSE = "Half a horse", "A horse with two heads", "A parade with no horse"
 _VERDICTS = {
     _HALF: "One end is parading, and the other has gone fishing.",
@@ -24,7 +25,7 @@ _VERDICTS = {
     _NO_HORSE: "The mayor shouted “Go!”, and both ends went fishing.",
 }
 _STATUSES = {
-    "": Label("free"),
+    "": Label("no promise"),
     tpc.IN_DOUBT: Label("has promised", "wait"),
     tpc.COMMITTED: Label("in costume", "good"),
     tpc.ABORTED: Label("has pulled out"),
@@ -51,7 +52,7 @@ def has_forgotten(name: str, world: World) -> bool:
 
 
 class Horse(Story):
-    """Shows the robots and the mayor. Only a robot with a plug shows its disk."""
+    """Shows the robots and the mayor. Only a robot with a plug shows its memory and its disk."""
 
     triumph = "One whole horse"
     scenery = "village"
@@ -66,8 +67,9 @@ class Horse(Story):
         if name in ROBOTS:
             if state == tpc.COMMITTED and self.harm(world):
                 return Label("in the parade", "bad")
-            is_early = _robots_that_are(tpc.COMMITTED, world) == [name]
-            return Label("dressed, waiting", "wait") if is_early else _STATUSES[state]
+            if _robots_that_are(tpc.COMMITTED, world) == [name]:
+                return Label(f"waiting for {_PARTNERS[name]}", "wait")
+            return Label("has forgotten", "wait") if has_forgotten(name, world) else _STATUSES[state]
         if self.harm(world):
             return Label("can’t bear to look", "bad")
         if state:
@@ -76,15 +78,25 @@ class Horse(Story):
         return Label(f"waiting for {ROBOTS[awaited[0]]}" if len(awaited) == 1 else "needs a horse", "wait")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a picture of a robot's plans."""
+        """Return a picture of what a robot is doing, or of the end that it has promised to be."""
         if name not in ROBOTS:
             return None
         if not (record := _record(name, world)):
-            return [Entry("No plans", is_firm=False, symbol="cup")]
+            return [Entry("At home", is_firm=False, symbol="cup")]
         if record.state == tpc.ABORTED:
             return [Entry("Gone fishing", shade=1, symbol="fish")]
-        text = "Half a horse" if self.harm(world) == _HALF else f"The {part(record.amount)}"
-        return [Entry(text, shade=2, is_firm=record.state == tpc.COMMITTED, symbol="pony")]
+        end, harm = part(record.amount), self.harm(world)
+        if harm == _TWO_HEADS:
+            return [Entry("Two heads", shade=2, symbol="heads")]
+        if len(_robots_that_are(tpc.COMMITTED, world)) == len(ROBOTS):
+            return [Entry(f"The {end}", shade=2, symbol="pony")]
+        text = harm if harm == _HALF else f"The {end}"
+        return [Entry(text, shade=2, is_firm=record.state == tpc.COMMITTED, symbol=end)]
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if name not in ROBOTS or name in self.without_plug:
+            return None
+        return [("", known)] if (known := self.disk(name, node.log)) else []
 
     def disk(self, name: str, saved: Any) -> str:
         if name not in ROBOTS or name in self.without_plug or TRANSFER not in (saved or {}):
@@ -95,7 +107,7 @@ class Horse(Story):
     def message(self, message: Any) -> Label:
         match message:
             case tpc.Prepare():
-                return Label(f"Be the {part(message.amount)}?", symbol="pony")
+                return Label(f"Be the {part(message.amount)}?", symbol=part(message.amount))
             case tpc.Vote(answer="yes"):
                 return Label("Yes", symbol="thumb")
             case tpc.Vote():
@@ -137,11 +149,12 @@ class Horse(Story):
         is_go = state_of(MAYOR, world) == tpc.COMMITTED
         for name, robot in ROBOTS.items():
             if has_forgotten(name, world):
-                return f"{robot} forgot, but will still obey “Go!”" if is_go else f"{robot} said yes, and forgot!"
+                return f"{robot} forgot, but hasn’t pulled out." if is_go else f"{robot} said yes, and forgot!"
             if state_of(name, world) == tpc.ABORTED:
                 has_promised = has_sent_yes(name, world)
                 return f"{robot} is out, but its yes still counts!" if has_promised else f"{robot} never promised."
-        return "The other end’s “Go!” can still arrive." if _robots_that_are(tpc.COMMITTED, world) else ""
+        dressed = _robots_that_are(tpc.COMMITTED, world)
+        return f"{_PARTNERS[dressed[0]]} is only late, so the parade waits." if dressed else ""
 
     def harm(self, world: World) -> str:
         dressed, gone = _robots_that_are(tpc.COMMITTED, world), _robots_that_are(tpc.ABORTED, world)
@@ -162,7 +175,7 @@ class Horse(Story):
 def _explain_robot(step: Happening, before: str, after: str) -> str:
     robot = ROBOTS[step.name]
     if step.kind is Kind.CRASH:
-        return "Its memory is wiped, and only its disk survives."
+        return "Only its disk survives."
     if step.kind is Kind.START:
         return f"{robot} reads its disk, and carries on." if after else "Horse? What horse? Its disk says nothing."
     if step.kind is Kind.TIMER:
@@ -185,8 +198,11 @@ def _explain_robot(step: Happening, before: str, after: str) -> str:
         return f"{robot} has gone fishing for good." if after == tpc.ABORTED else f"{robot} is already dressed."
     if after == tpc.ABORTED:
         return f"{robot} takes the day off, and goes fishing."
-    is_alone = _robots_that_are(tpc.ABORTED, step.after)
-    return f"{robot} trots proudly into the parade, alone." if is_alone else f"{robot} climbs into the costume."
+    if _robots_that_are(tpc.ABORTED, step.after):
+        return f"{robot} trots proudly into the parade, alone."
+    if _robots_that_are(tpc.COMMITTED, step.before):
+        return f"{robot} climbs into the costume, and off they trot."
+    return f"{robot} climbs into the costume, but won’t set off while {_PARTNERS[step.name]} may still come."
 
 
 def _explain_mayor(step: Happening, before: str, after: str) -> str:
@@ -204,9 +220,10 @@ class _VoteThenSave(Horse):
     plays_on = True
     story = (
         "Two robots share a horse costume in the village parade. The mayor shouts “Go!” only if both ends have said "
-        "yes. A robot says yes and then saves its promise, and only a robot with no promise may pull out."
+        "yes. A robot says yes and then saves its promise, and “Still on?” makes a robot with no promise pull out."
     )
-    goal = "Send half a horse into the parade."
+    goal = "Parade half a horse: one end must pull out."
+    on_loss = "A lost message only delays the parade. Sparky has to pull out for good."
     normal = "Both robots say yes, the mayor shouts “Go!”, and the village gets a whole horse."
     boast = "Two robots, one horse costume. Even if one crashes, “Go!” will fetch it."
     last_word = "It would have worked if they hadn’t talked to each other."
@@ -243,12 +260,18 @@ class _VoteThenSave(Horse):
     )
     hint = "First make Sparky forget a yes that it has sent. Who could talk to it before “Go!” does?"
     why = (
-        "The crash erased Sparky’s promise, so when Rusty asked, Sparky felt free to pull out. But the mayor still "
+        "The crash erased Sparky’s promise, so when Rusty asked, Sparky pulled out. But the mayor still "
         "counted its yes. In two-phase commit, a yes is a vote that can’t be taken back, so it must be saved first."
     )
 
     def timer(self, name: str, timer: Hashable) -> str:
         return "Ask Sparky “Still on?”" if name == RUSTY else ""
+
+    def explain(self, step: Happening) -> str:
+        is_dressing = step.name == RUSTY and change_in(step) == (tpc.IN_DOUBT, tpc.COMMITTED)
+        if is_dressing and state_of(SPARKY, step.after) in ("", tpc.IN_DOUBT):
+            return "Rusty stops asking “Still on?”, and waits for Sparky, who hasn’t pulled out."
+        return super().explain(step)
 
     def is_redundant(self, target: str, message: Any) -> bool:
         return target != SPARKY if isinstance(message, tpc.Ask) else super().is_redundant(target, message)
