@@ -1,265 +1,202 @@
-"""Two hotfixes for the group chat in which an acknowledgement overtakes a suggestion."""
+"""Two hotfixes for the group chat. Each adds one rule to the first round's protocol, and starts from the same scene."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.chat import DISHES, Chat, diners, dinner_of, favourite, has_seen, picture
-from distlib.consistency.broadcast.ordering import LamportMember
+from distlib.browser._board.displays.chat import DISHES, WithoutCat, dinner_of, has_seen
+from distlib.consistency.broadcast.ordering import Ack, LamportMember
 from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
 from distlib.node import Effects, Message, Send, Step, World
 
 
+class _Friend(LamportMember):
+    """A member whose messages never reach Cat."""
+
+    def to_others(self, message: Message) -> Effects:
+        return tuple(Send(other, message) for other in self.others if other != "cat")
+
+
+def _once_both_have_sushi(member: type[_Friend]) -> dict[str, Any]:
+    """Return the arguments for a game that starts with Bob's post and both replies to Cat's post in flight."""
+    nodes: dict[str, Any] = group(member, RACE)
+    cat, _ = nodes["cat"].on_start(None)
+    start = {"cat": (cat, ())}
+    for name in cat.others:
+        friend, posts = nodes[name].on_start(None)
+        friend, replies = friend.on_message("cat", cat.held[0])
+        start[name] = friend, (*posts, *replies)
+    return {"nodes": nodes, "start": start}
+
+
 @dataclass(frozen=True)
-class _Plan(Message):
-    """Announces the best post that the organizer has received so far."""
+class _CountedAck(Ack):
+    """An acknowledgement that says how many messages its sender has sent, including this one."""
 
-    post: Post
-
-
-@dataclass(frozen=True)
-class _Go(Message):
-    """Tells a guest to follow the latest plan, once this many plans have arrived."""
-
-    plans: int
+    texts: int
 
 
 @dataclass(frozen=True)
-class _Guest(LamportMember):
-    """A member that sends its post to the organizer, and delivers the last plan to arrive once it has them all."""
+class _CountingFriend(_Friend):
+    """A member that ignores an acknowledgement until it has received as many messages as the sender has sent."""
 
-    plans: tuple[Post, ...] = ()
-    expected: int | None = None
+    senders: tuple[str, ...] = ()  # the sender of each message received
 
-    def is_ready(self, post: Post) -> bool:
-        return False  # only the organizer's word delivers a post
-
-    def broadcast(self, post: Post) -> Step[Self]:
-        return self.hold(post), (Send("ann", post),)
+    def to_others(self, message: Message) -> Effects:
+        texts = len(self.held) + 1  # it has sent or acknowledged each post that it holds
+        return super().to_others(_CountedAck(message.time, texts) if isinstance(message, Ack) else message)
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        if isinstance(message, _Go):
-            node = replace(self, expected=message.plans)
-        else:
-            node = replace(self, plans=(*self.plans, message.post), held=(message.post,))
-        return node.deliver(node.plans[-1]) if len(node.plans) == node.expected else (node, ())
-
-
-class _Organizer(_Guest):
-    """A member that announces each post that beats the earlier ones, and says “Go” once it has everyone's post."""
-
-    def on_message(self, source: str, message: Any) -> Step[Self]:
-        node = self.hold(message)
-        texts: Effects = ()
-        if message == node.held[0]:
-            node, texts = replace(node, plans=(*self.plans, message)), self.to_others(_Plan(message))
-        if len(node.held) < len(self.others):
-            return node, texts
-        node, effects = node.deliver(node.held[0])
-        return node, (*texts, *self.to_others(_Go(len(node.plans))), *effects)
-
-
-def _with_an_organizer() -> dict[str, Any]:
-    """Return the arguments for a game in which Ann is the organizer."""
-    return {"nodes": {**group(_Guest, RACE), "ann": group(_Organizer, RACE)["ann"]}}
-
-
-def _once_bob_has_sushi(nodes: dict[str, Any]) -> dict[str, Any]:
-    """Return the arguments for a game that starts once Cat's post has reached Bob, who must not answer it."""
-    (bob, bobs_effects), (cat, cats_effects) = (nodes[name].on_start(None) for name in DISHES)
-    (sushi,) = (effect for effect in cats_effects if isinstance(effect, Send) and effect.target == "bob")
-    bob, _ = bob.on_message("cat", sushi.message)
-    remaining = tuple(effect for effect in cats_effects if effect != sushi)
-    return {"nodes": nodes, "start": {"bob": (bob, bobs_effects), "cat": (cat, remaining)}}
-
-
-@dataclass(frozen=True)
-class _Seconded(Message):
-    """A vote for a post. The voter and the post's author form a majority: two of three."""
-
-    post: Post
-
-
-@dataclass(frozen=True)
-class _VotingMember(LamportMember):
-    """A member that votes for the best post so far, and delivers the post in the first vote it receives."""
-
-    votes: tuple[str, ...] = ()  # the authors of the posts that it has backed, which only the display reads
-
-    def broadcast(self, post: Post) -> Step[Self]:
-        node, effects = super().broadcast(post)
-        return replace(node, votes=(self.name,)), effects
-
-    def is_ready(self, post: Post) -> bool:
-        return False  # only a vote delivers a post
-
-    def on_message(self, source: str, message: Any) -> Step[Self]:
-        if isinstance(message, _Seconded):
-            return (self, ()) if self.delivered else self.deliver(message.post)
-        node = self if message in self.delivered else self.hold(message)
-        if message.sender != favourite(node):
+        if self.delivered:
+            return self, ()
+        node = replace(self, senders=(*self.senders, source))
+        if isinstance(message, _CountedAck) and node.senders.count(source) < message.texts:
             return node, ()
-        return replace(node, votes=(*self.votes, message.sender)), self.to_others(_Seconded(message))
+        return super(_CountingFriend, node).on_message(source, message)
 
 
-class _Organizing(Chat):
-    """Shows Ann's plans, and what she and Bob are waiting for."""
+def _is_one_short(phone: Any) -> bool:
+    """Return whether a phone has counted Bob's acknowledgement, and is waiting for one more text from him."""
+    return "bob" in phone.senders and "bob" not in phone.heard
 
-    goal = "Send Bob, who wants pizza, to the sushi bar."
-    headline = "Bob eats alone"
-    asleep = "cat"
 
-    def status_at_home(self, phone: Any) -> Label:
-        if isinstance(phone, _Organizer):
-            return Label("needs 1 more idea" if phone.held else "needs 2 ideas", "wait")
-        if phone.expected:
-            return Label(f"has {len(phone.plans)} of {_plans(phone.expected)}", "wait")
-        return Label("waiting for “Go”", "wait")
+class _Counting(WithoutCat):
+    """Shows the count on each acknowledgement, and how many of Bob's texts Ann has counted."""
 
-    def entries_at_home(self, phone: Any) -> Sequence[Entry]:
-        if author := favourite(phone):
-            return [picture(author, f"{DISHES[author]}?")._replace(is_firm=False)]
-        return [Entry("No ideas yet", is_firm=False, symbol="phone")]
+    goal = "Split Ann and Bob up again."
+    headline = "One text, counted twice"
+
+    def text_from(self, sender: str, phone: Any) -> Entry:
+        if sender == "bob" and _is_one_short(phone):
+            return Entry("Bob: 1 text of 2", is_firm=False, symbol="pause")
+        return super().text_from(sender, phone)
 
     def message(self, message: Any) -> Label:
-        if isinstance(message, _Go):
-            return Label(f"Go (I sent {_plans(message.plans)})", symbol="check")
-        if isinstance(message, _Plan):
-            idea = super().message(message.post)
-            return idea._replace(text=f"Plan: {idea.text}")
-        return super().message(message)
+        label = super().message(message)
+        if isinstance(message, _CountedAck):
+            return label._replace(text="Got it (1 text)" if message.texts == 1 else f"Got it ({message.texts} texts)")
+        return label
 
     def explain(self, step: Happening) -> str:
-        old: Any = step.before.nodes[step.name]
-        new: Any = step.after.nodes[step.name]
-        friend = step.name.title()
-        if isinstance(new, _Organizer):
-            if not old.held:
-                return "It’s the best idea so far, so Ann makes it the plan."
-            if new.plans == old.plans:
-                return "Sushi doesn’t beat pizza, so the plan stands. Ann texts “Go” and leaves."
-            return "Pizza beats sushi, so Ann texts a new plan, then “Go”, and leaves."
-        if dinner := dinner_of(new):
-            return f"Nothing is missing, and the last plan to arrive said {dinner.lower()}. Off {friend} goes."
-        if isinstance(step.subject, _Go):
-            return f"That trick won’t work twice: {friend} counts the plans, and waits for the rest."
-        return f"{friend} takes this for the latest plan, and starts craving {DISHES[new.held[0].sender].lower()}."
-
-    def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        ann: Any = world.nodes["ann"]
-        bob: Any = world.nodes["bob"]
-        if self.harm(world):
-            return stake._replace(note="Every text arrived, but the old plan came last.")
-        if has_seen(ann, "bob") and len(ann.plans) == 1:
-            return stake._replace(note="Pizza is Ann’s only plan, so sushi can’t win.", tone="good")
-        if bob.plans and bob.plans[0].sender == "cat":
-            return stake._replace(note="Bob will get Ann’s plans in the right order.", tone="good")
-        if len(ann.plans) > 1:
-            return stake._replace(note="Ann has changed her mind…", tone="wait")
-        return stake._replace(note="Ann is in charge, and nobody has left.", tone="good")
-
-
-def _plans(count: int) -> str:
-    return "1 plan" if count == 1 else f"{count} plans"
-
-
-class _Votes(Chat):
-    """Shows votes in place of acknowledgements, and how each friend has voted."""
-
-    goal = "Get one friend to each restaurant."
-    headline = "Two winners, one dinner"
-
-    def status_at_home(self, phone: Any) -> Label:
-        return Label("voted twice", "wait") if len(phone.votes) > 1 else Label("waiting for a text")
-
-    def entries_at_home(self, phone: Any) -> Sequence[Entry]:
-        votes = [picture(author, f"Voted {DISHES[author].lower()}") for author in phone.votes]
-        return votes or [Entry("No vote yet", is_firm=False, symbol="question")]
-
-    def message(self, message: Any) -> Label:
-        if isinstance(message, _Seconded):
-            idea = super().message(message.post)
-            return idea._replace(text=f"{idea.text} wins!", symbol="crown")
-        return super().message(message)
-
-    def explain(self, step: Happening) -> str:
-        old: Any = step.before.nodes[step.name]
-        friend = step.name.title()
-        is_result = isinstance(step.subject, _Seconded)
-        author = step.subject.post.sender if is_result else step.subject.sender
-        dish = DISHES[author]
-        if dinner_of(old) and (is_result or dinner_of(old) != dish):
-            return f"Too late: {friend} is already reading the menu."
-        if is_result:
-            voters = f"{author.title()} and {str(step.source).title()}"
-            return f"{voters} both voted for it, and you can’t argue with a majority. Off {friend} goes."
-        if favourite(step.after.nodes[step.name]) != author:
-            return f"Pizza beats sushi, so {friend} doesn’t vote for sushi."
-        result = f"With {author.title()}, that’s 2 of 3, so she texts “{dish} wins!”"
-        if old.held:
-            return f"Pizza beats sushi, so {friend} votes again. {result}"
-        return f"{friend} votes for it. {result} She hates arriving first, so she waits for a friend’s text."
+        old, new = step.before.nodes[step.name], step.after.nodes[step.name]
+        if _is_one_short(new):
+            return "Your old trick fails. Bob has sent two texts, so Ann waits until she has counted two."
+        if _is_one_short(old) and dinner_of(new) == "Sushi":
+            return "One, two! Ann is sure that nothing is missing, and leaves for sushi."
+        return super().explain(step)
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         if self.harm(world):
-            return stake._replace(note="Three friends, and a majority for each restaurant.")
-        votes = {
-            text.post.sender
-            for _, target, text in world.in_flight
-            if isinstance(text, _Seconded) and not dinner_of(world.nodes[target])
-        }
-        if not votes and diners(world, "Sushi") == ["Bob", "Cat"]:
-            return stake._replace(note="Bob and Cat agree on sushi, and Ann is still at home.", tone="good")
-        winners = votes | {favourite(phone) for phone in world.nodes.values() if dinner_of(phone)}
-        if len(winners) > 1:
-            return stake._replace(note="Both dishes have won! Who hears which result?", tone="wait")
-        if "cat" in winners:
-            return stake._replace(note="Sushi has won the vote. Surely that settles it?", tone="wait")
-        if "bob" in winners and not has_seen(world.nodes["ann"], "bob"):
-            return stake._replace(note="Pizza has won the vote. Surely that settles it?", tone="wait")
+            return stake._replace(note="Ann counted two texts, and neither was “Pizza”.")
+        if _is_one_short(world.nodes["ann"]):
+            return stake._replace(note="Ann needs one more text from Bob.", tone="wait")
         return stake
+
+
+@dataclass(frozen=True)
+class _JoinMe(Message):
+    """Announces the first post that its sender has delivered."""
+
+    post: Post
+
+
+class _JoiningFriend(_Friend):
+    """A member that announces its own choice, and replaces that choice with any that is announced to it."""
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        if isinstance(message, _JoinMe):
+            return replace(self, delivered=(message.post,)), ()
+        if self.delivered:
+            return self, ()
+        node, effects = super().on_message(source, message)
+        return node, (*effects, *self.to_others(_JoinMe(node.delivered[0]))) if node.delivered else effects
+
+
+def _dinners(world: World) -> tuple[str, str]:
+    """Return the dishes for which Ann and Bob have left."""
+    return dinner_of(world.nodes["ann"]), dinner_of(world.nodes["bob"])
+
+
+def _never_swap(world: World) -> bool:
+    """Ann and Bob never each end up with the other's choice."""
+    return _dinners(world) != ("Pizza", "Sushi")
+
+
+class _Joining(WithoutCat):
+    """Shows the invitations, and the friends who accept them."""
+
+    goal = "Leave Bob all alone at the sushi bar."
+
+    def message(self, message: Any) -> Label:
+        if isinstance(message, _JoinMe):
+            return super().message(message.post)._replace(text=f"Join me for {DISHES[message.post.sender].lower()}")
+        return super().message(message)
+
+    def explain(self, step: Happening) -> str:
+        if not isinstance(step.subject, _JoinMe):
+            return super().explain(step)
+        friend, host = step.name.title(), str(step.source).title()
+        old, new = dinner_of(step.before.nodes[step.name]), dinner_of(step.after.nodes[step.name])
+        if self.harm(step.after):
+            return f"{friend} hurries over to join {host}. They must have passed each other in the street."
+        if not old:
+            return f"{friend} hadn’t picked a restaurant yet, and simply follows {host}."
+        return f"{friend} is already there." if old == new else f"{friend} drops the menu, and sets off to join {host}."
+
+    def stake(self, world: World) -> Stake:
+        stake, (ann, bob) = super().stake(world), _dinners(world)
+        if self.harm(world):
+            return stake._replace(note="Each of them went to join the other.")
+        if ann and ann == bob:
+            return stake._replace(note=f"Ann and Bob have both chosen {ann.lower()}.", tone="good")
+        if ann and bob:
+            return stake._replace(note="They’ve split up, but “Join me” should fix that.", tone="wait")
+        if ann == "Sushi":
+            return stake._replace(note="Ann is at the sushi bar, and Bob is still at home.")
+        if has_seen(world.nodes["ann"], "bob"):
+            return stake._replace(note="Nobody will invite Bob for sushi now.")
+        return stake
+
+    def harm(self, world: World) -> str:
+        return "" if _never_swap(world) else "They swap restaurants"
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
     "everyone has acknowledged": (
         Change(
-            title="Let the majority decide",
-            rule="Friends vote for the best idea they’ve seen. It takes two votes to win.",
-            hint="Pizza beats sushi. What if a friend sees sushi first and pizza second?",
+            title="Count the texts",
+            rule="“Got it” now says how many texts its sender has sent, and friends wait for that many.",
+            hint="Ann counts Bob’s texts, but doesn’t compare them. What could you resend?",
             why=(
-                "Order still mattered: one friend saw sushi before pizza, voted for each in turn, and so counted in "
-                "both majorities. A majority settles a question only if each voter votes once."
+                "Bob’s “Got it” arrived twice, so Ann counted two texts and never saw “Pizza”. A network can duplicate "
+                "a message, so counting arrivals doesn’t show that all of them have come."
             ),
-            boast="Who cares which text comes first? Two friends out of three can’t be wrong.",
-            last_word="One friend, two votes. I may have skimmed the chapter on democracy.",
+            boast="Same rules, plus a little arithmetic. Go on, overtake all you like.",
+            last_word="I said two texts. I should have said two different texts.",
             star=2,
-            display=_Votes(),
-            arguments=_once_bob_has_sushi(group(_VotingMember, RACE)),
-            so_far="Cat is awake, and pizza still beats sushi. Nobody leaves until another friend texts them a winner.",
+            display=_Counting(),
+            arguments={**_once_both_have_sushi(_CountingFriend), "messages": "set"},
+            so_far="Ann and Bob have both replied to “Sushi”. Bob has sent two texts, and Ann has sent one.",
         ),
         Change(
-            title="Appoint an organizer",
-            rule=(
-                "Ann texts a new plan whenever she hears a better idea, then “Go”. Bob follows the last plan to arrive."
-            ),
-            hint="How can you make Ann send two plans? And must they reach Bob in the order she sent them?",
+            title="Meet up afterwards",
+            rule="A friend who picks a restaurant now texts “Join me”, and the other friend always comes.",
+            hint="Only Ann can invite Bob for sushi, and only Bob can invite Ann for pizza. Can both invite?",
             why=(
-                "Ann’s new plan overtook her old one, so the stale plan reached Bob last. Counting texts shows that "
-                "none is missing, but not the order in which they were sent."
+                "The two invitations crossed, and each friend gave way to the other. Copying each other’s choice "
+                "doesn’t settle a disagreement: both sides need the same rule for which choice wins."
             ),
-            boast="Ann’s the boss, and her “Go” says how many plans to wait for. Overtake that!",
-            last_word="Bob suggested pizza, won, and is eating sushi. But he missed no texts.",
+            boast="No more counting. If they split up, one text brings them back together.",
+            last_word="Such considerate people. They may never meet again.",
             star=0,
-            display=_Organizing(),
-            arguments=_with_an_organizer(),
-            so_far="Cat has dozed off again. Ann’s “Go” will say how many plans she sent, and Bob waits for them all.",
+            display=_Joining(),
+            arguments={**_once_both_have_sushi(_JoiningFriend), "always": {"never swap": _never_swap}},
+            so_far="Ann and Bob have both replied to “Sushi”. They still leave once they’ve heard from everyone.",
         ),
     )
 }

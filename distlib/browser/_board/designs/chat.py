@@ -185,7 +185,7 @@ def _draft(numbers: str, gap: str, which: str) -> Draft:
 BLUEPRINTS = {
     "everyone has acknowledged": Blueprint(
         goal="Get all three friends to the same restaurant.",
-        premise="Back to round 1, where “Got it” overtook “Pizza”. Everyone is awake. Can numbering the texts fix it?",
+        premise="In round 1, “Got it” overtook “Pizza”. Cat’s phone now works. Can numbering the texts help?",
         decisions=(
             Decision(
                 "numbers",

@@ -18,7 +18,7 @@ TONES = {"bob": "wait", "cat": "good"}
 _RESTAURANTS = {"bob": "Pizzeria", "cat": "Sushi bar"}
 _SHADES = {"bob": 1, "cat": 2}
 _PRONOUNS = {"ann": "She", "bob": "He", "cat": "She"}
-_NAP = Entry("Catnap", is_firm=False, symbol="bed")
+_NO_TEXTS = Entry("Can’t get texts", is_firm=False, symbol="ban")
 _STOOD_UP = Entry("Stood up", is_firm=False, symbol="heartbreak")
 _PIZZA = "Post(sender bob, text X, vector {ann: 0, bob: 1, cat: 0}, past {}, time 1)"
 _SUSHI = "Post(sender cat, text Y, vector {ann: 0, bob: 0, cat: 1}, past {}, time 1)"
@@ -51,10 +51,12 @@ class Chat(Story):
     title = "Everyone has acknowledged"
     story = (
         "Three friends are choosing dinner, and pizza always beats sushi. Bob texts “Pizza”. Cat texts “Sushi”, then "
-        "dozes off. Friends reply “Got it” to each idea. Nobody sets off until they’ve heard from everyone."
+        "her phone dies. Friends reply “Got it” to each idea. Nobody sets off until they’ve heard from everyone."
     )
     goal = "Send Ann and Bob to different restaurants."
-    opening = "Pizza always beats sushi, so how could anyone end up at the sushi bar? Tap a text to deliver it."
+    opening = (
+        "Cat’s phone died after she texted, so nothing reaches her. Pizza always beats sushi. Tap a text to deliver it."
+    )
     normal = "Ann gets “Pizza” before leaving, so she meets Bob at the pizzeria."
     normal_moves = (
         f"deliver bob>ann {_PIZZA}",
@@ -94,43 +96,37 @@ class Chat(Story):
     symbols: ClassVar = dict.fromkeys(names, "person")
     headline = "Two tables for one"
     """The harm, once there is a friend at each restaurant."""
-    asleep = ""
-    """The friend who is asleep, if any. The texts to that friend are delayed until after the game."""
+    offline = ""
+    """The friend whose phone is dead, if any. The texts to that friend are delayed until after the game."""
 
     def status(self, name: str, world: World) -> Label:
         phone = world.nodes[name]
         if dinner := dinner_of(phone):
             return Label("table for one", "bad") if self.is_alone(dinner, world) else Label("out to dinner", "good")
-        return Label("asleep") if name == self.asleep else self.status_at_home(phone)
-
-    def status_at_home(self, phone: Any) -> Label:
-        """Return the status of a friend who is awake and hasn't left."""
-        author = favourite(phone)
+        if name == self.offline:
+            return Label("phone is dead")
+        author = _favourite(phone)
         return Label(f"wants {DISHES[author].lower()}" if author else "hungry")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
-        phone = world.nodes[name]
+        phone: Any = world.nodes[name]
         if dinner := dinner_of(phone):
-            author = favourite(phone)
-            table = [picture(author, _RESTAURANTS[author])]
+            author = _favourite(phone)
+            table = [_picture(author, _RESTAURANTS[author])]
             return [*table, _STOOD_UP] if self.is_alone(dinner, world) else table
-        return [_NAP] if name == self.asleep else self.entries_at_home(phone)
-
-    def entries_at_home(self, phone: Any) -> Sequence[Entry]:
-        """Return the boxes of a friend who is awake and hasn't left."""
-        return [self.text_from(sender, phone) for sender in phone.others]
+        return [_NO_TEXTS] if name == self.offline else [self.text_from(sender, phone) for sender in phone.others]
 
     def text_from(self, sender: str, phone: Any) -> Entry:
         """Return the box that shows what a phone has heard from one friend."""
         if has_seen(phone, sender):
-            return picture(sender, f"{sender.title()}: {DISHES[sender]}")
+            return _picture(sender, f"{sender.title()}: {DISHES[sender]}")
         if sender in phone.heard:
             return Entry(f"{sender.title()}: Got it", symbol="check")
         return Entry(f"Waiting for {sender.title()}", is_firm=False, symbol="phone")
 
     def is_alone(self, dinner: str, world: World) -> bool:
         """Return whether the friends have split up, and only one of them has left for this dinner."""
-        return bool(self.harm(world)) and len(diners(world, dinner)) == 1
+        return bool(self.harm(world)) and len(_diners(world, dinner)) == 1
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -142,8 +138,8 @@ class Chat(Story):
         return Label("Got it", symbol="check")
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the texts to a sleeping friend, and Ann's second acknowledgement, which adds nothing to her first."""
-        return target == self.asleep or (isinstance(message, Ack) and message.time > 2)
+        """Hide the texts to a dead phone, and Ann's second acknowledgement, which adds nothing to her first."""
+        return target == self.offline or (isinstance(message, Ack) and message.time > 2)
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
@@ -158,7 +154,7 @@ class Chat(Story):
             return f"{news} {friend} grabs her coat and waits for any idea."
         waiting = f"There’s still no word from {_awaited(new)[0]}."
         if isinstance(step.subject, Post):
-            reaction = "sticks with pizza, but" if favourite(new) != step.source else "likes the sound of that, and"
+            reaction = "sticks with pizza, but" if _favourite(new) != step.source else "likes the sound of that, and"
             return f"{_PRONOUNS[step.name]} {reaction} replies “Got it”. {waiting}"
         if step.source in old.heard:
             return f"That’s nothing new. {waiting}"
@@ -167,16 +163,16 @@ class Chat(Story):
         return f"Hardly poetry, but it counts as hearing from {sender}. {waiting}"
 
     def stake(self, world: World) -> Stake:
-        tables = [(_RESTAURANTS[author], ", ".join(diners(world, dish)) or "empty") for author, dish in DISHES.items()]
+        tables = [(_RESTAURANTS[author], ", ".join(_diners(world, dish)) or "empty") for author, dish in DISHES.items()]
         return Stake(*_outlook(world), tables)
 
     def harm(self, world: World) -> str:
-        return self.headline if diners(world, "Pizza") and diners(world, "Sushi") else ""
+        return self.headline if _diners(world, "Pizza") and _diners(world, "Sushi") else ""
 
 
 def _outlook(world: World) -> tuple[str, str]:
     """Say how close the friends are to splitting up, and return a tone to match."""
-    pizza, sushi = diners(world, "Pizza"), diners(world, "Sushi")
+    pizza, sushi = _diners(world, "Pizza"), _diners(world, "Sushi")
     misled = [name.title() for name, phone in world.nodes.items() if _is_misled(phone) and not dinner_of(phone)]
     if pizza and sushi:
         return f"{sushi[0]} got Bob’s “Got it” before his “Pizza”.", "bad"
@@ -219,12 +215,12 @@ def _explain_leaving(step: Happening) -> str:
     return f"{cause} {friend} leaves for pizza, which wins unopposed."
 
 
-def picture(author: str, text: str) -> Entry:
+def _picture(author: str, text: str) -> Entry:
     """Return a box with a picture of the dish that a friend suggested."""
     return Entry(text, shade=_SHADES[author], symbol=DISHES[author].lower())
 
 
-def favourite(phone: Any) -> str:
+def _favourite(phone: Any) -> str:
     """Return the author of the suggestion that a friend prefers so far, or an empty string."""
     return next((post.sender for post in (*phone.delivered, *phone.held)), "")
 
@@ -234,7 +230,7 @@ def dinner_of(phone: Any) -> str:
     return DISHES[phone.delivered[0].sender] if phone.delivered else ""
 
 
-def diners(world: World, dish: str) -> list[str]:
+def _diners(world: World, dish: str) -> list[str]:
     """Return the friends who have left for a dish."""
     return [name.title() for name, phone in world.nodes.items() if dinner_of(phone) == dish]
 
@@ -254,10 +250,10 @@ def _is_misled(phone: Any) -> bool:
     return "bob" in phone.heard and not has_seen(phone, "bob")
 
 
-class _WithoutCat(Chat):
+class WithoutCat(Chat):
     """Leaves dinner to Ann and Bob, which keeps at most three texts in flight."""
 
-    asleep = "cat"
+    offline = "cat"
 
 
-DISPLAYS: dict[str, Display] = {"everyone has acknowledged": _WithoutCat()}
+DISPLAYS: dict[str, Display] = {"everyone has acknowledged": WithoutCat()}
