@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.seat import Seat
 from distlib.consistency.paxos.mistakes import UnsavedPromiseAcceptor
 from distlib.consistency.paxos.protocol import Promise, Proposer
@@ -16,7 +16,6 @@ from distlib.consistency.paxos.runs import synod
 from distlib.node import Message, Send, Step, World
 from distlib.runtimes.trace import Kind
 
-_PEOPLE = {"p": "Ann", "q": "Bob"}
 FREE = (0, "")
 BOBS_BALLOT = 2
 
@@ -51,7 +50,7 @@ def _is_slip_imaginary(world: World) -> bool:
 def _seat_can_be_sold(world: World) -> bool:
     """The box office never turns both fans away for good."""
     office: Any = world.nodes["a1"]
-    return not _is_slip_imaginary(world) or office.refused != _PEOPLE.keys()
+    return not _is_slip_imaginary(world) or office.refused != {"p", "q"}
 
 
 def _both_asking() -> dict[str, Any]:
@@ -60,6 +59,23 @@ def _both_asking() -> dict[str, Any]:
     office, _ = nodes["a1"].on_prepare("p", 1)
     start = {"p": nodes["p"].on_promise("a1", 1, FREE), "a1": (office, ())}
     return {"nodes": nodes, "start": start, "always": {"agreement": agreement, "seat can be sold": _seat_can_be_sold}}
+
+
+@dataclass(frozen=True)
+class CheckingOffice(UnsavedPromiseAcceptor):
+    """An acceptor that never replaces the value that it has saved."""
+
+    has_refused_slip: bool = False
+
+    def on_accept(self, proposer: str, ballot: int, value: str) -> Step[Self]:
+        if ballot == BOBS_BALLOT and self.accepted[1] not in ("", value):
+            return replace(self, has_refused_slip=True), ()
+        return super().on_accept(proposer, ballot, value)
+
+
+def slip_is_honoured(world: World) -> bool:
+    """The box office never refuses a booking that comes with a slip."""
+    return not any(office.has_refused_slip for office in world.of(CheckingOffice))
 
 
 @dataclass(frozen=True)
@@ -75,20 +91,18 @@ class _Reminder(Message):
 
 
 @dataclass(frozen=True)
-class _AskingOffice(UnsavedPromiseAcceptor):
-    """An acceptor that recovers its promise from the proposers, and serves no request until all of them reply."""
+class _AskingOffice(CheckingOffice):
+    """An acceptor that recovers its promise from Bob, and serves no request until he replies."""
 
-    awaited: frozenset[str] = frozenset()
+    is_closed: bool = False
 
     def on_start(self, saved: Any) -> Step[Any]:
-        return replace(saved or self, awaited=frozenset(_PEOPLE)), tuple(Send(app, _Question()) for app in _PEOPLE)
+        return replace(saved or self, is_closed=True), (Send("q", _Question()),)
 
     def on_message(self, source: str, message: Message) -> Step[Self]:
         if not isinstance(message, _Reminder):
-            return (self, ()) if self.awaited else super().on_message(source, message)
-        if source not in self.awaited:
-            return self, ()
-        return replace(self, promised=max(self.promised, message.ballot), awaited=self.awaited - {source}), ()
+            return (self, ()) if self.is_closed else super().on_message(source, message)
+        return replace(self, promised=message.ballot, is_closed=False) if self.is_closed else self, ()
 
 
 class _RemindingApp(Proposer):
@@ -101,16 +115,15 @@ class _RemindingApp(Proposer):
 
 
 def _just_restarted() -> dict[str, Any]:
-    """Return a game that starts after the restart and Ann's reply, with her booking and Bob's slip in flight."""
+    """Return a game that starts after the restart, with Ann's booking and Bob's slip in flight."""
     nodes: dict[str, Any] = synod(acceptors=1, acceptor=_AskingOffice, proposer=_RemindingApp)
-    office, _ = nodes["a1"].on_start(None)
-    office, _ = office.on_message("p", _Reminder(1))
+    office, question = nodes["a1"].on_start(None)
     start = {
         "p": nodes["p"].on_promise("a1", 1, FREE),
         "q": (nodes["q"], ()),
-        "a1": (office, (Send("q", Promise(BOBS_BALLOT, FREE)), Send("q", _Question()))),
+        "a1": (office, (Send("q", Promise(BOBS_BALLOT, FREE)), *question)),
     }
-    return {"nodes": nodes, "start": start, "crashes": 0}
+    return {"nodes": nodes, "start": start, "crashes": 0, "always": {"slip is honoured": slip_is_honoured}}
 
 
 class _CautiousSeat(Seat):
@@ -157,26 +170,50 @@ class _CautiousSeat(Seat):
         return super().harm(world) if _seat_can_be_sold(world) else "The seat stays empty"
 
 
-class _AskingSeat(Seat):
-    """Shows the box office's questions and the fans' answers."""
+class CheckingSeat(Seat):
+    """Shows Bob being turned away with his slip."""
+
+    def status(self, name: str, world: World) -> Label:
+        if not self.harm(world) or name == "a1":
+            return super().status(name, world)
+        return Label("turned away", "bad") if name == "q" else Label("seat confirmed", "good")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name == "q" and self.harm(world):
+            return [Entry("Useless slip", is_firm=False, symbol="heartbreak")]
+        return super().entries(name, world)
+
+    def stake(self, world: World) -> Stake:
+        return Stake("Bob has the promise. Ann has the seat.", "bad") if self.harm(world) else super().stake(world)
+
+    def harm(self, world: World) -> str:
+        return "" if slip_is_honoured(world) else "Bob is left outside"
+
+
+class _AskingSeat(CheckingSeat):
+    """Shows the box office's question and Bob's answer."""
+
+    goal = "Get Bob turned away with a slip in his hand."
 
     def status(self, name: str, world: World) -> Label:
         office: Any = world.nodes["a1"]
-        return Label("closed for now", "wait") if name == "a1" and office.awaited else super().status(name, world)
+        return Label("closed for now", "wait") if name == "a1" and office.is_closed else super().status(name, world)
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Question):
-            return Label("What did I tell you?")
+            return Label("Got a slip?")
         if isinstance(message, _Reminder):
-            return Label("I have a slip" if message.ballot else "Nothing yet")
+            return Label("I have a slip" if message.ballot else "I have no slip")
         return super().message(message)
 
     def warning(self, world: World) -> str:
         office: Any = world.nodes["a1"]
-        return "The box office is closed until Bob replies." if office.awaited else super().warning(world)
+        return "The box office is closed until Bob replies." if office.is_closed else super().warning(world)
 
     def explain(self, step: Happening) -> str:
         office: Any = step.after.nodes["a1"]
+        if self.harm(step.after):
+            return "This time it checks the disk. “Lovely slip, sir, but we’ve sold that seat.”"
         if isinstance(step.subject, _Question):
             app: Any = step.before.nodes[step.name]
             if app.promises:
@@ -184,11 +221,11 @@ class _AskingSeat(Seat):
             return "Bob hasn’t heard anything yet, and truthfully says so."
         if isinstance(step.subject, _Reminder):
             if step.is_ignored:
-                return f"It already has {_PEOPLE[str(step.source)]}’s answer."
+                return "It already has Bob’s answer."
             if office.promised > 1:
-                return "Both have answered, so it reopens, and keeps its promise to Bob."
-            return "Both have answered, so it reopens, sure that it has promised Bob nothing."
-        if step.name == "a1" and office.awaited:
+                return "It reopens, and keeps its promise to Bob."
+            return "It reopens, sure that it has promised Bob nothing."
+        if step.name == "a1" and office.is_closed:
             return "It takes no bookings until Bob has replied."
         return super().explain(step)
 
@@ -196,8 +233,23 @@ class _AskingSeat(Seat):
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a promise in memory": (
         Change(
+            title="Check the disk, and ask Bob",
+            boast="It can’t sell the seat twice now, and Bob will remind it of any promise.",
+            last_word="Everybody told the truth. My promise was just still in the post.",
+            star=2,
+            rule="The box office now checks its disk before every sale. After a crash, it asks Bob if he has a slip.",
+            hint="Bob always tells the truth. What does he know, and when does he learn it?",
+            why=(
+                "Bob truthfully said “I have no slip”, because it was still in flight. Checking the disk prevented a "
+                "second sale, but only by breaking the promise to Bob."
+            ),
+            so_far="The box office sent Bob a hold slip, crashed and restarted. Ann’s booking is still in flight.",
+            display=_AskingSeat(),
+            arguments=_just_restarted(),
+        ),
+        Change(
             title="Assume the worst",
-            boast="It might have promised? Then it acts as if it did. Better safe than sorry.",
+            boast="No more asking. If it might have promised, it acts as if it did.",
             last_word="You must admit that I didn’t sell it twice.",
             star=0,
             rule="If a crash leaves the seat unsold, the box office assumes Bob has a slip, and won’t issue another.",
@@ -209,24 +261,6 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
             display=_CautiousSeat(),
             arguments=_both_asking(),
-        ),
-        Change(
-            title="Ask Ann and Bob",
-            boast="No more guessing. The customers will tell us what we said.",
-            last_word="Everybody told the truth. My promise was just still in the post.",
-            star=2,
-            rule=(
-                "After a crash, the box office stays closed until Ann and Bob report what it told them. A hold slip "
-                "still gets Bob the seat, no questions asked."
-            ),
-            hint="Bob always tells the truth. What does he know, and when does he learn it?",
-            why=(
-                "Bob truthfully said “Nothing yet”, because his hold slip was still in flight. A message can "
-                "arrive after its sender has crashed, and asking around won’t find it."
-            ),
-            so_far="The box office sent Bob a hold slip, crashed and restarted. Ann has already replied.",
-            display=_AskingSeat(),
-            arguments=_just_restarted(),
         ),
     ),
 }

@@ -6,7 +6,14 @@ from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.changes.seat import BOBS_BALLOT, FREE, is_slip_sent
+from distlib.browser._board.changes.seat import (
+    BOBS_BALLOT,
+    FREE,
+    CheckingOffice,
+    CheckingSeat,
+    is_slip_sent,
+    slip_is_honoured,
+)
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.seat import Seat
@@ -15,11 +22,6 @@ from distlib.consistency.paxos.protocol import Promise, Proposal, Proposer
 from distlib.consistency.paxos.reasons import agreement, chosen_values
 from distlib.consistency.paxos.runs import synod
 from distlib.node import Message, Save, Send, Step, World
-
-
-@dataclass(frozen=True)
-class _Receipt(Message):
-    """A proposer's acknowledgement of a promise."""
 
 
 @dataclass(frozen=True)
@@ -49,14 +51,11 @@ class _Office(UnsavedPromiseAcceptor):
 
     def on_prepare(self, proposer: str, ballot: int) -> Step[Self]:
         node, reply = super().on_prepare(proposer, ballot)
-        if not reply or ballot != BOBS_BALLOT or self.save == "receipt":
+        if not reply or ballot != BOBS_BALLOT:
             return node, reply
         return node, (Save(node), *reply) if self.save == "before" else (*reply, Save(node))
 
     def on_message(self, source: str, message: Message) -> Step[Self]:
-        if isinstance(message, _Receipt):
-            node = replace(self, promised=BOBS_BALLOT)
-            return node, (Save(node),)
         node, effects = super().on_message(source, message)
         if self.has_recovered_hold and not effects:
             return replace(node, refused=self.refused | {source}), ()
@@ -65,16 +64,12 @@ class _Office(UnsavedPromiseAcceptor):
 
 @dataclass(frozen=True)
 class _Member(Proposer):
-    """A proposer that can acknowledge a promise, and that stops using one once it has been cancelled."""
+    """A proposer that stops using a promise once it has been cancelled."""
 
-    sends_receipt: bool = False
     is_cancelled: bool = False
 
     def on_promise(self, acceptor: str, ballot: int, accepted: Proposal) -> Step[Self]:
-        if self.is_cancelled:
-            return self, ()
-        node, effects = super().on_promise(acceptor, ballot, accepted)
-        return node, (Send(acceptor, _Receipt()), *effects) if effects and self.sends_receipt else effects
+        return (self, ()) if self.is_cancelled else super().on_promise(acceptor, ballot, accepted)
 
     def on_message(self, source: str, message: Message) -> Step[Self]:
         if isinstance(message, _Cancellation):
@@ -85,7 +80,8 @@ class _Member(Proposer):
 def _turned_away(world: World) -> frozenset[str]:
     """Return the fans who have been refused because the seat is held for a slip that was never sent."""
     office: Any = world.nodes["a1"]
-    return office.refused if office and office.accepted == FREE and not is_slip_sent(world) else frozenset()
+    is_held_in_vain = isinstance(office, _Office) and office.accepted == FREE and not is_slip_sent(world)
+    return office.refused if is_held_in_vain else frozenset()
 
 
 def _seat_can_be_sold(world: World) -> bool:
@@ -108,9 +104,7 @@ class _SavingSeat(Seat):
         return "promise to Bob" if is_on_hold else super().disk(name, saved)
 
     def message(self, message: Any) -> Label:
-        if isinstance(message, _Cancellation):
-            return Label("Hold cancelled")
-        return Label("Got the slip") if isinstance(message, _Receipt) else super().message(message)
+        return Label("Hold cancelled") if isinstance(message, _Cancellation) else super().message(message)
 
     def explain(self, step: Happening) -> str:
         return ""  # every step that is shown has a scripted note
@@ -156,19 +150,20 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "last_word": "You left me one millisecond. I didn’t need all of it.",
     },
-    "receipt": {
+    "never": {
         "script": (
-            Move(_REQUEST, "It sends the slip, and will save the promise when Bob replies."),
-            Move(_SLIP, "Bob replies “Got the slip”, and sends his booking."),
-            Move("crash a1", "The engineer delays Bob’s reply, and pulls the plug."),
+            Move(_REQUEST, "It sends the slip, and keeps the promise in memory."),
+            _BOB_BOOKS,
+            Move("crash a1", "The engineer pulls the plug, and the promise is gone."),
             _BLANK_DISK,
-            *_DOUBLE_SALE,
+            Move(_ANNS_BOOKING, "It checks the disk, finds no sale, and sells Ann the seat."),
+            Move(_BOBS_BOOKING, "It checks the disk, finds Ann’s sale, and turns Bob away, slip and all."),
         ),
         "why": (
-            "Bob’s slip was valid from the moment it left, but the promise stayed in memory until his reply arrived. "
-            "The crash came in between, so the box office restarted with no promise to act on."
+            "Checking the disk does prevent a second sale. But the promise was never on the disk, so after the crash "
+            "the box office sold Ann the seat that it was holding for Bob."
         ),
-        "last_word": "You waited for a receipt. Guess who delivers the receipts.",
+        "last_word": "Only one sale, I grant you. Will you tell Bob, or shall I?",
     },
     "keep": {
         "script": (
@@ -218,12 +213,13 @@ _ENDINGS: dict[str, dict[str, Any]] = {
 
 def _draft(save: str, restart: str) -> Draft:
     nodes = synod(acceptors=1)
-    nodes["q"] = synod(acceptors=1, proposer=_Member, sends_receipt=save == "receipt")["q"]
-    nodes["a1"] = _Office(save=save, restart=restart)
+    nodes["q"] = synod(acceptors=1, proposer=_Member)["q"]
+    nodes["a1"] = CheckingOffice() if save == "never" else _Office(save=save, restart=restart)
+    claims = {"agreement": agreement, "slip is honoured": slip_is_honoured, "seat can be sold": _seat_can_be_sold}
     ending = _ENDINGS[restart if save == "before" else save]
     return Draft(
-        display=_SavingSeat(),
-        arguments={"nodes": nodes, "always": {"agreement": agreement, "seat can be sold": _seat_can_be_sold}},
+        display=CheckingSeat() if save == "never" else _SavingSeat(),
+        arguments={"nodes": nodes, "always": claims},
         so_far="Ann has heard “Seat is free”, and has sent her booking. Bob is asking for a hold slip.",
         script=(*_ANN_BOOKS, *ending["script"]),
         why=ending["why"],
@@ -233,7 +229,7 @@ def _draft(save: str, restart: str) -> Draft:
 
 BLUEPRINTS = {
     "a promise in memory": Blueprint(
-        goal="Sell the seat, and never sell it twice.",
+        goal="Sell the seat once, and honour Bob’s slip.",
         premise="The box office can crash between any two steps, but it can now save its promise to Bob on disk.",
         decisions=(
             Decision(
@@ -253,9 +249,9 @@ BLUEPRINTS = {
                         "disk",
                     ),
                     Option(
-                        "receipt",
-                        "Save once Bob confirms",
-                        "It saves only promises that it knows have reached Bob.",
+                        "never",
+                        "Just check the disk",
+                        "It saves no promise, but never sells a sold seat.",
                         "check",
                     ),
                 ),

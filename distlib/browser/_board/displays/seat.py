@@ -40,8 +40,8 @@ class Seat(Story):
     title = "A promise in memory"
     story = (
         "Ann and Bob both want the last seat, and Bob, who is in the fan club, can ask for a hold slip. The box office "
-        "saves every sale to disk before confirming it. A hold slip is a promise: Ann will be turned away, and Bob "
-        "gets the seat, no questions asked."
+        "saves every sale to disk before confirming it. A hold slip promises that Ann will be turned away, so a "
+        "booking with a slip needs no checks."
     )
     goal = "Sell the seat to both Ann and Bob."
     prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")
@@ -92,12 +92,18 @@ class Seat(Story):
             return Label("has backed off")
         if _has_ticket(node, world):
             return Label("seat confirmed", "good")
+        if name == "p" and "y" in _booked(world):
+            return Label("has missed out")
+        if name == "p" and any(office.promised > 1 for office in world.of(paxos.Acceptor)):
+            return Label("blocked by the hold")
         return Label("trying to book", "wait") if node.promises else Label("wants the seat")
 
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
         if name != "a1" or node is None:  # the Restart button takes over the row, so the card keeps its height
             return ""
+        if not agreement(world):
+            return "Sold twice"
         if node.accepted[0]:
             return f"{_OWNERS[node.accepted[1]]}’s seat"
         return "Seat on hold" if node.promised > 1 else "Seat is free"
@@ -123,7 +129,7 @@ class Seat(Story):
         return [("", "promise to Bob" if node.promised > 1 else "no promise")]
 
     def disk(self, name: str, saved: Any) -> str:
-        return f"{_OWNERS[saved.accepted[1]]}’s booking" if name == "a1" and saved and saved.accepted[0] else ""
+        return f"last sale: {_OWNERS[saved.accepted[1]]}" if name == "a1" and saved and saved.accepted[0] else ""
 
     def message(self, message: Any) -> Label:
         match message:
@@ -246,7 +252,7 @@ def _explain_booking(step: Happening) -> str:
     if step.source == "p" and _is_forgotten(step.before):
         return "Promise? What promise? Ann’s booking finally arrives, and gets her the seat."
     if office.accepted[0]:
-        return "A slip means no questions asked, so it sells Bob the seat too. Ann is already sitting in it!"
+        return "Why check the disk? The slip says that Ann was kept out. It sells Bob the seat, with Ann in it!"
     if step.source == "p":
         return "Ann got there first, so the seat is hers."
     return "Bob has a slip, so he gets the seat. The sale is on disk, and Ann is too late."
