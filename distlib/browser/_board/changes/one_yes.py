@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable
 from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import AMOUNTS, adds_up, is_yes
-from distlib.browser._board.display import Entry, Happening, Label
+from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.circus import HUGO, LOLA, RINGMASTER, Circus
 from distlib.node import Map, Message, Save, Send, SetTimer, World
@@ -121,7 +121,6 @@ class _RopedAcrobat(tpc.Bank):  # type: ignore[misc]
 
     log: Map = Map()  # on disk: the state of the act
     has_unclipped: bool = False
-    has_failed_to_undo: bool = False
 
     def on_timer(self, name: str) -> Any:
         if self.log[TRANSFER].state == tpc.COMMITTED:
@@ -132,7 +131,7 @@ class _RopedAcrobat(tpc.Bank):  # type: ignore[misc]
         if not isinstance(message, _Undo):
             return super().on_message(source, message)
         if self.has_unclipped:
-            return replace(self, has_failed_to_undo=True), ()
+            return self, ()
         log = self.log | {message.transfer: self.log[message.transfer]._replace(state=tpc.ABORTED)}
         return replace(self, log=log), (Save(log),)
 
@@ -144,10 +143,6 @@ def _yes_and_no() -> dict[str, Any]:
     lola, (*effects, _) = game["nodes"][LOLA].on_message(RINGMASTER, request.message)
     game["start"] |= {RINGMASTER: (counting, (save,)), LOLA: (lola, (*effects, SetTimer(_SOMERSAULT, lola.timeout)))}
     return game
-
-
-def _has_failed_to_undo(world: World) -> bool:
-    return any(acrobat.has_failed_to_undo for acrobat in world.of(_RopedAcrobat))
 
 
 def _has_unclipped(world: World) -> bool:
@@ -164,20 +159,15 @@ class _Undoing(Circus):
     can_nag = False
 
     def victim(self, world: World) -> str:
-        return LOLA if _has_failed_to_undo(world) else ""
+        return LOLA if _has_unclipped(world) else ""
 
     def timer(self, name: str, timer: Hashable) -> str:
         return "Somersault" if timer == _SOMERSAULT else ""
 
     def status(self, name: str, world: World) -> Label:
         if name == LOLA and state_of(LOLA, world) != tpc.ABORTED and not self.victim(world):
-            return Label("no rope", "wait") if _has_unclipped(world) else Label("roped on", "good")
+            return Label("roped on", "good")
         return super().status(name, world)
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if name == LOLA and _has_unclipped(world) and not self.victim(world):
-            return [Entry("Wheee!", shade=1, symbol="reset")]
-        return super().entries(name, world)
 
     def message(self, message: Any) -> Label:
         return Label("Come back!", "bad", symbol="undo") if isinstance(message, _Undo) else super().message(message)
@@ -185,7 +175,7 @@ class _Undoing(Circus):
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.subject:
             case _ if step.subject == _SOMERSAULT and _has_unclipped(step.after):
-                return "She has been told “Go!”, so she unclips the rope and spins. She hasn’t looked down yet."
+                return "She unclips the rope, spins beautifully, and reaches for Hugo, who is at the bus stop."
             case _ if step.subject == _SOMERSAULT and after == tpc.ABORTED:
                 return "At the bus stop? She saves that for the trapeze."
             case _ if step.subject == _SOMERSAULT:
@@ -196,21 +186,17 @@ class _Undoing(Circus):
                 return "Hugo has quit? No problem. He calls Lola back."
             case tpc.Decision() if (before, after) == (tpc.IN_DOUBT, tpc.COMMITTED):
                 return "She swings out on her safety rope, with no reason to doubt that Hugo is coming."
-            case _Undo() if after == tpc.COMMITTED:
-                return "“Come back? With what?” Lola looks at the rope, and then she looks down."
             case _Undo() if before == tpc.COMMITTED:
                 return "She hauls herself back along the rope, just as the engineer planned."
         return ""
 
     def warning(self, world: World) -> str:
-        if _has_unclipped(world):
-            return "No rope, no Hugo. It’s too late to call Lola back."
         if state_of(LOLA, world) == tpc.COMMITTED:
             return "Hugo has quit, but Lola still has her rope."
         return super().warning(world)
 
     def verdict(self, world: World) -> str:
-        return "He took back his “Go!”, but Lola had already used it."
+        return "It’s a little late for “Come back!”"
 
     def harm(self, world: World) -> str:
         return "Somersault in custard" if self.victim(world) else ""
@@ -223,7 +209,7 @@ _ONE_YES = (
         so_far="Hugo has quit without being nagged, and Lola is ready. The ringmaster hasn’t heard from either.",
         hint="“Come back!” works as long as Lola is on the rope. When would she take it off?",
         why=(
-            "Lola acted on “Go!” before “Come back!” arrived, and a somersault can’t be undone. Nor can a commit, "
+            "Lola acted on “Go!” before anyone could stop her, and a somersault can’t be undone. Nor can a commit, "
             "once somebody has relied on it, so the ringmaster must hear every yes before he commits."
         ),
         boast="One “Ready!” is still plenty. If anybody quits, I’ll just press undo.",

@@ -18,7 +18,7 @@ _PARTNER = {LOLA: "Hugo", HUGO: "Lola"}
 _CARDS = {
     "": (Label("free to quit"), Entry("Tea break", shade=3, symbol="cup")),
     tpc.IN_DOUBT: (Label("has promised", "good"), Entry("Up the ladder", symbol="ladder")),
-    tpc.COMMITTED: (Label("hands full", "wait"), Entry("Hanging on", shade=1, symbol="trapeze")),
+    tpc.COMMITTED: (Label("can wait all night", "wait"), Entry("Hanging on", shade=1, symbol="trapeze")),
     tpc.ABORTED: (Label("has quit"), Entry("Going home", shade=4, symbol="suitcase")),
 }
 """An acrobat's status and picture in each state of two-phase commit."""
@@ -200,7 +200,9 @@ def _explain_hanging_on(step: Happening) -> str:
         return f"{name} swings out and hangs on. {partner} has promised to come, so there’s no splash."
     if any(source == step.name and isinstance(each, tpc.Ask) for source, _, each in step.after.in_flight):
         return f"{name} swings out and hangs on, because {partner} hasn’t quit. Not yet, anyway."
-    return f"Too soon! {partner} hasn’t quit, so {name} just hangs on, with no hand free for nagging."
+    return (
+        f"{name} hangs on, because {partner} will come as soon as “Go!” arrives. Undo, and make {partner} quit first."
+    )
 
 
 def _explain_ringmaster(step: Happening, before: str, after: str) -> str:
@@ -255,6 +257,7 @@ class _OneYes(Circus):
             lambda step: step.subject == tpc.Vote(TRANSFER, "no") and change_in(step) == ("", tpc.ABORTED),
         ),
     )
+    on_loss = "An acrobat can wait all night, and falls only if the other has quit."
     hint = "Lola falls only if Hugo quits. What might annoy him before he has promised anything?"
     why = (
         "One acrobat’s “Ready!” promised nothing about the other, who was still free to quit. Databases get this "
@@ -265,6 +268,12 @@ class _OneYes(Circus):
         if step.name == RINGMASTER and (before, after) == ("", tpc.COMMITTED) and not self.victim(step.after):
             return f"One “Ready!” is enough for him. He shouts “Go!” without hearing from {_PARTNER[str(step.source)]}."
         return ""
+
+    def warning(self, world: World) -> str:
+        idle = acrobats_who_are("", world)
+        if idle and state_of(RINGMASTER, world) == tpc.COMMITTED and acrobats_who_are(tpc.IN_DOUBT, world):
+            return f"{ACROBATS[idle[0]]} hasn’t quit, and would still make the catch."
+        return super().warning(world)
 
 
 DISPLAYS: dict[str, Display] = {"one yes": _OneYes()}
