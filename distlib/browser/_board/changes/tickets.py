@@ -73,7 +73,7 @@ def _is_unlocked(world: World) -> bool:
 class _Endless(Tickets):
     """Shows Ann's disk, and Bob's wait."""
 
-    goal = "Keep Bob waiting for the lock forever."
+    goal = "Get Ann to go home without unlocking, so that Bob waits forever."
 
     def status(self, name: str, world: World) -> Label:
         if name == "bob" and self.harm(world):
@@ -95,7 +95,7 @@ class _Endless(Tickets):
 
     def explain(self, step: Happening) -> str:
         if step.kind is Kind.CRASH:
-            return "Her disk survives, and will tell her what to do when she restarts."
+            return "A crash doesn’t last. Restart her, and her disk will tell her what to do."
         if step.kind is Kind.START and step.before.saved["ann"]:
             return "Her disk says “Job done”, so Ann goes home."
         if step.kind is Kind.START:
@@ -111,6 +111,8 @@ class _Endless(Tickets):
             return head_count(world, "Ann never sent “Unlock”, and nobody else can.", "bad")
         if _is_unlocked(world):
             return head_count(world, "Ann has sent “Unlock”, so Bob gets his turn.")
+        if world.nodes["ann"] is None:
+            return head_count(world, "Ann hasn’t gone home yet. Restart her.", "wait")
         return head_count(world, "Bob can’t count his rider until Ann unlocks.", "wait")
 
     def harm(self, world: World) -> str:
@@ -188,12 +190,9 @@ class _Adding(Tickets):
 
     def explain(self, step: Happening) -> str:
         counter: Any = step.before.nodes["disk"]
-        lock: Any = step.before.nodes["lock"]
         match step.subject:
             case "again":
                 return "Ann has had no reply, so she starts over and asks the lock for a turn."
-            case office.Acquire() if not lock.holder:
-                return f"The lock is free, so it starts turn {lock.token + 1}."
             case office.Granted(token=token) if not step.is_ignored:
                 return f"Ann sends “Add 1” for the same rider, in turn {token}."
             case office.Write(token=token) if token == counter.written:
@@ -226,8 +225,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="No rush, no late writes. If Ann crashes, she just picks up where she left off.",
             last_word="On the bright side, nobody will ever write a wrong number again.",
             star=0,
-            rule="Turns no longer run out: Ann holds a lock until she sends “Unlock”.",
-            so_far="Ann has the lock, and Bob is next. You can’t lose messages now, but you can crash Ann once.",
+            rule="Turns no longer run out: Ann holds the lock until she sends “Unlock”.",
+            so_far="It’s Ann’s turn, and Bob is next. You can’t lose messages, but you can crash and restart Ann once.",
             hint="Ann does two things when she hears “Done!” What if she only gets to do the first?",
             why=(
                 "Ann crashed before she sent “Unlock”. When she restarted, her disk said “Job done”, so she went "

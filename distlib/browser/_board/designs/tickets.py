@@ -1,4 +1,4 @@
-"""The blueprint for the Ferris wheel's counter: when it fences off an old token, and how it recognizes a retry."""
+"""The blueprint for the Ferris wheel's counter: when it fences out an old token, and how it recognizes a retry."""
 
 from __future__ import annotations
 
@@ -21,22 +21,10 @@ class _Expired(Message):
 
 
 @dataclass(frozen=True)
-class _Unlock(Message):
-    """The counter's notice to the lock that a turn has ended with an accepted write."""
-
-    token: int
-
-
-@dataclass(frozen=True)
 class _Lock(office.Lock):  # type: ignore[misc]
     """A lock that may notify the counter when a token expires."""
 
     notifies: bool = False
-
-    def on_message(self, source: str, message: Any) -> Any:
-        if isinstance(message, _Unlock):
-            return self.on_release(self.holder, message.token)
-        return super().on_message(source, message)
 
     def on_timer(self, over: str) -> Any:
         node, effects = super().on_timer(over)
@@ -45,7 +33,7 @@ class _Lock(office.Lock):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class _Counter(office.Disk):  # type: ignore[misc]
-    """A counter that checks tokens on reads and writes, and releases the lock once it has accepted a write."""
+    """A counter that checks tokens on reads and writes, and may recognize a rider whom it has already counted."""
 
     checks_names: bool = False
     riders: frozenset[str] = frozenset()  # each desk has one rider, so the desk's name serves as the rider's
@@ -56,8 +44,7 @@ class _Counter(office.Disk):  # type: ignore[misc]
         return super().on_write(worker, token, count)
 
     def write(self, worker: str, token: int, count: int) -> Any:
-        node, effects = office.Disk.write(replace(self, riders=self.riders | {worker}), worker, token, count)
-        return node, (*effects, Send("lock", _Unlock(token)))
+        return office.Disk.write(replace(self, riders=self.riders | {worker}), worker, token, count)
 
 
 class _OpenCounter(_Counter):
@@ -74,14 +61,10 @@ class _OpenCounter(_Counter):
 
 @dataclass(frozen=True)
 class _Desk(office.Worker):  # type: ignore[misc]
-    """A worker that writes as soon as it has read, and leaves it to the counter to release the lock."""
+    """A worker that writes as soon as it has read."""
 
     def on_count(self, disk: str, token: int, count: int) -> Any:
         return self.ask("disk", office.Write(token, count + 1)) if self.waits_for(office.Read, token) else (self, ())
-
-    def go_on(self, token: int, done: int) -> Any:
-        node, effects = super().go_on(token, done)
-        return node, tuple(effect for effect in effects if effect != Send("lock", office.Release(token)))
 
 
 def _nobody_counted_twice(world: World) -> bool:
@@ -98,13 +81,16 @@ class _Designed(Tickets):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "disk" and node.newest > max(node.written, 1):
-            return Label(f"refuses turn {node.newest - 1}")
+            return Label("refuses older turns")
         return super().status(name, world)
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Expired):
             return Label(f"Turn {message.token} is over", "bad")
         return super().message(message)
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return bool(message == office.Release(1))  # in every script, that turn has already run out
 
     def explain(self, step: Happening) -> str:
         return ""  # every step that is shown has a note in its script
@@ -129,7 +115,7 @@ _BOB_TAKES_OVER = (Move("timer lock"), *_routine("bob>lock Acquire", "lock>bob G
 def _lost_update(expiry: str, late_write: str) -> dict[str, Any]:
     """Return the first round's attack, with notes on the lock's expiry and on Ann's late write."""
     return {
-        "so_far": "Ann has the lock. She read 0 and sent “Set to 1”. Bob wants his turn.",
+        "so_far": "It’s Ann’s turn. She read 0 and sent “Set to 1”. Bob wants the next turn.",
         "script": (
             *_ANN_READS,
             Move("timer lock", expiry),
@@ -147,14 +133,14 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
     """Return the engineer's attack on a design, and its explanation."""
     if fence == "write":
         return {
-            **_lost_update("Ann’s lock expires.", "Turn 2 hasn’t written yet, so Ann’s write gets in."),
+            **_lost_update("The lock ends Ann’s turn.", "Turn 2 hasn’t written yet, so Ann’s write gets in."),
             "why": "Ann’s write landed after Bob’s read but before his write, so he erased it without ever seeing it.",
             "last_word": "That was my design from round 1. I’m touched.",
         }
     if fence == "expiry":
         return {
             **_lost_update(
-                "Ann’s lock expires. The lock sends its warning, which the engineer holds back.",
+                "The lock ends Ann’s turn and sends its warning, which the engineer holds back.",
                 "The counter hasn’t had the warning, so Ann’s write gets in.",
             ),
             "why": (
@@ -170,10 +156,9 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
                 *_ANN_READS,
                 *_routine("ann>disk Write"),
                 Move("lose disk>ann Written"),
-                Move("lose disk>lock _Unlock"),
                 *_BOB_TAKES_OVER,
                 *_routine("bob>disk Read", "disk>bob Count", "bob>disk Write", "disk>bob Written"),
-                *_routine("disk>lock _Unlock(token 2"),
+                *_routine("bob>lock Release"),
                 Move("timer ann"),
                 Move("deliver ann>disk Write", "Turn 1 is too old by now, so the counter refuses it."),
                 Move("deliver disk>ann Refused", "Ann thinks that her rider was never counted, and starts over."),
@@ -190,15 +175,15 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
             "last_word": "A lovely fence. Ghosts go straight through it.",
         }
     return {
-        "so_far": "Ann’s lock expired with her write in flight. Bob has read 0 in turn 2, and sent his write too.",
+        "so_far": "The engineer has tried your old trick: Bob read 0 in turn 2, and then Ann’s late write arrived.",
         "script": (
             *_ANN_READS,
             *_BOB_TAKES_OVER,
-            *_routine("bob>disk Read", "disk>bob Count"),
-            Move("deliver ann>disk Write", "Your old trick: Ann’s write goes first. But Bob’s read has shut it out."),
+            *_routine("bob>disk Read", "disk>bob Count", "ann>disk Write"),
+            Move("deliver disk>ann Refused", "Bob’s read has fenced out her write, so she asks for a new turn."),
             Move("deliver bob>disk Write", "Bob’s write erases nothing. That’s one rider."),
-            Move("deliver disk>lock _Unlock", "His turn is over."),
-            Move("deliver disk>ann Refused", "Ann drops her stale write, and starts over."),
+            Move("deliver disk>bob Written", "He has finished, and hands back the turn."),
+            Move("deliver bob>lock Release", "The lock is free again."),
             Move("deliver ann>lock Acquire", "She gets turn 3."),
             Move("deliver lock>ann Granted(token 3", "A new turn starts with a new read."),
             Move("deliver ann>disk Read(token 3", "This time, she sees Bob’s rider."),
@@ -206,8 +191,8 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
             Move("deliver ann>disk Write(token 3", "Her rider’s name is new to the counter, so that makes 2."),
         ),
         "why": (
-            "A read fences off every older turn, so no late write can slip in after it. The rider’s name is a "
-            "request ID: it stays the same in every retry, so nobody is counted twice."
+            "Bob’s read fenced out Ann’s late write, so nobody was erased. She counted her rider in a new turn "
+            "instead. A rider’s name stays the same in every retry, so nobody can be counted twice."
         ),
         "last_word": "A fence that goes all the way round. I did supply the first half.",
     }
@@ -241,7 +226,7 @@ BLUEPRINTS = {
         goal="Count both riders: nobody stranded, and no ghosts.",
         premise="Ann and Bob read the counter and then set it, as in round 1. Anyone who is refused starts a new turn.",
         decisions=(
-            Decision("fence", "When should the counter fence off (refuse) an old turn?", _FENCES),
+            Decision("fence", "When should the counter fence out (refuse) an old turn?", _FENCES),
             Decision("repeat", "How does the counter recognize a retry?", _REPEATS),
         ),
         draft=_draft,

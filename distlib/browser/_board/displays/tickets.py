@@ -16,8 +16,12 @@ from distlib.node import World
 office: Any = import_module("distlib.consistency.leader_election.protocol")
 
 _OTHER = {"ann": "bob", "bob": "ann"}
-_ANNS_TURN = ("deliver ann>lock", "deliver lock>ann", "deliver ann>disk", "deliver disk>ann", "timer ann 0")
-_BOB_TAKES_OVER = ("timer lock", "deliver bob>lock", "deliver lock>bob")
+
+
+def _turn(name: str) -> tuple[str, ...]:
+    """Return the moves with which a desk gets the lock, reads the counter and sends its write."""
+    links = (f"{name}>lock", f"lock>{name}", f"{name}>disk", f"disk>{name}")
+    return (*(f"deliver {link}" for link in links), f"timer {name}")
 
 
 def _is_refused(step: Happening) -> bool:
@@ -54,7 +58,7 @@ class Tickets(Story):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "lock":
-            return Label(f"turn {node.token}" if node.holder else "between turns")
+            return Label("hands out turns")
         if name == "disk" and not office.nothing_lost(world):
             return Label("one rider short", "bad")
         if name == "disk":
@@ -70,7 +74,7 @@ class Tickets(Story):
     def figure(self, name: str, world: World) -> str:
         node: Any = world.nodes[name]
         if name == "lock":
-            return f"{node.holder.title()} has it" if node.holder else "Free"
+            return f"Turn {node.token}: {node.holder.title()}" if node.holder else "Free"
         if name == "disk":
             return "1 rider" if node.count == 1 else f"{node.count} riders"
         if (value := self.value_read(name, world)) is not None:
@@ -98,7 +102,7 @@ class Tickets(Story):
                 return Label(f"{message.count} so far")
             case office.Refused():
                 return Label("Too late!", "bad")
-        return Label("Done! Go home", "good") if isinstance(message, office.Written) else Label("Unlock")
+        return Label("Done!", "good") if isinstance(message, office.Written) else Label("Unlock")
 
     def explain(self, step: Happening) -> str:
         if step.name == "lock":
@@ -131,20 +135,23 @@ class Tickets(Story):
 
 
 class _LateWrite(Tickets):
-    """A counter that checks fencing tokens on writes, but not on reads.
-
-    The game starts in Bob's turn, when the lock has done its part, so the player hears only of turns until the win.
-    """
+    """A counter that checks fencing tokens on writes, but not on reads."""
 
     title = "A lock with fencing tokens"
     story = (
         "Ann and Bob have each let one rider onto the Ferris wheel. They take turns to read a counter and add 1, "
         "because only counted riders are let off. An older turn can never overwrite a newer one."
     )
-    goal = "Strand a rider: send Ann and Bob home with the counter at 1."
-    prelude = (*_ANNS_TURN, *_BOB_TAKES_OVER)
-    offstage: Sequence[str] = ("lock",)
-    opening = "Ann read 0 and sent “Set to 1”, but her turn ran out before it arrived. Now it’s Bob’s turn."
+    goal = "Get a rider counted, and then erased."
+    normal = "The lock gives Ann a turn, and then Bob. Each reads the counter and adds 1."
+    normal_moves = (
+        *_turn("ann"),
+        *("deliver ann>disk Write", "deliver disk>ann Written", "deliver ann>lock Release"),
+        *_turn("bob"),
+        "deliver bob>disk Write",
+    )
+    prelude = _turn("ann")
+    opening = "Ann and Bob each have a rider to count. Ann has the first turn, and has read 0."
     experiments = (
         Experiment(
             "Yesterday’s key",
@@ -155,7 +162,7 @@ class _LateWrite(Tickets):
         Experiment(
             "Room for two",
             "Get both riders counted.",
-            "Ann’s late write did no harm, because Bob read the counter after it had arrived.",
+            "The second read came after the first write, so nobody was erased.",
             lambda step: (_count(step.before), _count(step.after)) == (1, 2),
         ),
         Experiment(
@@ -167,27 +174,28 @@ class _LateWrite(Tickets):
     )
     hint = "Ann can’t overwrite Bob, but Bob can overwrite Ann. What if he never sees her rider?"
     why = (
-        "Bob’s 1 replaced Ann’s 1: a lost update. In real systems a lock hands out the turns, and their numbers are "
-        "called fencing tokens. Bob’s token should have shut Ann out as soon as he read the counter."
+        "Ann’s late write slipped in after Bob had read 0, so his 1 replaced hers: a lost update. "
+        "If the counter had refused her write, she would have counted her rider in a new turn."
     )
     boast = "My counter checks every write. I’ve never lost a rider."
     last_word = "I put a guard on the writes. Who knew that reading could be dangerous?"
 
-    def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide the lock's mail, because no win or medal needs a third turn."""
-        return target == "lock" or isinstance(message, office.Granted)
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Let a desk repeat a request that the lock may have turned down."""
+        lock: Any = world.nodes["lock"]
+        if name in _OTHER and _wants_lock(world.nodes[name]) and not lock.holder:
+            return "Ask again"
+        return super().action(name, timer, world)
 
     def status(self, name: str, world: World) -> Label:
-        """Say what a desk knows, and whether it will try again, which separates a delay from a stranded rider."""
-        if name not in _OTHER:
-            return super().status(name, world)
         desk: Any = world.nodes[name]
-        if desk.done:
-            return Label("has gone home", "good")
-        if name == "ann" and _is_ann_fenced(world):
-            return Label("will try again")
-        value = self.value_read(name, world)
-        return super().status(name, world) if value is None else Label(f"read {value} in turn {desk.token}")
+        if name in _OTHER and _is_erased(name, world):
+            return Label("hasn’t noticed", "wait")
+        if name in _OTHER and desk.token and _wants_lock(desk):
+            return Label("trying again")
+        if name in _OTHER and not _has_expired(name, world) and (value := self.value_read(name, world)) is not None:
+            return Label(f"read {value} in turn {desk.token}")
+        return super().status(name, world)
 
     def figure(self, name: str, world: World) -> str:
         return "" if name in _OTHER else super().figure(name, world)
@@ -197,32 +205,15 @@ class _LateWrite(Tickets):
         if name not in _OTHER:
             return None
         if _is_erased(name, world):
-            return [Entry("Rider stranded" if self.harm(world) else "Rider erased", shade=4, symbol="person")]
+            return [Entry("Rider stranded", shade=4, symbol="person")]
         if _has_written(name, world):
             return [Entry("Rider counted", shade=2, symbol="person")]
         return [Entry("Rider not counted", is_firm=False, symbol="person")]
 
     def explain(self, step: Happening) -> str:
-        if step.is_ignored or not isinstance(step.subject, office.Written):
-            return super().explain(step)
-        if _is_ann_fenced(step.after):
-            return "He goes home. Ann’s rider isn’t counted, so she’ll stay and try again."
-        if _is_erased(step.name, step.after):
-            return f"{step.name.title()} goes home, waving to the nice person at the top of the wheel."
-        return f"{step.name.title()} goes home and won’t check again."
-
-    def stake(self, world: World) -> Stake:
-        if self.harm(world):
-            return head_count(world, "Both have gone home, so nobody will try again.", "bad")
-        if not office.nothing_lost(world):
-            return head_count(world, "A rider has been erased, and nobody has noticed.", "wait")
-        if _is_ann_fenced(world):
-            return head_count(world, "Ann won’t go home until her write gets in.")
-        return super().stake(world)
-
-    def harm(self, world: World) -> str:
-        """Report harm only once both desks have their replies, because until then one could still retry."""
-        return super().harm(world) if office.all_done(world) else ""
+        if isinstance(step.subject, office.Granted) and not step.is_ignored:
+            return f"{step.name.title()} puts that number on every request. It’s called a fencing token."
+        return super().explain(step)
 
 
 def head_count(world: World, note: str, tone: str = "good") -> Stake:
@@ -231,9 +222,12 @@ def head_count(world: World, note: str, tone: str = "good") -> Stake:
     return Stake(note, tone, [("On the wheel", str(riders)), ("Counted", str(_count(world)))])
 
 
+def _wants_lock(desk: Any) -> bool:
+    return bool(desk.asks) and isinstance(desk.asks[1], office.Acquire)
+
+
 def _has_token(desk: Any) -> bool:
-    wants_lock = desk.asks and isinstance(desk.asks[1], office.Acquire)
-    return desk.done < desk.jobs and not wants_lock
+    return desk.done < desk.jobs and not _wants_lock(desk)
 
 
 def _has_expired(name: str, world: World) -> bool:
@@ -253,11 +247,6 @@ def _has_written(name: str, world: World) -> bool:
     return any(target == name and isinstance(message, office.Written) for _, target, message in world.in_flight)
 
 
-def _is_ann_fenced(world: World) -> bool:
-    """Return whether Bob has written first, so that Ann needs a new turn."""
-    return _has_written("bob", world) and not _has_written("ann", world)
-
-
 def _is_erased(name: str, world: World) -> bool:
     """Return whether the other desk's write has replaced this desk's."""
     return not office.nothing_lost(world) and name != _last_writer(world)
@@ -269,11 +258,11 @@ def _explain_lock(step: Happening) -> str:
     holder = old.holder.title()
     match step.subject:
         case office.Acquire() if old.holder:
-            return f"It’s still {holder}’s turn, so there is no new one to give out."
+            return f"It’s still {holder}’s turn, so {str(step.source).title()} will have to ask again when it’s over."
         case office.Acquire():
-            return f"The lock hands out one turn at a time, and gives turn {new.token} to {new.holder.title()}."
+            return f"The lock is free, so {new.holder.title()} gets turn {new.token}."
         case "over" if old.holder:
-            return f"{holder}’s turn has run out, but {holder} isn’t told."
+            return f"{holder}’s turn is over, but {holder} isn’t told."
     return f"{holder} releases the lock." if old.holder != new.holder else "That turn had already ended."
 
 
@@ -285,11 +274,11 @@ def _explain_desk(step: Happening) -> str:
         case office.Count(count=value):
             return f"{clerk} sees {value}, and won’t look again before adding 1."
         case office.Written():
-            return f"{clerk}’s job is done."
+            return f"{clerk} has finished, and hands back the turn."
         case office.Refused():
             return f"{clerk} will start again in a new turn, and read the counter first."
         case "again":
-            return f"{clerk} is tired of waiting, and sends the same request again."
+            return f"The lock keeps no waiting list, so {clerk} sends a new request."
     return f"{step.subject} + 1 = {step.subject + 1}, but the counter won’t change until this envelope arrives."
 
 
@@ -301,7 +290,7 @@ def _explain_counter(step: Happening) -> str:
             return f"It answers {counter.count}. If {clerk} adds 1 to that, nobody gets erased."
         return "It answers 0, because no rider has been added yet."
     if _is_refused(step):
-        return f"Boing! Turn {request.token} is older than turn {counter.newest}, so it bounces. That’s called fencing."
+        return f"Boing! Turn {request.token} is older than turn {counter.newest}, so the write is fenced out."
     if request.token == counter.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= counter.count:
