@@ -89,11 +89,15 @@ class _Locked(Audit):
         node = world.nodes[name]
         if not isinstance(node, _LockingShard):
             return super().entries(name, world)
+        has_left = any(map(has_committed, world.of(Shard)))
+        has_crown = has_committed(node) if name == "y" else not has_left
+        crown = Entry("Crown", shade=[*world.nodes].index(name), symbol="crown")
+        contents = crown if has_crown else Entry("No crown", is_firm=False, symbol="cross")
         if node.is_read_locked:
-            return [Entry("Locked by audit", shade=[*world.nodes].index("reader"), symbol="lock")]
+            return [contents, Entry("Audit’s lock", shade=[*world.nodes].index("reader"), symbol="lock")]
         if node.prepared:
-            return [Entry("Locked by move", shade=[*world.nodes].index("writer"), symbol="lock")]
-        return [Entry("Unlocked", is_firm=False, symbol="blank")]
+            return [contents, Entry("Move’s lock", shade=[*world.nodes].index("writer"), symbol="lock")]
+        return [contents]
 
     def message(self, message: Any) -> Label:
         return Label("Audit over", "good") if isinstance(message, _Release) else super().message(message)

@@ -109,8 +109,8 @@ _TWO_TIMESTAMPS = _Attack(
 _BACKDATED = _Attack(
     _old_trick("She tells both guards to use the earlier timestamp, 11:59.", _COUNTS_IT),
     why=(
-        "The Tower guard reported “It’s here” at noon, and then the move was backdated to 11:59. That changed "
-        "the past, and the auditor writes in ink."
+        "The Tower guard had already reported the crown at noon. Then the move was backdated to 11:59, so the "
+        "Palace guard reported it at noon too. A move must be dated after any report that left it out."
     ),
     last_word="Backdating the logbook during an audit? Bold.",
 )
@@ -132,13 +132,12 @@ _TOO_SOON = _Attack(
 )
 _FOILED = _Attack(
     _old_trick(
-        "The crown couldn’t move until both guards were ready, so she uses the later timestamp, 12:01.",
-        "The crown is here now, but the auditor asked about noon. The logbook gives the true answer: “Not here”.",
+        "Dating the move 11:59 would contradict the Tower’s noon report, so she uses 12:01.",
+        "The guard signs the crown in at 12:01. At noon the Palace had no crown, so the report says “Not here”.",
     ),
     why=(
-        "The crown can’t move until both guards are ready, so at noon it really was in the Tower. The Palace’s "
-        "“Not here” is old but true, like a photo taken at noon. Asking everyone about the same moment is called a "
-        "snapshot read."
+        "The Tower had already reported the crown at noon. Dating the move 11:59 would put it in the Palace at noon "
+        "too, but 12:01 keeps it in one place. Asking everyone about the same moment is called a snapshot read."
     ),
     last_word="One crown, no locks, and nobody had to fib. I’m almost disappointed.",
 )

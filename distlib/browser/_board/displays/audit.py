@@ -45,7 +45,7 @@ def has_committed(guard: Any) -> bool:
 
 
 def _is_ordered(world: World) -> bool:
-    """Return whether the Queen has said “Move it”, which is when her courier takes the crown from the Tower."""
+    """Return whether the Queen has said “Move it”."""
     (queen,) = world.of(snapshots.Writer)
     return len(queen.votes) == len(_PLACES)
 
@@ -135,12 +135,9 @@ class Audit(Story):
                 return [Entry("Moving day", shade=shade, is_firm=False, symbol="suitcase")]
             return [Entry(f"Jailed for {'forgery' if counted(world) else 'theft'}", shade=shade, symbol="lock")]
         guard: Any = world.nodes[name]
-        if name == "x" and _is_ordered(world):
-            return [Entry("Crown gone", shade=shade, is_firm=False, symbol="cross")]
         if guard.prepared:
-            text, symbol = ("Crown packed", "parcel") if name == "x" else ("Expecting it", "question")
-            return [Entry(text, shade=shade, is_firm=False, symbol=symbol)]
-        if name == "x" or has_committed(guard):
+            return [Entry("Shut for the move", shade=shade, is_firm=False, symbol="parcel")]
+        if has_committed(guard) == (name == "y"):
             return [Entry("The only crown", shade=shade, symbol="crown")]
         return [Entry("Empty cushion", shade=shade, is_firm=False, symbol="cross")]
 
@@ -155,9 +152,7 @@ class Audit(Story):
                 return Label("Move it", "good")
             case snapshots.ReadAt():
                 return Label("Got a crown?")
-        if message.value == OPENING:  # which means "here" at the Tower, but "not here" at the Palace
-            return Label("My answer", "wait")
-        return Label("It’s here", "wait", symbol="crown") if message.value > OPENING else Label("Not here", "wait")
+        return Label("My answer", "wait")  # the same value means "here" at the Tower, but "not here" at the Palace
 
     def explain(self, step: Happening) -> str:
         """Return what a step means for the audit."""
@@ -169,11 +164,11 @@ class Audit(Story):
             case snapshots.Prepare() if answer is not None:
                 return f"The guard gets ready, but has already told the auditor {said}."
             case snapshots.Prepare():
-                return "The guard is now busy, and won’t answer the auditor until “Move it” arrives."
+                return "The guard shuts the door, and won’t answer the auditor until “Move it” arrives."
             case snapshots.PreparedAt() if len(node.votes) < len(node.writes):
                 return "She won’t move the crown until the other guard is ready too."
             case snapshots.PreparedAt():
-                return "Both guards are ready, so she gives the order, and her courier takes the crown from the Tower."
+                return "Both guards are ready, so she gives the order."
             case snapshots.ReadAt() if node.delayed:
                 return "“Not now, I’m busy.” The auditor will get an answer after the move."
             case snapshots.ReadAt() if has_committed(node):
@@ -181,16 +176,12 @@ class Audit(Story):
             case snapshots.ReadAt():
                 return f"The guard hasn’t heard of any move, and answers immediately: {said}."
             case snapshots.CommitAt():
-                news = (
-                    "The guard signs the crown out."
-                    if step.name == "x"
-                    else "The parcel arrives, and out comes the crown."
-                )
+                news = "The crown has left the Tower." if step.name == "x" else "The crown is now in the Palace."
                 if old.delayed:
                     return f"{news} The guard is free at last, and tells the auditor {said}."
                 return news if answer is None else f"{news} Nobody tells the auditor."
         if not snapshots.read_finished(step.after):
-            return "The auditor writes it down, in ink."
+            return f"The auditor writes down {in_words(_tally(step.after)[str(step.source)])}, in ink."
         return ("No crown anywhere!", "One crown, as it should be.", "That’s the same crown again!")[
             counted(step.after)
         ]
