@@ -189,7 +189,7 @@ def _draft(calling: str, waiting: str) -> Draft:
 
 BLUEPRINTS = {
     "a page for two": Blueprint(
-        goal="Make sure that Bob gets the score.",
+        goal="Get Bob the score.",
         premise="The scoreboard calls the reporter itself. Any message may be lost.",
         decisions=(
             Decision(
@@ -199,7 +199,7 @@ BLUEPRINTS = {
                     Option(
                         "repeat",
                         "Repeat the answer",
-                        "The reporter resends it until the scoreboard says “Got it”.",
+                        "The reporter resends it until it is confirmed.",
                         "check",
                     ),
                     Option("retry", "Call every ten seconds", "The scoreboard stops once it has the score.", "phone"),
