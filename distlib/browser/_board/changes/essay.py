@@ -351,7 +351,7 @@ class _LeftBehind(Forwarded):
 _HOTFIXES = (
     Change(
         title="Save on both servers",
-        boast="Go on, lose the file. The new server already has the essay from Ann.",
+        boast="Go on, lose the file. This time, Ann saves to the new server too.",
         last_word="I was so afraid of the file getting lost, I forgot it might arrive.",
         star=1,
         rule=(
@@ -372,10 +372,8 @@ _HOTFIXES = (
         boast="Take two: one server in charge at a time, and Ann never waits long.",
         last_word="Two servers in charge. In management, we call that a matrix.",
         star=2,
-        rule=(
-            "The old server sends the file and freezes its copy, which it wipes when a receipt arrives. If none "
-            "comes, it unfreezes so that Ann can save."
-        ),
+        rule="The old server freezes its copy for the move, and unfreezes it if no receipt comes.",
+        so_far="Ann has pressed Save, and the move is about to start. A frozen copy accepts no saves.",
         why=(
             "The old server took silence to mean that the move had failed, but the new server took charge anyway. "
             "Both are now in charge, which is called split brain, and a save to one never reaches the other."

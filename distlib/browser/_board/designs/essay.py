@@ -97,6 +97,9 @@ class _Handover(Essay):
     def __init__(self, cause: str) -> None:
         self.cause = cause
 
+    def status(self, name: str, world: World) -> Label:
+        return Label("wide awake now", "bad") if name == "client" and self.harm(world) else super().status(name, world)
+
     def message(self, message: Any) -> Label:
         if isinstance(message, Receipt):
             return Label("Receipt", detail="for the essay" if message.text else "for blank file", symbol="ticket")
