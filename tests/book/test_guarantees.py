@@ -91,7 +91,7 @@ def test_the_deaf_banks_recovery_restarts_the_coordinator_and_has_the_bank_ask(p
     block_both = ("deliver coordinator>p1 Prepare", "crash coordinator", "timer p2", "deliver p2>p1")
     press(board, *block_both, "declare")
     expect(board.locator(".db-stamp .db-held")).to_have_text("Not a penny lost")
-    expect(board.locator(".db-card .db-pill")).to_have_text(["awake again, says “Cancel”", *["has cancelled"] * 2])
+    expect(board.locator(".db-card .db-pill")).to_have_text(["back on, says “Cancel”", *["has cancelled"] * 2])
     press(board, "replay")
     board.get_by_role("slider").press("End")
     expect(board.locator(".db-diagram")).to_contain_text("What do I do?")

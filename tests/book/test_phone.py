@@ -229,7 +229,7 @@ def test_a_to_do_list_that_covers_the_commentary_can_be_tapped_and_does_not_hide
     hint, todo = (board.locator(part).bounding_box() for part in (".db-note", ".db-todo"))
     assert hint["y"] + hint["height"] <= todo["y"]
     press(board, "next", "plug")
-    expect(board.get_by_role("group", name="Bob’s bank", exact=True)).to_contain_text("Crashed")
+    expect(board.get_by_role("group", name="Sparky", exact=True)).to_contain_text("Crashed")
 
 
 def test_a_photo_does_not_cover_the_button_on_its_card(phone):

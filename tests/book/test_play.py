@@ -104,7 +104,7 @@ def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-page-for-two]")
     board.scroll_into_view_if_needed()
-    press(board, "timer r1 patience", "timer r2 come", "deliver r2>cache")
+    press(board, "lose cache>r1", "timer r1 patience", "timer r2 come", "deliver r2>cache")
     board.locator("[data-do=finale]").wait_for()
     assert not page.locator(".solved").count()
     press(board, "finale")
@@ -221,8 +221,9 @@ def test_a_message_that_must_wait_for_an_earlier_one_says_so(page: Page) -> None
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=money-in-flight]")
     board.scroll_into_view_if_needed()
-    waiting = board.locator(".db-envelope", has_text="“$10” must arrive first")
-    expect(waiting.locator(".db-letter")).to_have_attribute("data-do", re.compile("^deliver a>b Marker"))
+    press(board, "timer b", "deliver a>b Marker")
+    waiting = board.locator(".db-envelope", has_text="“$20” must arrive first")
+    expect(waiting.locator(".db-letter")).to_have_attribute("data-do", re.compile("^deliver b>c Marker"))
 
 
 def test_another_move_finishes_a_to_do_list_only_if_the_player_has_not_started_on_it(page: Page) -> None:

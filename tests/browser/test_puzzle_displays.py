@@ -197,9 +197,13 @@ def test_the_cache_names_the_holder_each_time_that_its_lease_changes_hands():
         keys.append("timer cache")
 
 
+def deliveries_after(win):
+    events = [frame["event"] for frame in win["aftermath"]]
+    return [(event["node"], event["envelope"]["text"]) for event in events if event["kind"] == "deliver"]
+
+
 def test_bob_hears_that_he_must_wait_before_the_win_is_stamped():
-    last = tour("a page for two").wins[0]["won"]["aftermath"][-1]["event"]
-    assert (last["kind"], last["node"], last["envelope"]["text"]) == ("deliver", "r2", "Wait")
+    assert deliveries_after(tour("a page for two").wins[0]["won"])[-1] == ("r2", "Wait")
 
 
 def test_of_two_equally_short_endings_the_board_shows_the_worse():
@@ -258,4 +262,4 @@ def test_a_win_does_not_tell_bob_to_wait_if_he_has_heard_that_already():
     unheard, heard = (
         board.scene(run_of(board, *refusal, *news, "timer r1 patience"))["won"] for news in ((), ["deliver cache>r2"])
     )
-    assert (len(unheard["aftermath"]), len(heard["aftermath"])) == (1, 0)
+    assert (deliveries_after(unheard), deliveries_after(heard)) == ([("r2", "Wait")], [])

@@ -15,7 +15,6 @@ from distlib.runtimes.trace import Kind
 
 AMOUNTS = Map(p1=-1, p2=1)
 BOTH_VOTE = (Move("deliver customer"), Move("deliver coordinator>p1 Prepare"), Move("deliver coordinator>p2 Prepare"))
-LAST_VOTE_IN_FLIGHT = "Both banks have voted yes. The coordinator has Bob’s vote, and Alice’s is still in flight."
 
 
 def voting(coordinator: Any, bank: Any, *, voted: Sequence[str] = (), counted: Sequence[str] = ()) -> dict[str, Any]:

@@ -77,8 +77,8 @@ TAKEAWAYS = {
     ),
     "money in flight": Takeaway(
         "Consistent snapshots",
-        "Round 1 used the Chandy–Lamport algorithm, which records a running system without stopping it. The result is "
-        "a consistent snapshot. Apache Flink, a stream processor, takes checkpoints much as your final design does, "
+        "Your design is the Chandy–Lamport algorithm, which takes a consistent snapshot of a running system without "
+        "stopping it. Apache Flink, a stream processor, uses similar markers for its checkpoints, "
         "so that after a crash it can restart with nothing lost or counted twice.",
     ),
     "a short log": Takeaway(
