@@ -63,7 +63,6 @@ EMOJI = {
     "timer": "alarm-clock",
     "tombstone": "headstone",
     "trapeze": "person-cartwheeling",
-    "unlock": "unlocked",
 }
 """The emoji for each icon in `distlib/browser/static/board/dom.js` that a puzzle shows among a card's entries."""
 

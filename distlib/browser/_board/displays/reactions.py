@@ -175,6 +175,13 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "The phone never rings": [("Reporter", "What a match! Odd that nobody has asked.")],
     "Bob is the last to know": [("Bob", "No news is good news. Isn’t it?")],
     "Stuck at 1–1": [("Reporter", "I lost my voice shouting “Goal!”, and for what?")],
+    "“Cancelled”, but Alice paid": [("Alice", "If it was cancelled, why is Bob thanking me?")],
+    "Safe, but Bob has a veto": [("Mal", "I can’t spend it twice. I can’t even spend it once.")],
+    "Happily ever after": [("Registrar", "Two people, one answer. That’s all I ask.")],
+    "Ann is left at the altar": [("Ann", "I’ll just stand here until the flowers wilt, shall I?")],
+    "One payment, one bike": [("Mia", "Exactly what I ordered. How disappointing.")],
+    "Off to lunch, and not a dollar lost": [("Bank manager", "The books balance, and the soup is still hot.")],
+    "Safe, but nobody gets lunch": [("Bank manager", "Every dollar is safe, and I’m eating the blotting paper.")],
 }
 """The (speaker, words) pairs for each headline. Games that share a headline take turns with its remarks."""
 
