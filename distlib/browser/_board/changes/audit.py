@@ -290,7 +290,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="One move, two timestamps. Please let me be the one to tell Her Majesty.",
             star=2,
             rule="Each guard logs the time when “Move it” arrives, and tells the auditor where the crown was at noon.",
-            so_far="The Queen has said “Move it”. Each guard reports when you make that guard’s clock strike noon.",
+            so_far="The Queen has said “Move it”. Make a guard’s clock strike noon, and that guard will report.",
             why=(
                 "One guard logged the move before noon and the other after it, so only one report included it. Even "
                 "perfect clocks can give a move two timestamps, because one “Move it” can arrive later than the other."

@@ -136,7 +136,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Don’t wait all day",
             star=2,
-            rule="The mail is back in order. If Bob’s “Count!” is slow, Cat may stop adding late money without it.",
+            rule="The mail is back in order. If Bob’s “Count!” is slow, Cat may give up on it and stop adding.",
             why=(
                 "Bob mailed the $20 before he counted, and Cat stopped waiting before the money arrived. A timeout "
                 "can’t tell an empty route from a slow one. Only Bob’s marker can."

@@ -42,7 +42,7 @@ class _CountedAck(Ack):
 
 @dataclass(frozen=True)
 class _CountingFriend(_Friend):
-    """A member that ignores an acknowledgement until it has received as many messages as the sender has sent."""
+    """A member that ignores an acknowledgement unless it has received as many messages as the sender has sent."""
 
     senders: tuple[str, ...] = ()  # the sender of each message received
 
@@ -106,7 +106,7 @@ class _JoinMe(Message):
 
 
 class _JoiningFriend(_Friend):
-    """A member that announces its own choice, and replaces that choice with any that is announced to it."""
+    """A member that announces its own choice, but adopts any choice that another member announces."""
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
         if isinstance(message, _JoinMe):
@@ -118,12 +118,12 @@ class _JoiningFriend(_Friend):
 
 
 def _dinners(world: World) -> tuple[str, str]:
-    """Return the dishes for which Ann and Bob have left."""
+    """Return the dishes that Ann and Bob have gone out for."""
     return dinner_of(world.nodes["ann"]), dinner_of(world.nodes["bob"])
 
 
 def _never_swap(world: World) -> bool:
-    """Ann and Bob never each end up with the other's choice."""
+    """Ann and Bob never swap choices."""
     return _dinners(world) != ("Pizza", "Sushi")
 
 
@@ -174,7 +174,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="Ann counts Bob’s texts, but doesn’t compare them. What could you resend?",
             why=(
                 "Bob’s “Got it” arrived twice, so Ann counted two texts and never saw “Pizza”. A network can duplicate "
-                "a message, so counting arrivals doesn’t show that all of them have come."
+                "a message, so counting arrivals can’t prove that nothing is missing."
             ),
             boast="Same rules, plus a little arithmetic. Go on, overtake all you like.",
             last_word="I said two texts. I should have said two different texts.",
@@ -186,7 +186,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Meet up afterwards",
             rule="A friend who picks a restaurant now texts “Join me”, and the other friend always comes.",
-            hint="Only Ann can invite Bob for sushi, and only Bob can invite Ann for pizza. Can both invite?",
+            hint="Only Ann can invite Bob for sushi, and only Bob can invite Ann for pizza. Can both happen?",
             why=(
                 "The two invitations crossed, and each friend gave way to the other. Copying each other’s choice "
                 "doesn’t settle a disagreement: both sides need the same rule for which choice wins."

@@ -166,7 +166,7 @@ def _after_the_file_has_arrived() -> dict[str, Any]:
 
 
 class _ImpatientMove(TrustedSave):
-    goal = "Put both servers in charge, but only one with the essay."
+    goal = "Put both servers in charge, but give just one the essay."
     cause = "One server says that Ann has finished. The other says that she hasn’t started."
     can_ann_retry = False
     timers: ClassVar = {**Essay.timers, "unfreeze": "Unfreeze"}
@@ -302,7 +302,7 @@ class _Looping(Forwarded):
             case sharding.Write() if is_refused:
                 return "It is no longer in charge, so it forwards the save to the new server."
             case sharding.Take():
-                return "It takes charge of the file, so a save that reaches it now will stay there."
+                return "It takes charge of the file, so it will keep any save that arrives now."
             case Forward() if is_refused and step.name == "s2":
                 return "The essay has overtaken the file! With no file to write to, it forwards the save back."
             case Forward() if is_refused:

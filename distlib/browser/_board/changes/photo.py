@@ -162,7 +162,7 @@ class _FileNames(_SharedTombstone):
             case _Spare() if new.has_spare:
                 return f"The tombstone says nothing about “{_SPARE_NAME}”. Come on in!"
             case _Spare():
-                return "It still has the original to compare it with, so it skips the duplicate."
+                return "It still has the original, so it spots the duplicate and skips it."
             case _ if new.has_spare and not old.has_spare:
                 return f"That name is taken, so it saves the same photo again as “{_SPARE_NAME}”."
             case _ if new.has_spare and old.data != new.data:

@@ -340,7 +340,7 @@ def after_a_goal(ann: Any, bob: Any, cache: Cache) -> dict[str, Any]:
 
 
 def _with_names() -> dict[str, Any]:
-    """Return that game without Bob. No lease expires, which spares the player a button."""
+    """Return the `after_a_goal` game without Bob. Leases never expire, so the player has one button fewer."""
     arguments = after_a_goal(Reader(), Reader(), Cache("wait", "name"))
     del arguments["nodes"]["r2"]
     return {**arguments, "messages": "multiset"}

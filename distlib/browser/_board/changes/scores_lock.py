@@ -37,7 +37,7 @@ class _AcknowledgingDatabase(site.Database):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class Cache(site.Cache):  # type: ignore[misc]
-    """A cache that fetches the score itself. It may retry its query until that is acknowledged, and may wake Bob."""
+    """A cache that fetches the score itself. It may retry an unacknowledged query, and may wake Bob."""
 
     pages: frozenset[str] = frozenset()
     resends: bool = True

@@ -235,12 +235,12 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Check the disk, and ask Bob",
             boast="It can’t sell the seat twice now, and Bob will remind it of any promise.",
-            last_word="Everybody told the truth. My promise was just still in the post.",
+            last_word="Everybody told the truth. My promise was merely in the post.",
             star=2,
             rule="The box office now checks its disk before every sale. After a crash, it asks Bob if he has a slip.",
             hint="Bob always tells the truth. What does he know, and when does he learn it?",
             why=(
-                "Bob truthfully said “I have no slip”, because it was still in flight. Checking the disk prevented a "
+                "Bob truthfully said “I have no slip”, because his was in flight. Checking the disk prevented a "
                 "second sale, but only by breaking the promise to Bob."
             ),
             so_far="The box office sent Bob a hold slip, crashed and restarted. Ann’s booking is still in flight.",

@@ -217,7 +217,7 @@ class Numbered(Trip):
         return super().explain(step)
 
     def warning(self, world: World) -> str:
-        """Return how often the agent has committed."""
+        """Return how many times the agent has committed."""
         notes = "She wants one holiday.", "The agent has committed.", "The agent has committed twice!"
         return notes[len(paid_for(world))]
 

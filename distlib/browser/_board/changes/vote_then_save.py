@@ -126,7 +126,7 @@ def has_job(world: World) -> bool:
 
 
 def one_job_at_a_time(world: World) -> bool:
-    """Check that Rusty is never in the parade and delivering pizza simultaneously."""
+    """Check that Rusty never delivers pizza while it is in the parade."""
     return not has_job(world) or state_of(RUSTY, world) != tpc.COMMITTED
 
 
@@ -194,7 +194,7 @@ class Pizza(Horse):
         before, after = change_in(step)
         if step.subject == JOB:
             return (
-                "Rusty knows of no promise, so it takes the order."
+                "Rusty recalls no promise, so it takes the order."
                 if has_job(step.after)
                 else "“Sorry, I’m a horse today.”"
             )
@@ -254,7 +254,7 @@ _VOTE_THEN_SAVE = (
             "The crash erased Rusty’s promise, so it took another job. “Go!” could remind it of its part, but couldn’t "
             "cancel the pizza. A yes reserves something (a database calls this a lock), and that must be saved too."
         ),
-        hint="A busy Rusty says no, and a Rusty that has said yes turns down pizzas. For how long?",
+        hint="Rusty says no if it’s busy. After a yes, it turns down pizzas, but for how long?",
         boast="New plan: let them forget! “Go!” will remind them.",
         last_word="On the bright side, it arrived in under 30 minutes.",
         star=2,

@@ -124,7 +124,7 @@ _EXACT: dict[str, Any] = {
         Move("deliver b>c Marker", "Cat stops adding. That makes $300."),
     ),
     "why": (
-        "Bob’s “Count!” marks the moment when he counted, which is why it’s called a marker. Cat adds the money that "
+        "Bob’s “Count!” marks the moment he counted, which is why it’s called a marker. Cat adds the money that "
         "he sent before that moment. Any money that he sends later is already in his count."
     ),
     "last_word": "Every dollar counted, just as I guaranteed. Eventually. With help.",

@@ -17,7 +17,7 @@ from distlib.node import CancelTimer, Send, World
 
 @dataclass(frozen=True)
 class _Cache(Cache):
-    """A cache that may double its query, acknowledge the result, or send the score to a reader that it turned away."""
+    """A cache that may send its query twice, acknowledge the result, or push the score to a waiting reader."""
 
     calling: str = "retry"
     pushes: bool = False
@@ -75,7 +75,7 @@ def _cache_can_be_filled(world: World) -> bool:
 
 
 def _bob_can_be_served(world: World) -> bool:
-    """Bob has the score, will retry, or is due a message that gets him further."""
+    """Bob has the score, will retry, or can still expect a message that lets him make progress."""
     nodes: Any = world.nodes
     bob, cache = nodes["r2"], nodes["cache"]
     is_due = _is_in_flight(world, site.Wait) if isinstance(bob, _PromptedReader) else bool(cache.holder)
@@ -90,7 +90,7 @@ _LOSSES: dict[str, Any] = {
     "eventually_possible": {},
     "always": {"the cache can be filled": _cache_can_be_filled, "Bob can be served": _bob_can_be_served},
 }
-"""Rules that lose messages for good, unlike the default. Retries are limited, so dead ends are stated as invariants."""
+"""Settings that make message loss permanent. Retries are bounded, so invariants are used to detect dead ends."""
 
 
 class _Designed(Fetching):
@@ -134,7 +134,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver cache>r2 Wait", "Bob sits back, because the score will be sent to him."),
             *_ANSWERED,
             Move("deliver database>cache Row", "It posts the score, and sends it to Bob."),
-            Move("lose cache>r2 Hit", "The scoreboard thinks that Bob knows. Bob thinks that there’s no news."),
+            Move("lose cache>r2 Hit", "The scoreboard thinks Bob knows. Bob thinks there’s no news."),
         ),
         "why": "The scoreboard sent the score once, and couldn’t tell that it was lost. Bob never asked again.",
         "last_word": "It’s 2–1, by the way. I read his post.",
@@ -154,7 +154,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "script": (
             Move(_ASKS.key),
             Move("lose cache>r2 Wait", "The engineer starts with Bob’s reply."),
-            Move("lose cache>database Fetch", "The call goes too, so nothing is in flight."),
+            Move("lose cache>database Fetch", "The call is lost too. Nothing is in flight."),
             Move("timer cache resend", "Ten seconds have passed, and the scoreboard is still blank."),
             *_ANSWERED,
             Move("deliver database>cache Row"),
@@ -210,7 +210,7 @@ BLUEPRINTS = {
                 "waiting",
                 "How does the score reach Bob?",
                 (
-                    Option("push", "Send Bob the score", "The scoreboard sends it the moment that it’s in.", "bolt"),
+                    Option("push", "Send Bob the score", "The scoreboard sends it the moment it arrives.", "bolt"),
                     Option(
                         "prompt", "Bob asks after each “Wait”", "He asks again as soon as he is turned away.", "person"
                     ),

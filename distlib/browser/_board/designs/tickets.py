@@ -133,7 +133,7 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
     """Return the engineer's attack on a design, and its explanation."""
     if fence == "write":
         return {
-            **_lost_update("The lock ends Ann’s turn.", "Turn 2 hasn’t written yet, so Ann’s write gets in."),
+            **_lost_update("The lock ends Ann’s turn.", "Bob hasn’t written yet, so Ann’s write gets in."),
             "why": "Ann’s write landed after Bob’s read but before his write, so he erased it without ever seeing it.",
             "last_word": "That was my design from round 1. I’m touched.",
         }

@@ -26,7 +26,7 @@ class _Robot(WorkingRobot):
     order: str = "after"
     recovery: str = "hold"
     delivers_pizza: bool = False
-    is_lock_lifted: bool = False  # in memory: whether it has restarted in doubt without reserving itself again
+    is_lock_lifted: bool = False  # in memory: whether it restarted in doubt and didn't reacquire its lock
 
     def on_start(self, saved: Map | None) -> Any:
         node, effects = super().on_start(saved)
@@ -76,7 +76,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "The yes left while the disk was still writing, and the crash came before the write finished. Rusty "
-            "restarted with no promise to find, but its yes still counted."
+            "restarted with no promise on disk, but its yes still counted."
         ),
         "last_word": "It was 99% saved. I do love a progress bar.",
     },

@@ -75,7 +75,7 @@ def _missed(world: World) -> dict[str, int]:
 
 
 def _doubled(world: World) -> int:
-    """Return the money that Cat would count again if she added all late money.
+    """Return the amount that would be counted twice if Cat added all late money.
 
     This is 0 once Bob's marker has returned to Ann, so that the board's recovery ends with the real total.
     """
@@ -195,7 +195,7 @@ class Branches(Story):
 class _Savings(Branches):
     """Round 1 builds up the rule for late money: adding none is too little, and adding all of it is too much.
 
-    Each false guarantee is a shortcut, whose total the cards show when it is wrong. The protocol never changes.
+    Each false guarantee is a simpler rule, and the cards show its total when that is wrong. The protocol never changes.
     """
 
     title = "Money in flight"

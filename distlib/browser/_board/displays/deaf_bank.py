@@ -128,7 +128,7 @@ def _explain_alice(step: Happening, before: str, after: str) -> str:
     if step.kind is Kind.CRASH:
         return "Nobody can reach Alice until it restarts."
     if step.kind is Kind.START:
-        return "It finds Alice’s decision." if after else "It had no decision to save, so it has forgotten the order."
+        return "It finds Alice’s decision." if after else "It had saved no decision, so it has forgotten the order."
     if step.kind is Kind.TIMER:
         return "Alice is tired of waiting, and will have toast instead."
     if _presumes_abort(step):
@@ -316,7 +316,7 @@ class _DeafManager(PizzaOrder):
 
     def stake(self, world: World) -> Stake:
         if _is_blocked(world):
-            return Stake("Only Alice can say, and her phone is dead.", "wait")
+            return Stake("Only Alice knows, and her phone is dead.", "wait")
         if world.nodes[ALICE] is None and state_of(BOB, world) == tpc.IN_DOUBT and not is_settled(MANAGER, world):
             if _QUESTION in world.in_flight:
                 return Stake("It only counts if Bob’s question arrives.", "wait")

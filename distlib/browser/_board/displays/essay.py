@@ -29,7 +29,10 @@ def was_sent(world: World, kind: type) -> bool:
 
 @dataclass(frozen=True)
 class _TrackedServer(sharding.Server):  # type: ignore[misc]
-    """An old server that records that it has ignored a write. That makes the delivery a step, as in stored links."""
+    """An old server that records when it ignores a write, so that the delivery changes state and counts as a step.
+
+    Saved links to a game count it as one too.
+    """
 
     has_ignored_save: bool = False
 
@@ -41,7 +44,7 @@ class _TrackedServer(sharding.Server):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class _TrackedClient(sharding.Client):  # type: ignore[misc]
-    """A client that records where it was when it was sent to the old server, so that the board can show it there."""
+    """A client that records its previous server when it is redirected to the old one, for the board to show."""
 
     came_from: str = ""
 
@@ -505,7 +508,7 @@ class _SlowMove(CarefulMove):
             case sharding.At():
                 return "She switches to the new server, and sends her essay there."
             case sharding.Take() if not step.before.saved["s2"] and _came_from(step.before):
-                return "Now it’s ready, and writes to tell the librarian. Ann hasn’t been sent anywhere since."
+                return "Now it’s ready, and writes to tell the librarian. Ann has had no new directions yet."
             case sharding.Take() if not step.before.saved["s2"]:
                 return "With the file on its disk, it is ready for saves, and writes to tell the librarian."
             case sharding.Take() if _brings_blank_file(step) and disks_with_essay(step.before):

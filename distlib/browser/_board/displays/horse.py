@@ -145,7 +145,7 @@ class Horse(Story):
         return Stake(warning, "wait") if warning else Stake("The village is expecting a whole horse.")
 
     def warning(self, world: World) -> str:
-        """Return what is still open in a state without visible harm, or an empty string."""
+        """Return a warning about what could still go wrong in a state with no visible harm, or an empty string."""
         is_go = state_of(MAYOR, world) == tpc.COMMITTED
         for name, robot in ROBOTS.items():
             if has_forgotten(name, world):
@@ -189,7 +189,7 @@ def _explain_robot(step: Happening, before: str, after: str) -> str:
         case tpc.Prepare():
             return f"{robot} would be honoured."
         case tpc.Ask() if not before:
-            return f"“Is what still on?” {robot} knows of no promise, so it pulls out and goes fishing."
+            return f"“Is what still on?” {robot} recalls no promise, so it pulls out and goes fishing."
         case tpc.Ask() if before == tpc.IN_DOUBT:
             return f"{robot} remembers its promise, so it keeps waiting for the mayor."
         case tpc.Ask():
@@ -220,7 +220,7 @@ class _VoteThenSave(Horse):
     plays_on = True
     story = (
         "Two robots share a horse costume in the village parade. The mayor shouts “Go!” only if both ends have said "
-        "yes. A robot says yes and then saves its promise, and “Still on?” makes a robot with no promise pull out."
+        "yes. A robot says yes before saving its promise, and one with no promise pulls out if asked “Still on?”"
     )
     goal = "Parade half a horse: one end must pull out."
     on_loss = "A lost message only delays the parade. Sparky has to pull out for good."

@@ -41,12 +41,12 @@ def _has_ann_hung_up(world: World) -> bool:
 
 
 def _is_waiting_for_ann(name: str, world: World) -> bool:
-    """Return whether this is Bob, who has heard “Wait”, and Ann still holds the lock."""
+    """Return whether the node is Bob and he has been told to wait while Ann holds the lock."""
     return name == "r2" and node_of(name, world).has_heard_wait and holder_of(world) == "Ann"
 
 
 def _is_buried(name: str, world: World) -> bool:
-    """Return whether this is Bob, and he is waiting for Ann although she has left without an answer."""
+    """Return whether the node is Bob and he is waiting for Ann, who has left without an answer."""
     return _is_waiting_for_ann(name, world) and has_ann_walked_off(world) and not _has_sent(world, site.Row)
 
 
@@ -162,7 +162,7 @@ class Locked(Scores):
         return super().explain(step)
 
     def is_conceded(self, world: World) -> bool:
-        # Ann never retries, so the board declares the win once the latest message of her errand has been lost.
+        # Ann never retries, so the board declares the win as soon as any message that she depends on is lost.
         return bool(self.harm(world))
 
     def is_last_copy(self, message: Any) -> bool:
@@ -230,9 +230,9 @@ class Leased(Scores):
             headline="A rude awakening",
             why=(
                 "Bob got his lease while the scoreboard was blank, and you held him up until the score was posted. "
-                "A message can arrive long after the reason for sending it has gone."
+                "A message can arrive long after it has stopped being relevant."
             ),
-            last_word="I stopped handing out leases. I forgot the one that I’d sent to Bob.",
+            last_word="I stopped handing out leases. I forgot the one I’d sent Bob.",
             rule="Once the score is posted, no more leases go out, and the reporter takes a nap.",
         ),
         Guarantee(

@@ -69,8 +69,8 @@ class Seat(Story):
     )
     hint = "Suppose that Bob has his hold slip. What keeps Ann’s booking out, and for how long?"
     why = (
-        "The crash erased no sale, only a promise to say no. That let in Ann’s delayed booking while Bob’s "
-        "slip was still good. A server must save what it has promised to refuse, as well as what it has done."
+        "All that the crash erased was a promise to say no. That let in Ann’s delayed booking while Bob’s "
+        "slip was still good. A server must save what it has promised, as well as what it has done."
     )
     top = ("p", "q")
     boast = "I’ve learned my lesson: every sale is saved first. A crash can’t lose one."

@@ -286,7 +286,7 @@ class BikeShop(Story):
 
 
 class _FirstRound(BikeShop):
-    """Says which of its steps the shop has done, which no lost message can change."""
+    """Shows the steps that the shop has completed. Losing a message doesn't change them."""
 
     def status(self, name: str, world: World) -> Label:
         if name == "shop" and _has_skipped(world):

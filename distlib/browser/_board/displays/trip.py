@@ -139,7 +139,7 @@ class Trip(Story):
         return "Retry “Book my trip”" if isinstance(message, tpc.Begin) else ""
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Hide questions about the decision and notices of a restart, which no win needs."""
+        """Hide queries about the decision and restart notices, because the player can win without them."""
         return isinstance(message, tpc.Ask | tpc.Recover)
 
     def pauses(self, step: Happening) -> bool:
@@ -219,7 +219,7 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Begin() if step.is_ignored:
             return "This trip is still in its memory, so it ignores the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or _companies_that_have(tpc.ABORTED, step.before):
-            return "It takes this for a new trip, so it asks both companies again."
+            return "It treats this as a new trip, so it asks both companies again."
         case tpc.Begin():
             return "It asks the airline and the hotel to vote."
         case tpc.Vote() if step.is_ignored:
@@ -289,7 +289,7 @@ class _ShortLog(Trip):
     boast = "Why keep records of holidays that nobody takes?"
     last_word = "Half a holiday, yes. But look how light my log travels."
     prelude = ("deliver customer", *(f"deliver coordinator>{name} Prepare" for name in COMPANIES))
-    opening = "Both companies said yes. Two votes make the agent commit (book). A timeout makes it abort (cancel)."
+    opening = "Both companies said yes. The agent commits (books) on two yeses, and aborts (cancels) on a timeout."
     experiments = (
         Experiment(
             "Mental note",
