@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 MOST_PRESSES = 150  # A step takes several presses if it has a to-do list or a choice of outcomes.
-SHORTEST = "No attack is shorter than this one."
+SHORTEST = "You found the flaw in the fewest possible moves."
 
 
 def board_of(page: Page, name: str) -> Locator:

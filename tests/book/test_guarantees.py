@@ -121,7 +121,8 @@ def test_the_covers_tabs_give_way_to_a_to_do_list(page):
     return_to_the_cover(page)
     page.get_by_role("button", name="Round 3").click()
     page.locator(".db-guarantee").wait_for()
-    press(page.locator(".board-place"), "timer coordinator")
+    votes = ("deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
+    press(page.locator(".board-place"), *votes)
     expect(page.locator(".db-todo")).to_be_visible()
     expect(page.locator(".board-levels")).to_be_hidden()
 

@@ -186,7 +186,7 @@ def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_
     board = return_to_the_cover(page)  # a returning reader can choose between the games
     board.get_by_role("button", name="Round 3").click()
     board.locator(".db-guarantee").wait_for()
-    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "timer coordinator", "all", "next guarantee")
+    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "timer coordinator", "next guarantee")
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("deciding")
     press(board, "plug", "reset")  # the crash has left both banks stuck
@@ -222,7 +222,7 @@ def test_a_message_that_must_wait_for_an_earlier_one_says_so(page: Page) -> None
     board = page.locator("[data-boards=money-in-flight]")
     board.scroll_into_view_if_needed()
     press(board, "timer b", "deliver a>b Marker")
-    waiting = board.locator(".db-envelope", has_text="“$20” must arrive first")
+    waiting = board.locator(".db-envelope", has_text="Bob’s “$20” goes first")
     expect(waiting.locator(".db-letter")).to_have_attribute("data-do", re.compile("^deliver b>c Marker"))
 
 

@@ -127,8 +127,8 @@ class CarefulBanks(Banks):
         return "Ask for news" if name in OWNERS else "Time out: abort"
 
     def pauses(self, step: Happening) -> bool:
-        """Return whether the coordinator decides in this step, which is where the first game paused."""
-        return is_decision(step) and not isinstance(step.subject, tpc.Ask)
+        """Return whether a vote makes the coordinator decide in this step, which is where the first game paused."""
+        return is_decision(step) and isinstance(step.subject, tpc.Vote)
 
 
 DISPLAYS: dict[str, Banks] = {

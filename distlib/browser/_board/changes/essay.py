@@ -418,7 +418,7 @@ _SHORTCUTS = (
         so_far="The new server already has the blank file. Ann doesn’t know, and is saving to the old one.",
         why=(
             "The file left without the essay, and the forwarded copy never got into it. The old server had said "
-            "“Saved” on the strength of a disk that was about to be wiped."
+            "“Saved” about a copy that was going to be wiped."
         ),
         hint="The file left without the essay. How else can the essay reach the new server, and can you stop it?",
         display=_LeftBehind(),

@@ -242,7 +242,7 @@ def _with_retries() -> dict[str, Any]:
 _PATCHES = (
     Change(
         title="Give Bob a wake-up call",
-        boast="No more pizza breaks: the scoreboard now makes the call itself. Bob can relax.",
+        boast="No more missing fans: the scoreboard now makes the call itself. Bob can relax.",
         last_word="I did wake him. It’s hardly my fault that he wasn’t asleep yet.",
         star=1,
         rule="The scoreboard always sends Bob a wake-up call when the score is in.",

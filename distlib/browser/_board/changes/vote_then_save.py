@@ -248,7 +248,7 @@ _VOTE_THEN_SAVE = (
     ),
     Change(
         title="Put the part in “Go!”",
-        rule="“Go!” now names each robot’s part, so a robot saves nothing. After a yes, it turns down other work.",
+        rule="“Go!” now names each robot’s part, so a robot needn’t save it. After a yes, it turns down other work.",
         so_far="Sparky has promised to be the head. Rusty, who also delivers pizzas, is being asked to be the tail.",
         why=(
             "The crash erased Rusty’s promise, so it took another job. “Go!” could remind it of its part, but couldn’t "

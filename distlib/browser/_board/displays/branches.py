@@ -201,8 +201,8 @@ class _Savings(Branches):
     title = "Money in flight"
     story = (
         "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but Bob is "
-        "about to mail Cat $20. When a “Count!” letter arrives, a friend counts their piggy bank and passes the "
-        "word on."
+        "about to mail Cat $20. Letters from one friend to another arrive in order. When a “Count!” letter arrives, "
+        "a friend counts their piggy bank and passes the word on."
     )
     goal = "Get a final total that isn’t $300."
     prelude = ("timer a b", "deliver a>b Money", "timer a look")
@@ -230,7 +230,7 @@ class _Savings(Branches):
     )
     guarantees = (
         Guarantee(
-            "Once all have counted, the total is $300.",
+            "The count never comes up short of $300.",
             lambda step: _missed(step.after) and uncounted(step.before),
             hint="The friends count only what’s in their piggy banks. Where else could some money be?",
             headline="Ann settles for a goldfish",

@@ -211,7 +211,7 @@ def _explain_leaving(step: Happening) -> str:
     if dinner_of(phone) == "Sushi":
         return f"{cause} {friend} leaves for sushi, suspecting nothing."
     if has_seen(phone, "cat"):
-        return f"{cause} Pizza beats sushi, so {friend} spares the fish."
+        return f"{cause} Pizza beats sushi, so {friend} picks pizza."
     return f"{cause} {friend} leaves for pizza, which wins unopposed."
 
 

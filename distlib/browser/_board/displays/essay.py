@@ -232,7 +232,7 @@ class Essay(Story):
             case sharding.Answer():
                 return "Her screen says “Saved”, so she throws away her notes and goes to bed."
             case sharding.Give() if node.copy.state == sharding.NONE:
-                return "It packs the file into an envelope, and its disk is free again. Very tidy."
+                return "It packs the file into an envelope, and deletes its own copy. Very tidy."
             case sharding.Give():
                 return "It sends the file, and keeps a frozen copy that accepts no more changes."
             case sharding.Take() if step.before.saved[step.name]:

@@ -258,7 +258,7 @@ class _VoteThenSave(Horse):
             ),
         ),
     )
-    hint = "First make Sparky forget a yes that it has sent. Who could talk to it before “Go!” does?"
+    hint = "Once Sparky has forgotten its yes, who could talk to it before “Go!” does?"
     why = (
         "The crash erased Sparky’s promise, so when Rusty asked, Sparky pulled out. But the mayor still "
         "counted its yes. In two-phase commit, a yes is a vote that can’t be taken back, so it must be saved first."

@@ -45,7 +45,7 @@ class Photo(Story):
     title = "Back from the dead"
     story = (
         "Ann has taken a party photo that she already regrets. “Sync” copies it between her phone and her laptop. "
-        "A deleted photo leaves a tombstone to block old copies, and each sync tidies up to save space."
+        "A deleted photo leaves a tombstone to block old copies, and each sync tidies away whatever looks finished."
     )
     goal = "Bring the deleted photo back to Ann’s phone."
     prelude = ("timer a update",)

@@ -93,7 +93,6 @@ class Locked(Scores):
     prelude = ("timer r1 come", "deliver r1>cache")
     opening = "Ann asked first, so she is being sent the lock: the only permit to call the reporter."
     stand_ins = WITH_LOCK
-    timers: ClassVar = {**Scores.timers, "patience": "Skip 10 minutes"}
     experiments = (
         Experiment(
             "Join the queue",
@@ -246,7 +245,7 @@ class Leased(Scores):
         "(starvation), but as soon as you stop, he gets the score."
     )
     boast = "My reporter has the quietest job in football."
-    last_word = "That one holds! You can stall Bob, but you’ll need lunch. My clock won’t."
+    last_word = "That one holds! You can stall Bob, but every lease runs out in the end."
     triumph = "Bob can’t be locked out"
 
     def action(self, name: str, timer: Hashable, world: World) -> str:

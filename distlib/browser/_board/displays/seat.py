@@ -40,8 +40,8 @@ class Seat(Story):
     title = "A promise in memory"
     story = (
         "Ann and Bob both want the last seat, and Bob, who is in the fan club, can ask for a hold slip. The box office "
-        "saves every sale to disk before confirming it. A hold slip promises that Ann will be turned away, so a "
-        "booking with a slip needs no checks."
+        "saves every sale to disk before confirming it. A hold slip reserves the seat for Bob, so the office "
+        "accepts his booking without checking."
     )
     goal = "Sell the seat to both Ann and Bob."
     prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")

@@ -140,7 +140,7 @@ class _LateWrite(Tickets):
     title = "A lock with fencing tokens"
     story = (
         "Ann and Bob have each let one rider onto the Ferris wheel. They take turns to read a counter and add 1, "
-        "because only counted riders are let off. An older turn can never overwrite a newer one."
+        "because only counted riders are let off. The counter refuses a write if a newer turn has already written."
     )
     goal = "Get a rider counted, and then erased."
     normal = "The lock gives Ann a turn, and then Bob. Each reads the counter and adds 1."

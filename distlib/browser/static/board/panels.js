@@ -225,7 +225,8 @@
   };
 
   /* Explain the buttons whose purpose isn't obvious. */
-  const key = ({ run, level }) => {
+  const key = (game) => {
+    const { run, level } = game;
     const has = (kind) => run.now.scene.moves.some((move) => move.kind === kind);
     const item = (symbol, word) => {
       const [before, after] = dsBoard.WORDS[word].split("{symbol}");
@@ -235,9 +236,11 @@
     const mayLose = hasMail && (run.keepsMessages || has("lose"));
     const mayDeliver = hasMail && soFar(level); // otherwise the prompt says how
     const mayCrash = has("crash") && run.now.scene.crashes !== null;
-    const mayResend = level.isChange && run.keepsMessages; // a later round allows duplicates only if they matter
-    const items = [mayLose && item("cross", "keyLose"), mayCrash && item("plug", "keyCrash"), mayResend && el("span", {}, text("keyResend"))];
-    return el(".key", {}, mayDeliver && el("span", {}, text("begin")), items);
+    const mayResend = level.isChange && run.resendable().length > 0;
+    const hasButtons = hasMail && run.now.scene.nodes.some((node) => cardButtons(game, node).flat().some((one) => one?.matches?.(".db-timer")));
+    const sentence = (word) => el("span", {}, text(word));
+    const items = [mayLose && item("cross", "keyLose"), mayCrash && item("plug", "keyCrash"), mayResend ? sentence("keyResend") : hasButtons && sentence("keyButtons")];
+    return el(".key", {}, mayDeliver && sentence("begin"), items);
   };
 
   /* Return the step counter. A puzzle has none, because its goal is the harm, which takes more taps than the flaw does. */
