@@ -62,7 +62,7 @@ class _Counting(BikeShop):
             return "Order #1? Never heard of it. Out goes another bike."
         if parcels:
             return "It remembers shipping #1, so the second bike stays on the shelf."
-        return "It notes #1 in memory only. The bike leaves with the next write to disk."
+        return "It notes #1 in memory only. The bike won’t leave until that is on disk."
 
     def stake(self, world: World) -> Stake:
         stake, (_, parcels) = super().stake(world), outbox.saved(world)

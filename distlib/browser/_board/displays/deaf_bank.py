@@ -309,7 +309,7 @@ class _DeafManager(PizzaOrder):
         if isinstance(step.subject, tpc.Prepare) and not before and _has_wasted_work(step.after):
             return "“Ah, an order!” He rolls up his sleeves and counts every last penny."
         if step.name == BOB and step.kind is Kind.TIMER:
-            return "“Go ahead” or “Cancel”? Losing his question proves nothing, because he can always ask again."
+            return "“Go ahead” or “Cancel”? Bob hopes that the bank manager has heard."
         if step.name == MANAGER and isinstance(step.subject, tpc.Ask) and step.after.nodes[ALICE] is not None:
             return "“No idea!” But Alice’s phone is on, so Bob can still ask her." if before == tpc.IN_DOUBT else ""
         return ""

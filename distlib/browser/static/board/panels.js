@@ -14,9 +14,9 @@
     return [el("b.role", {}, role || text("role")), " ", task || goal || aims.join(" ") || text("noClaim")];
   };
 
-  const taskIn = ({ isHuntingMedals, showsGuarantees, guarantees, breach, proof }) => {
+  const taskIn = ({ isHuntingMedals, showsGuarantees, guarantees, breach, proof, hasEnded }) => {
     if (isHuntingMedals) return text("earnMedals");
-    return showsGuarantees && guarantees.draw(breach, Boolean(proof));
+    return showsGuarantees && guarantees.draw(breach, Boolean(proof) && hasEnded);
   };
 
   /* Return the buttons that lead on from a finished game. */
@@ -109,10 +109,11 @@
       offer(game, action, () => isOff || perform(), { symbol, isOff, ...looks }, text(word));
     const isAtStart = run.isAtStart && !game.proof;
     const mayHunt = game.isSolved && !game.isHuntingMedals && game.experiments.list.length > 0 && (game.hasEnded || isAtStart);
+    const resetWord = game.breach && !game.guarantees.hasTarget ? "attackItYourself" : "startOver";
     const back = [
       options.skip && !game.hasEnded && button("skip round", options.skip, { symbol: "skip" }, text("skipRound")),
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
-      mayHunt ? tool("hunt", () => game.huntMedals(), "medal", "untried") : tool("reset", () => game.startOver(), "reset", "startOver", isAtStart),
+      mayHunt ? tool("hunt", () => game.huntMedals(), "medal", "untried") : tool("reset", () => game.startOver(), "reset", resetWord, isAtStart),
     ];
     if (game.hasEnded || game.breach) {
       return [

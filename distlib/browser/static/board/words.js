@@ -141,6 +141,7 @@ dsBoard.WORDS = {
   nextGuarantee: "Next guarantee",
   lastGuarantee: "One to go: *{text}*",
   testLastGuarantee: "Watch the last one get tested",
+  attackItYourself: "Attack it yourself",
   stillStanding: "It’s holding so far. The *model checker* can try every other attack for you.",
   attackingGuarantee: "A program called a model checker now tries every possible attack on the last guarantee: *{text}*",
   guaranteeSettling: "No attack breaks it. Now watch the protocol clean up after you.",
