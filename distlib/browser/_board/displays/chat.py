@@ -158,6 +158,8 @@ class Chat(Story):
             return f"{_PRONOUNS[step.name]} {reaction} replies “Got it”. {waiting}"
         if step.source in old.heard:
             return f"That’s nothing new. {waiting}"
+        if step.source not in new.heard:
+            return "An earlier text is still missing, so this one doesn’t count yet."
         if news := _overtaking(step):
             return f"{news} {waiting}"
         return f"Hardly poetry, but it counts as hearing from {sender}. {waiting}"
