@@ -219,7 +219,7 @@ def test_a_cramped_to_do_list_goes_above_a_card_in_the_upper_row_and_leaves_the_
 
 
 def test_a_to_do_list_that_covers_the_commentary_can_be_tapped_and_does_not_hide_a_hint(phone):
-    phone.set_viewport_size({"width": 390, "height": 740})
+    phone.set_viewport_size({"width": 390, "height": 640})
     phone.goto("/book/puzzles.html")
     board = enter(phone, "vote-then-save")
     press(board, "deliver coordinator>p2")

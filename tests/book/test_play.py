@@ -231,10 +231,10 @@ def test_another_move_finishes_a_to_do_list_only_if_the_player_has_not_started_o
     board = page.locator("[data-boards=vote-then-save]")
     board.scroll_into_view_if_needed()
     disk = board.get_by_role("group", name="Sparky", exact=True).locator(".db-disk")
-    press(board, "deliver coordinator>p2", "deliver p1>coordinator")
+    press(board, "timer p1", "deliver coordinator>p2", "deliver p1>p2")
     expect(disk).to_contain_text("head")
-    press(board, "reset", "deliver coordinator>p2", "next")
-    board.locator("[aria-busy=false] [data-do^='deliver p1>coordinator']").press("Enter")
+    press(board, "reset", "timer p1", "deliver coordinator>p2", "next")
+    board.locator("[aria-busy=false] [data-do^='deliver p1>p2']").press("Enter")
     board.locator(".db-note").get_by_text("Finish the to-do list first").wait_for()
     expect(disk).to_contain_text("Empty")
 
@@ -259,7 +259,9 @@ def test_a_restart_notice_does_not_crowd_the_payment_puzzles(page: Page) -> None
     board.scroll_into_view_if_needed()
     press(board, "crash coordinator", "start coordinator")
     expect(board.locator(".db-letter b")).to_have_text(["Yes", "Yes"])
-    expect(board.locator("[data-do=resend]")).to_be_disabled()
+    press(board, "resend")
+    expect(board.locator("[data-do^=option]").first).to_be_visible()
+    expect(board.locator("[data-do^=option][data-do*=Recover]")).to_have_count(0)
 
 
 def test_the_essay_is_gone_only_once_the_player_has_lost_its_envelope(page: Page) -> None:

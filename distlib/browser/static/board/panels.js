@@ -170,7 +170,7 @@
     el(".headline", {}, text(hasTarget ? "firstBreach" : "secondBreach"), !hasTarget && stars !== undefined && dsBoard.drawStars(stars)),
     hasTarget && el(".facts.disproved", {}, text("disproved"), " ", el("s", {}, breach.text)),
     el(".said", {}, breach.why),
-    !hasTarget && el(".remark", {}, say("lastGuarantee", truth)),
+    !hasTarget && el(".facts.remark", {}, say("lastGuarantee", truth)),
   ];
 
   /* Return the sentences that say how short a win was, or how thorough a proof was. */
@@ -205,11 +205,10 @@
     ];
   };
 
+  const hasLostMail = ({ frames, start }) => frames.slice(start).some(({ event }) => event?.kind === "lose");
+
   /* A lost message often looks like a win, so a level may say why it isn't one. */
-  const whyDeadEnd = ({ run, level, guarantees }) => {
-    const hasLost = run.frames.slice(run.start).some(({ event }) => event?.kind === "lose");
-    return (hasLost && (guarantees.current ?? level).onLoss) || text("deadEndWhy");
-  };
+  const whyDeadEnd = ({ run, level, guarantees }) => (hasLostMail(run) && (guarantees.current ?? level).onLoss) || text("deadEndWhy");
 
   const guidance = (game) => {
     const { advice, isGuided, run } = game;
@@ -258,7 +257,8 @@
     if (crashed) return el(".facts.quiet", {}, say("quietWhileDown", { node: crashed.name }));
     const mayResend = run.resendable().some(({ id }) => run.move(`deliver ${id}`)?.outcomes.length);
     const hasButtons = nodes.some((node) => cardButtons(game, node).flat().some(Boolean));
-    if (hasButtons) return el(".facts.quiet", {}, say(mayResend && (!game.options.isPuzzle || game.advice?.resent) ? "quietOrResend" : "quiet"));
+    const mayHelp = !game.options.isPuzzle || hasLostMail(run) || game.advice?.resent; // most puzzles are won without resending
+    if (hasButtons) return el(".facts.quiet", {}, say(mayResend && mayHelp ? "quietOrResend" : "quiet"));
     return mayResend ? el(".facts.quiet", {}, say("quietButResend")) : el(".remark", {}, say("exhausted"));
   };
 
