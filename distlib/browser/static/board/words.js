@@ -13,7 +13,7 @@ dsBoard.WORDS = {
   broken: "Broken",
   reachable: "Still possible",
   unreachable: "Now impossible",
-  atRisk: "You’ve almost broken it.",
+  atRisk: "Everything now depends on what’s in flight.",
   noDanger: "Your goal is out of reach in this run.",
   crashesLeft: "Crashes left: {count}",
 
