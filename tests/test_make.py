@@ -23,6 +23,7 @@ SOURCES = [
     "distlib/node.py",
     "distlib/browser/static/board/play.js",
     "tools/bundle_python.py",
+    "tools/bundle_pictures.py",
     "tools/memory.cjs",
     "translations/zh/site.po",
 ]
