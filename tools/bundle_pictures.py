@@ -1,6 +1,7 @@
-"""Write the style sheet that replaces the line icons on the puzzles' cards with colour pictures.
+"""Write the colour pictures for the games' cards and cartoons, and the style sheet that shows them.
 
-The pictures are Microsoft's Fluent Emoji, which are downloaded with npm. Without npm, the cards keep their line icons.
+The pictures are Microsoft's Fluent Emoji, which are downloaded with npm. Without npm, the cards keep their line icons,
+and the endings have no cartoons.
 """
 
 from __future__ import annotations
@@ -8,8 +9,8 @@ from __future__ import annotations
 import hashlib
 import json
 from pathlib import Path
-from urllib.parse import quote
 
+from distlib.browser._board.displays.cartoons import CARTOONS, props
 from tools import _npm
 
 PACKAGE = {
@@ -33,6 +34,8 @@ EMOJI = {
     "custard": "custard",
     "disk": "money-bag",
     "fish": "tropical-fish",
+    "head": "head",
+    "heads": "heads",
     "heart": "red-heart",
     "heartbreak": "broken-heart",
     "ladder": "ladder",
@@ -59,12 +62,13 @@ EMOJI = {
     "star": "glowing-star",
     "suitcase": "luggage",
     "sushi": "sushi",
+    "tail": "tail",
     "ticket": "admission-tickets",
     "timer": "alarm-clock",
     "tombstone": "headstone",
     "trapeze": "person-cartwheeling",
 }
-"""The emoji for each icon in `distlib/browser/static/board/dom.js` that a puzzle shows among a card's entries."""
+"""The picture for each icon in `distlib/browser/static/board/dom.js` that a puzzle shows among a card's entries."""
 
 
 def _horse_halves(horse: str) -> dict[str, str]:
@@ -77,24 +81,40 @@ def _horse_halves(horse: str) -> dict[str, str]:
     }
 
 
-def _rule(icon: str, drawing: str) -> str:
-    picture = quote(f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32">{drawing}</svg>', safe=" =/,:")
-    background = f'url("data:image/svg+xml,{picture}") center / contain no-repeat'
-    return f'.db-entry > .db-icon[data-icon="{icon}"] {{ background: {background}; stroke: none; }}'
+def _in_cartoons() -> set[str]:
+    """Return the pictures that the endings' cartoons need. The board draws the snapshot itself."""
+    return {prop["picture"] for headline in CARTOONS for prop in props(headline) if "picture" in prop} - {"snapshot"}
+
+
+def _style_sheet() -> str:
+    """Return the rules that put each picture in its place. A browser fetches only the pictures that it shows."""
+    icon = '.db-entry > [data-icon="{}"] {{ background: url(pictures/{}.svg) 50% / contain no-repeat; stroke: none }}'
+    prop = '[data-picture="{0}"] {{ background-image: url(pictures/{0}.svg) }}'
+    rules = [*(icon.format(*each) for each in EMOJI.items()), *map(prop.format, sorted(_in_cartoons()))]
+    version = hashlib.sha256(Path(__file__).read_bytes()).hexdigest()[:16]
+    return "\n".join([f"/* {CREDIT} ({version}) */", ".db-board { --db-cartoon: block }", *rules])
 
 
 def fetch_pictures(sheet: Path) -> None:
-    """Write the style sheet, unless it is up to date. It is left empty if the pictures can't be downloaded."""
-    heading = f"/* {CREDIT} ({hashlib.sha256(Path(__file__).read_bytes()).hexdigest()[:16]}) */"
-    if sheet.is_file() and sheet.read_text(encoding="utf-8").startswith(heading):
+    """Write the style sheet and the pictures beside it, unless they are up to date.
+
+    If the pictures can't be downloaded, an earlier style sheet is kept, or else an empty one is written.
+    """
+    rules = _style_sheet()
+    if sheet.is_file() and sheet.read_text(encoding="utf-8") == rules:
         return
     with _npm.downloaded(PACKAGE) as archives:
         if not archives:
-            print("npm could not download the puzzles' pictures, so their cards will show line icons.")
+            print("npm could not download the puzzles' pictures, so the games will show line icons and no cartoons.")
             sheet.touch()
             return
         (archive,) = archives.values()
         emoji = json.loads(_npm.read(archive, "icons.json"))["icons"]
-    drawings = {icon: emoji[name]["body"] for icon, name in EMOJI.items()}
-    drawings |= _horse_halves(drawings["pony"])
-    sheet.write_text("\n".join([heading, *(_rule(*each) for each in drawings.items())]), encoding="utf-8")
+    drawings = {name: each["body"] for name, each in emoji.items()}
+    drawings |= _horse_halves(drawings["horse"])
+    folder = sheet.with_name("pictures")
+    folder.mkdir(exist_ok=True)
+    for name in {*EMOJI.values(), *_in_cartoons()}:
+        picture = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32">{drawings[name]}</svg>'
+        (folder / f"{name}.svg").write_text(picture, encoding="utf-8")
+    sheet.write_text(rules, encoding="utf-8")

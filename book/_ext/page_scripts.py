@@ -155,7 +155,7 @@ def add_scripts(
         app.add_css_file("live/game.css", priority=900)
         app.add_css_file("live/screen.css", priority=900)
         add_board(app)
-        if any("puzzle" in cell["classes"] for cell in doctree.findall(nodes.container)):
+        if any("boards" in cell for cell in doctree.findall(nodes.container)):
             app.add_css_file("live/pictures.css", priority=900)  # written by tools/bundle_pictures.py
         for cell in doctree.findall(nodes.container):
             for name in cell.get("boards", ()):

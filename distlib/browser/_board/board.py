@@ -31,7 +31,7 @@ from distlib.browser._board.recovery import Recovery
 from distlib.browser._board.scene import Json, Painter
 from distlib.browser.game import MOST_STATES_AT_ONCE, Ahead, Game, Step, WithoutFaults, _say_boot
 from distlib.figures.wording import words
-from distlib.node import CancelTimer, Choose, Node, ReadClock
+from distlib.node import CancelTimer, Choose, Node, ReadClock, World
 from distlib.runtimes.explorer.state_space import FIELD, Move
 from distlib.runtimes.explorer.transitions import Reading, _Pick
 from distlib.runtimes.explorer.world_view import HistoryIsReadError
@@ -342,11 +342,19 @@ class Board(Game):
         return {"note": self.display.explain(happening), **self._achievements(happening)}
 
     def _achievements(self, happening: Happening) -> Json:
-        """Return the numbers of the experiments that a step completes, and of any guarantees that it breaks."""
+        """Return the numbers of the experiments that a step completes, and any guarantees that it breaks."""
         done = [number for number, each in enumerate(self.display.experiments) if each.is_done_by(happening)]
-        tests = [guarantee.is_broken_by for guarantee in self.display.guarantees]
-        broken = [number for number, is_broken_by in enumerate(tests) if is_broken_by and is_broken_by(happening)]
+        broken = [
+            {"number": number, "picture": each.display and self._cards_and_stake(each.display, happening.after)}
+            for number, each in enumerate(self.display.guarantees)
+            if each.is_broken_by and each.is_broken_by(happening)
+        ]
         return {"experiments": done, "breaks": broken} if broken else {"experiments": done}
+
+    def _cards_and_stake(self, display: Display, world: World) -> Json:
+        """Return a state as another display would draw it, without any buttons."""
+        scene = Painter(display, self.space.names).scene(world, dict.fromkeys(self.space.names, ()))
+        return {"nodes": scene["nodes"], "stake": scene["stake"]}
 
     def _ignored(self, state: int) -> Iterator[Json]:
         """Yield the deliveries that change nothing. A search omits them if messages may arrive any number of times."""

@@ -111,7 +111,8 @@ class Guarantee(NamedTuple):
     Otherwise the `hint` is a nudge towards breaking it. Once that has been done, the board stamps the `headline` on the
     stage, explains `why` it broke, and gives the engineer the `last_word`. A `rule` is the part of the protocol that
     this guarantee rests on, which the board highlights in place of the story's key sentence. `on_loss` takes the place
-    of the display's attribute of that name.
+    of the display's attribute of that name. If the guarantee is about a simpler protocol than the one being played, its
+    own `display` draws the cards and the stake at the moment when it breaks.
     """
 
     text: str
@@ -122,6 +123,7 @@ class Guarantee(NamedTuple):
     last_word: str = ""
     rule: str = ""
     on_loss: str = ""
+    display: Display | None = None
 
 
 def plain(value: object) -> str:
@@ -243,6 +245,10 @@ class Display:
         values = [(field.name, getattr(message, field.name)) for field in fields(message) if field.repr]
         detail = ", ".join(f"{field.replace('_', ' ')}: {plain(value)}" for field, value in values)
         return Label(spaced(type(message).__name__).capitalize(), detail=detail)
+
+    def message_from(self, source: str, message: Any) -> Label:
+        """Return the label of an envelope from a given node. Override this if its meaning depends on the sender."""
+        return self.message(message)
 
     def timer(self, name: str, timer: Hashable) -> str:
         """Return the label of the button that fires a timer, or an empty string if the timer never does anything."""

@@ -58,7 +58,7 @@ def _guarantees(display: Display, scenes: Sequence[Json]) -> list[Json]:
 
     A guarantee `holds` if nothing in any scene breaks it. Events refer to it by its `number`.
     """
-    broken = {number for scene in scenes for event in events_in(scene) for number in event.get("breaks", ())}
+    broken = {each["number"] for scene in scenes for event in events_in(scene) for each in event.get("breaks", ())}
     if any(scene["won"] for scene in scenes):
         broken |= {number for number, guarantee in enumerate(display.guarantees) if not guarantee.is_broken_by}
     guarantees = [

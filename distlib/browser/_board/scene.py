@@ -75,7 +75,7 @@ class Painter:
         return self._envelopes[key][0]
 
     def _envelope(self, source: str, target: str, message: Any) -> Json:
-        label = self.display.message(message)
+        label = self.display.message_from(source, message)
         envelope = {"id": f"{source}>{target} {words(message)}", "from": source, "to": target, **_label(label)}
         extras = {
             "isRedundant": self.display.is_redundant(target, message),
@@ -97,7 +97,9 @@ class Painter:
             case Save():
                 return {"kind": "save" if effect.forced else "buffer", "disk": self.display.disk(name, effect.value)}
             case SetTimer():
-                return {"kind": "timer"}
+                text = self.display.timer(name, effect.name)
+                is_named = text and text != Display().timer(name, effect.name)
+                return {"kind": "timer", "text": text} if is_named else {"kind": "timer"}
             case CancelTimer():
                 return {"kind": "cancel"}
             case Invoke() | Complete():

@@ -209,14 +209,14 @@ def _reports_add_up(world: World) -> bool:
 class Timestamped(Audit):
     """Shows each guard's clock, and the timestamp that the guard gives the move."""
 
-    goal = "Use the clocks to make the auditor miscount."
+    goal = "Make the two noon reports add up wrongly."
     timers: ClassVar = {"noon": "Strike noon"}
 
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
         if not isinstance(node, NoonShard) or not (time := _move_time(node)):
             return super().status(name, world)
-        return Label(f"{'out' if name == 'x' else 'in'} at {time}", "bad" if self.harm(world) else "good")
+        return Label(f"crown {'out' if name == 'x' else 'in'} {time}", "bad" if self.harm(world) else "good")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node = world.nodes[name]
@@ -225,8 +225,9 @@ class Timestamped(Audit):
         text = "Clock: 12:01" if node.is_afternoon else "Clock: 11:59"
         return [Entry(text, shade=[*world.nodes].index(name), is_firm=node.is_afternoon, symbol="timer")]
 
-    def message(self, message: Any) -> Label:
-        return Label("Noon report", "wait") if isinstance(message, Ok) else super().message(message)
+    def message_from(self, source: str, message: Any) -> Label:
+        label = super().message_from(source, message)
+        return label._replace(detail="at noon") if isinstance(message, Ok) else label
 
     def explain(self, step: Happening) -> str:
         old, node = step.before.nodes[step.name], step.after.nodes[step.name]
@@ -292,8 +293,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="Each guard logs the time when “Move it” arrives, and tells the auditor where the crown was at noon.",
             so_far="The Queen has said “Move it”. Make a guard’s clock strike noon, and that guard will report.",
             why=(
-                "One guard logged the move before noon and the other after it, so only one report included it. Even "
-                "perfect clocks can give a move two timestamps, because one “Move it” can arrive later than the other."
+                "One guard logged the move before noon and the other after it, so only one report included it. If each "
+                "guard dates the move separately, one slow message or one slow clock gives it two timestamps."
             ),
             hint="What if one guard gets “Move it” before noon, and the other gets it after noon?",
             display=Timestamped(),

@@ -93,7 +93,7 @@ class _Impatient(Branches):
         return Label("gave up too soon", "bad") if self.harm(world) else super().cats_status(world)
 
     def harm(self, world: World) -> str:
-        return "" if _adds_up(world) else "$20 fell off the van"
+        return "" if _adds_up(world) else "$20 turns up too late"
 
     def mistake(self, world: World) -> str:
         return "Everybody is done, and nobody counted the $20." if self.harm(world) else ""

@@ -202,7 +202,7 @@ _HOTFIXES = (
             "The laptop saved a duplicate under a new name, and the tombstone blocked only the old name. Receiving "
             "a message twice should have the same effect as receiving it once. Engineers call that idempotence."
         ),
-        hint="What will the laptop do if the phone sends it a photo that it already has?",
+        hint="The laptop renames a photo that it already has. Does the tombstone cover the new name?",
         display=_FileNames(),
         arguments={
             "nodes": _photo_on_both(_NamingReplica, _HoardingReplica),

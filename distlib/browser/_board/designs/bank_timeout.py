@@ -59,7 +59,7 @@ class _AskAround(Request):
     """Shows any of the designs."""
 
     asked = OWNERS
-    triumph = "Off to lunch, and not a dollar lost"
+    triumph = "Lunch, and not a dollar lost"
     verdict = "{idle} cancelled, but its yes made {moved} commit."
 
     def message(self, message: Any) -> Label:
@@ -173,9 +173,7 @@ def _draft(cue: str, duty: str) -> Draft:
 BLUEPRINTS = {
     "a bank times out": Blueprint(
         goal="Keep the $40 safe, but give a waiting bank a way out.",
-        premise=(
-            "The coordinator may crash before it decides. A bank that times out now asks the other bank what it knows."
-        ),
+        premise="If the coordinator crashes, a bank that is tired of waiting asks the other bank for news.",
         decisions=(
             Decision(
                 "cue",
@@ -184,7 +182,7 @@ BLUEPRINTS = {
                     Option(
                         "abort",
                         "Cancel only on “Abort”",
-                        "It cancels if the other bank has heard “Abort” from the coordinator.",
+                        "The other bank must have heard “Abort” from the coordinator.",
                         "hub",
                     ),
                     Option(
@@ -203,7 +201,7 @@ BLUEPRINTS = {
             ),
             Decision(
                 "duty",
-                "What does a bank do if it’s asked before it has voted?",
+                "What if the other bank is asked before it has voted?",
                 (
                     Option(
                         "warn",

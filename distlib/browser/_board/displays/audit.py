@@ -150,9 +150,14 @@ class Audit(Story):
                 return Label("Ready")
             case snapshots.CommitAt():
                 return Label("Move it", "good")
-            case snapshots.ReadAt():
-                return Label("Got a crown?")
-        return Label("My answer", "wait")  # the same value means "here" at the Tower, but "not here" at the Palace
+        return Label("Got a crown?")
+
+    def message_from(self, source: str, message: Any) -> Label:
+        """Spell out a guard's answer. The same value means "here" at the Tower, but "not here" at the Palace."""
+        if not isinstance(message, Ok):
+            return self.message(message)
+        is_here = _crowns(source, message.value)
+        return Label("It’s here", "wait", symbol="crown") if is_here else Label("Not here", "wait")
 
     def explain(self, step: Happening) -> str:
         """Return what a step means for the audit."""
@@ -176,9 +181,9 @@ class Audit(Story):
             case snapshots.ReadAt():
                 return f"The guard hasn’t heard of any move, and answers immediately: {said}."
             case snapshots.CommitAt():
-                news = "The crown has left the Tower." if step.name == "x" else "The crown is now in the Palace."
+                news = "The guard signs the crown out." if step.name == "x" else "The guard signs the crown in."
                 if old.delayed:
-                    return f"{news} The guard is free at last, and tells the auditor {said}."
+                    return f"{news} At last the auditor gets an answer: {said}."
                 return news if answer is None else f"{news} Nobody tells the auditor."
         if not snapshots.read_finished(step.after):
             return f"The auditor writes down {in_words(_tally(step.after)[str(step.source)])}, in ink."
@@ -213,7 +218,7 @@ def _outlook(world: World) -> tuple[str, str]:
     ((guard, crowns),) = answers.items()
     if guard == "x" and crowns and has_committed(world.nodes["y"]):
         return "The crown has moved, but the audit isn’t over…", "wait"
-    return f"The {_PLACES[guard]} guard has told the auditor {in_words(crowns)}.", "good"
+    return f"The {_PLACES[guard]} guard has answered {in_words(crowns)}.", "good"
 
 
 DISPLAYS: dict[str, Display] = {"an audit without locks": Audit()}

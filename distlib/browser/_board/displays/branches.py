@@ -75,12 +75,9 @@ def _missed(world: World) -> dict[str, int]:
 
 
 def _doubled(world: World) -> int:
-    """Return the amount that would be counted twice if Cat added all late money.
-
-    This is 0 once Bob's marker has returned to Ann, so that the board's recovery ends with the real total.
-    """
-    ann, bob, _ = world.of(snapshot.Branch)
-    return paid_to_cat(world) if has_counted_payment(bob) and "b" in ann.awaiting_marker else 0
+    """Return the amount that would be counted twice if Cat added all late money."""
+    _, bob, _ = world.of(snapshot.Branch)
+    return paid_to_cat(world) if has_counted_payment(bob) else 0
 
 
 class Branches(Story):
@@ -192,10 +189,35 @@ class Branches(Story):
         return "One last letter is on its way." if paid_to_cat(world) else "Bob still owes Cat $20."
 
 
+class _Shortcut(Branches):
+    """Shows the wrong total that the friends get if Cat adds no late money, or all of it."""
+
+    def error(self, world: World) -> int:
+        """Return the error of the shortcut that has failed."""
+        return _doubled(world) or -sum(_missed(world).values())
+
+    def late_money(self, name: str, world: World) -> int:
+        """Include the money that the second shortcut adds by mistake."""
+        return super().late_money(name, world) + (_doubled(world) if name == "c" else 0)
+
+    def cats_status(self, world: World) -> Label:
+        """Return Cat's part in the error."""
+        if doubled := _doubled(world):
+            return Label(f"added the ${doubled} again", "bad")
+        return Label(f"missed the ${missed}", "bad") if (missed := _missed(world).get("c")) else Label("has counted")
+
+    def mistake(self, world: World) -> str:
+        """Say how the shortcut has failed."""
+        error = self.error(world)
+        if error > 0:
+            return f"Adding all late money counts the ${error} twice."
+        return f"The missing ${-error} is in the mail."
+
+
 class _Savings(Branches):
     """Round 1 builds up the rule for late money: adding none is too little, and adding all of it is too much.
 
-    Each false guarantee is a simpler rule, and the cards show its total when that is wrong. The protocol never changes.
+    Each false guarantee is a simpler rule, and the cards show its total when it breaks. The protocol never changes.
     """
 
     title = "Money in flight"
@@ -236,9 +258,10 @@ class _Savings(Branches):
             headline="Ann settles for a goldfish",
             why=(
                 "The $20 was in the mail, or “in flight”, so it wasn’t in anybody’s piggy bank. "
-                "It will reach Cat too late for her count."
+                "All three counts were true, and the total was still wrong."
             ),
             last_word="Fine. Cat can add it when it turns up. What could go wrong?",
+            display=_Shortcut(),
         ),
         Guarantee(
             "With late money added, the total is $300.",
@@ -251,6 +274,7 @@ class _Savings(Branches):
             ),
             last_word="Think of it as a very tall puppy.",
             rule="Money that reaches Cat after she has counted is “late”. She now adds all late money to her count.",
+            display=_Shortcut(),
         ),
         Guarantee("Every dollar is counted exactly once.", rule=RULE),
     )
@@ -271,29 +295,15 @@ class _Savings(Branches):
         "deliver b>c Marker",
     )
 
-    def error(self, world: World) -> int:
-        """Return the error of the shortcut that has failed, if either has."""
-        return _doubled(world) or -sum(_missed(world).values())
-
-    def late_money(self, name: str, world: World) -> int:
-        """Include the money that the second shortcut adds by mistake."""
-        return super().late_money(name, world) + (_doubled(world) if name == "c" else 0)
-
     def cats_status(self, world: World) -> Label:
         """Return what Cat knows, which is the same under every guarantee."""
-        if doubled := _doubled(world):
-            return Label(f"added the ${doubled} again", "bad")
-        if missed := _missed(world).get("c"):
-            return Label(f"missed the ${missed}", "bad")
         return Label("has counted" if is_open("c", world) else "knows Bob has counted")
 
     def explain(self, step: Happening) -> str:
         """Explain a step without the rule for markers, which only the last guarantee introduces."""
         friend = self.name(step.name)
-        if _doubled(step.after) > _doubled(step.before):
-            return "Cat adds the $20, although Bob has already counted it."
-        if _doubled(step.after) < _doubled(step.before):
-            return "Under the new rule, Cat leaves out the $20, because Bob’s “Count!” arrived first."
+        if step.name == "c" and delivers_counted_payment(step):
+            return "This $20 is already in Bob’s count."
         if not is_open(step.name, step.before):
             return super().explain(step)
         if isinstance(step.subject, snapshot.Money):
@@ -303,12 +313,8 @@ class _Savings(Branches):
         return super().explain(step)
 
     def mistake(self, world: World) -> str:
-        """Say which shortcut has failed, or else which can no longer fail, so that every dead end has a reason."""
+        """Say which shortcut can no longer fail, so that every dead end has a reason."""
         _, bob, _ = world.of(snapshot.Branch)
-        if (error := self.error(world)) > 0:
-            return f"Adding all late money counts the ${error} twice."
-        if error:
-            return f"The missing ${-error} is in the mail."
         if has_counted_payment(bob):
             return "Bob counted first, so the $20 is in his count."
         if paid_to_cat(world):

@@ -249,8 +249,8 @@ class _DeafManager(PizzaOrder):
             hint="Letters can overtake each other on the way. What if there’s nothing to cancel yet?",
             headline="100,000 pennies for nothing",
             why=(
-                "“Cancel” overtook the order, so the manager binned it, and then the order looked brand new. Networks "
-                "do this to computers too. It’s called message reordering."
+                "“Cancel” arrived first, and the manager binned it because he had nothing to cancel. The order then "
+                "looked brand new. When one message overtakes another, that’s called reordering."
             ),
             last_word="He needed the exercise. Anyway, not a penny has left the bank.",
             rule="When Alice’s “Cancel” arrives, Bob and the bank manager stop any work in progress.",
@@ -266,7 +266,7 @@ class _DeafManager(PizzaOrder):
                 "decision, so all they can do is wait. This is called blocking."
             ),
             last_word="So we restart the phone. If it has forgotten the order, it cancels. No charge!",
-            rule="Bob needs a “Go ahead” or a “Cancel”. If Alice’s phone crashes, he can ask the bank manager.",
+            rule="Bob can ask the bank what to do. The manager may cancel on his own until he has said “Ready”.",
             on_loss="A lost message proves nothing, because Bob can always ask again.",
         ),
         Guarantee(

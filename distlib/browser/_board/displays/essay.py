@@ -264,7 +264,7 @@ class Essay(Story):
     def stake(self, world: World) -> Stake:
         """Return what Ann believes and where her essay really is."""
         holders = disks_with_essay(world)
-        place = _PLACES[holders] if holders or _has_heard(world) else "her laptop"
+        place = _PLACES[holders] if holders or _has_heard(world) else "its way"
         note, tone = (self.cause, "bad") if self.harm(world) else self.outlook(world)
         return Stake(note, tone, [("Ann sees", "“Saved”" if _has_heard(world) else "saving…"), ("Essay on", place)])
 
@@ -349,7 +349,7 @@ class _EagerMove(TrustedSave):
     def outlook(self, world: World) -> tuple[str, str]:
         """Say so if the move can no longer put the essay at risk."""
         if any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight):
-            return "The file was sent blank, so the essay isn’t at risk.", "good"
+            return "The file left blank. Undo, and try another order.", "wait"
         return super().outlook(world)
 
 
@@ -375,7 +375,49 @@ class CarefulMove(Essay):
         return entries
 
 
-class _SlowMove(CarefulMove):
+class _Deadline(CarefulMove):
+    """Shows Ann looking for the right server, a minute before her deadline."""
+
+    def status(self, name: str, world: World) -> Label:
+        """Show how Ann's evening is going, and what “frozen” and “ready” mean."""
+        if name == "s2":
+            return Label("ready, in charge", "good") if world.saved[name] else Label("not ready")
+        if name == "s1" and _old_copy_state(world) == sharding.STOPPED:
+            has_ignored_save = getattr(world.nodes[name], "has_ignored_save", False)
+            return Label("frozen: ignored Ann" if has_ignored_save else "frozen: no changes", "wait")
+        if name == "client" and _came_from(world):
+            return Label("back at old server" if _came_from(world) == "s2" else "stuck at old server", "wait")
+        return super().status(name, world)
+
+    def figure(self, name: str, world: World) -> str:
+        """Show the librarian's directions, and what Ann makes of them."""
+        ann: Any = world.nodes["client"]
+        if name == "directory":
+            return "“Use new server”" if world.saved[name] else "“Use old server”"
+        if name != "client" or _has_heard(world):
+            return super().figure(name, world)
+        if ann.place == "s2":
+            return "“Found it!”"
+        return {"s1": "“Let me in!”", "s2": "“You again?!”"}.get(_came_from(world), "Saving…")
+
+    def stake(self, world: World) -> Stake:
+        """Omit the figures, which would only repeat the cards."""
+        return super().stake(world)._replace(figures=())
+
+
+class _MissedDeadline(_Deadline):
+    """Shows the moment at which stale directions cost Ann her last minute."""
+
+    def status(self, name: str, world: World) -> Label:
+        """Show that Ann is too late."""
+        return Label("missed the deadline", "bad") if name == "client" else super().status(name, world)
+
+    def stake(self, world: World) -> Stake:
+        """Let the clock strike nine."""
+        return Stake("It’s nine o’clock, and Ann is at the wrong server.", "bad")
+
+
+class _SlowMove(_Deadline):
     title = "A file moves slowly"
     story = (
         "Ann’s essay is due at nine. She presses Save at 8:59, just as the librarian moves her file to a new server. "
@@ -417,6 +459,7 @@ class _SlowMove(CarefulMove):
                 "saves, so Ann is stuck until the news reaches her. That wait is called downtime."
             ),
             last_word="It isn’t an outage. It’s a brief, unscheduled period of reflection.",
+            display=_MissedDeadline(),
         ),
         Guarantee(
             "Once Ann finds the new server, she stays.",
@@ -429,6 +472,7 @@ class _SlowMove(CarefulMove):
                 "that has gone out of date is called stale, and this one looked exactly like a fresh one."
             ),
             last_word="It’s a perfectly good address. The file lived there for years.",
+            display=_MissedDeadline(),
         ),
         Guarantee("Once Ann sees “Saved”, her essay is safe."),
     )
@@ -451,32 +495,6 @@ class _SlowMove(CarefulMove):
         if name == "client" and not _has_heard(world):
             return self.timer(name, timer)
         return super().action(name, timer, world)
-
-    def status(self, name: str, world: World) -> Label:
-        """Show how Ann's evening is going, and what “frozen” and “ready” mean."""
-        if name == "s2":
-            return Label("ready, in charge", "good") if world.saved[name] else Label("not ready")
-        if name == "s1" and _old_copy_state(world) == sharding.STOPPED:
-            has_ignored_save = getattr(world.nodes[name], "has_ignored_save", False)
-            return Label("frozen: ignored Ann" if has_ignored_save else "frozen: no changes", "wait")
-        if name == "client" and _came_from(world):
-            return Label("back at old server" if _came_from(world) == "s2" else "stuck at old server", "wait")
-        return super().status(name, world)
-
-    def figure(self, name: str, world: World) -> str:
-        """Show the librarian's directions, and what Ann makes of them."""
-        ann: Any = world.nodes["client"]
-        if name == "directory":
-            return "“Use new server”" if world.saved[name] else "“Use old server”"
-        if name != "client" or _has_heard(world):
-            return super().figure(name, world)
-        if ann.place == "s2":
-            return "“Found it!”"
-        return {"s1": "“Let me in!”", "s2": "“You again?!”"}.get(_came_from(world), "Saving…")
-
-    def stake(self, world: World) -> Stake:
-        """Omit the figures, which would only repeat the cards."""
-        return super().stake(world)._replace(figures=())
 
     def recovery_timer(self, world: World) -> tuple[str, Hashable] | None:
         """Finish the move, and then let Ann retry until she sees “Saved”."""

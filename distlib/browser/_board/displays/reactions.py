@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from distlib.browser._board.displays.cartoons import props
 from distlib.browser._board.scene import Json
 
 REACTIONS: dict[str, list[tuple[str, str]]] = {
@@ -106,7 +107,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Everyone gets home": [("Bob", "Two on, two off. I almost miss the ghost.")],
     "Only the liar still has a vote": [("Mal", "It’s so sad when you can’t trust your friends.")],
     "Voted for pizza, got a jet": [("Mal", "Think of it as very fast delivery.")],
-    "$20 fell off the van": [("Cat", "I only stopped waiting for one minute.")],
+    "$20 turns up too late": [("Cat", "I only stopped waiting for one minute.")],
     "$20 vanished": [("Ann", "Nobody goes home until we find it.")],
     "Bob can’t be locked out": [("Bob", "You can stall me, but there’s always another lease.")],
     "Everybody is sent off": [("Bob", "It’s a very safe scoreboard, now that it has no fans.")],
@@ -180,7 +181,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Happily ever after": [("Registrar", "Two people, one answer. That’s all I ask.")],
     "Ann is left at the altar": [("Ann", "I’ll just stand here until the flowers wilt, shall I?")],
     "One payment, one bike": [("Mia", "Exactly what I ordered. How disappointing.")],
-    "Off to lunch, and not a dollar lost": [("Bank manager", "The books balance, and the soup is still hot.")],
+    "Lunch, and not a dollar lost": [("Bank manager", "The books balance, and the soup is still hot.")],
     "Safe, but nobody gets lunch": [("Bank manager", "Every dollar is safe, and I’m eating the blotting paper.")],
 }
 """The (speaker, words) pairs for each headline. Games that share a headline take turns with its remarks."""
@@ -208,11 +209,12 @@ def headlines(level: Json) -> set[str]:
 
 
 def with_reactions(level: Json, turn: int = 0) -> Json:
-    """Return a level with a remark for each of its headlines. The `turn` chooses between a headline's remarks."""
+    """Return a level with a remark and a cartoon for each headline. The `turn` chooses between its remarks."""
     reactions = []
     for headline in sorted(headlines(level) & REACTIONS.keys()):
         remarks = REACTIONS[headline]
         speaker, words = remarks[turn % len(remarks)]
         mood = _mood(speaker, headline, is_broken=headline != level["triumph"])
-        reactions.append({"title": headline, "name": speaker, "portrait": speaker, "mood": mood, "text": words})
+        remark = {"name": speaker, "portrait": speaker, "mood": mood, "text": words}
+        reactions.append({"title": headline, **remark, "props": props(headline)})
     return {**level, "reactions": reactions}

@@ -60,7 +60,7 @@ def is_stampede(world: World) -> bool:
 def scoreboard(score: str) -> list[Entry]:
     """Return the two teams' crests with their goals."""
     home, away = score.split("–")
-    return [Entry(f"Home {home}", shade=0, symbol="shield"), Entry(f"Away {away}", shade=3, symbol="crown")]
+    return [Entry(f"Home {home}", shade=0, symbol="shield"), Entry(f"Away {away}", shade=3, symbol="star")]
 
 
 class Scores(Story):

@@ -56,7 +56,8 @@ TAKEAWAYS = {
     "a page for two": Takeaway(
         "Cache stampedes",
         "When a popular page drops out of a cache, thousands of readers may rush to the database together. Letting one "
-        "reader fetch it protects the database, but any lock that a client can take to its grave needs an expiry time.",
+        "reader fetch it protects the database, but everybody else then depends on that reader. Either give its lock "
+        "an expiry time or, as you did, have the cache fetch the page itself and retry.",
     ),
     "a page for two, for a while": Takeaway(
         "Leases",

@@ -118,7 +118,7 @@ class Tickets(Story):
             return head_count(world, "One rider was counted twice, but none was missed.", "wait")
         if _count(world) == len(_OTHER):
             return head_count(world, "Both riders are counted, and will get home tonight.")
-        return head_count(world, "At closing time, only counted riders are let off.", "wait")
+        return head_count(world, "An uncounted rider is left up there all night.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if office.nothing_lost(world) else "Stranded on the Ferris wheel"
@@ -139,8 +139,9 @@ class _LateWrite(Tickets):
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob have each let one rider onto the Ferris wheel. They take turns to read a counter and add 1, "
-        "because only counted riders are let off. The counter refuses a write if a newer turn has already written."
+        "Ann and Bob have each let one rider onto the Ferris wheel. They take numbered turns to read a counter and add "
+        "1. Any rider it misses is left up there all night. "
+        "The counter refuses a write if a newer turn has already written."
     )
     goal = "Get a rider counted, and then erased."
     normal = "The lock gives Ann a turn, and then Bob. Each reads the counter and adds 1."
@@ -174,8 +175,8 @@ class _LateWrite(Tickets):
     )
     hint = "Ann can’t overwrite Bob, but Bob can overwrite Ann. What if he never sees her rider?"
     why = (
-        "Ann’s late write slipped in after Bob had read 0, so his 1 replaced hers: a lost update. "
-        "If the counter had refused her write, she would have counted her rider in a new turn."
+        "Ann’s late write slipped in after Bob had read 0, so his 1 replaced hers: a lost update. Each request carries "
+        "its turn’s number, called a fencing token, but the counter took no notice of the one on Bob’s read."
     )
     boast = "My counter checks every write. I’ve never lost a rider."
     last_word = "I put a guard on the writes. Who knew that reading could be dangerous?"
@@ -193,7 +194,9 @@ class _LateWrite(Tickets):
             return Label("hasn’t noticed", "wait")
         if name in _OTHER and desk.token and _wants_lock(desk):
             return Label("trying again")
-        if name in _OTHER and not _has_expired(name, world) and (value := self.value_read(name, world)) is not None:
+        if name in _OTHER and _has_expired(name, world):
+            return Label(f"still using turn {desk.token}", "wait")
+        if name in _OTHER and (value := self.value_read(name, world)) is not None:
             return Label(f"read {value} in turn {desk.token}")
         return super().status(name, world)
 
@@ -205,7 +208,7 @@ class _LateWrite(Tickets):
         if name not in _OTHER:
             return None
         if _is_erased(name, world):
-            return [Entry("Rider stranded", shade=4, symbol="person")]
+            return [Entry("Rider stranded", shade=4, symbol="heartbreak")]
         if _has_written(name, world):
             return [Entry("Rider counted", shade=2, symbol="person")]
         return [Entry("Rider not counted", is_firm=False, symbol="person")]

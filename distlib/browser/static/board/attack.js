@@ -59,19 +59,16 @@
 
     showVerdict() {
       const { level, view, options } = this;
+      const { scene } = this.frames.at(-1);
       const holds = level.verdict === "holds";
       const next = holds ? options.onward : options.revise;
       const count = dsBoard.statesIn(level.search).toLocaleString("en");
       view.draw({
         mode: "play",
         mood: holds ? "held" : "won",
-        scene: this.frames.at(-1).scene,
+        scene: { ...scene, nodes: dsBoard.reacting(scene.nodes, level.harm, level) },
         flying: [],
-        stamp: [
-          el(holds ? ".verdict.held" : ".verdict", {}, level.harm),
-          dsBoard.reactionTo(level.harm, level),
-          button("onward", next.go, { look: "invitation", symbol: "next" }, next.label),
-        ],
+        stamp: [dsBoard.drawEnding(level.harm, level, { isHeld: holds }), button("onward", next.go, { look: "invitation", symbol: "next" }, next.label)],
         note: [
           el(holds ? ".headline" : ".headline.failed", {}, text(holds && options.isFirstTry ? "designHoldsAtOnce" : HEADLINES[level.verdict])),
           el(".said", {}, level.why),

@@ -71,7 +71,7 @@
     /* Return the words for one line of a to-do list. */
     line(effect) {
       if (effect.kind === "send") return say("send", this.about(effect.envelope));
-      if (effect.kind === "timer") return say(effect.isIdle ? "setIdleTimer" : "setTimer");
+      if (effect.kind === "timer") return say(effect.isIdle ? "setIdleTimer" : effect.text ? "setNamedTimer" : "setTimer", { timer: effect.text });
       if (effect.kind === "cancel") return say("cancelTimer");
       if (effect.kind === "other") return [effect.text];
       if (effect.isRepeat && effect.disk) return say("saveAgain", { value: effect.disk });

@@ -16,6 +16,7 @@
     reset() {
       this.brokenCount = 0;
       this.latest = null; // the frame that has most recently broken a guarantee
+      this.picture = null; // the cards and the stake of that breach, if the guarantee draws its own
       this.isNextMade = true; // whether the player has moved on from that breach
       this.wereGuided = false; // whether the gold ring has helped to break one
       this.ways = new Map(); // the advice for each run
@@ -41,20 +42,23 @@
       return Boolean(this.current && !this.current.holds);
     }
 
-    isBrokenBy({ breaks }) {
-      return Boolean(breaks?.includes(this.current?.number));
+    /* Return how an event breaks the current guarantee, or undefined if it doesn't. */
+    breakIn({ breaks }) {
+      return breaks?.find(({ number }) => number === this.current?.number);
     }
 
     /* Return, as a source's advice, the shortest path from the end of a run that breaks the current guarantee. */
     advice(run) {
-      if (!this.ways.has(run)) this.ways.set(run, this.source.wayTo(run, (event) => this.isBrokenBy(event)));
+      if (!this.ways.has(run)) this.ways.set(run, this.source.wayTo(run, (event) => this.breakIn(event)));
       const way = this.ways.get(run);
       return way ? { verdict: "breakable", distance: way.distance, step: way.step } : { verdict: "safe" };
     }
 
     /* Cross off the current guarantee if a frame's event breaks it, and return whether it does. */
     credit(frame, isGuided) {
-      if (!this.isBrokenBy(frame.event)) return false;
+      const found = this.breakIn(frame.event);
+      if (!found) return false;
+      this.picture = found.picture;
       this.brokenCount++;
       this.latest = frame;
       this.isNextMade = false;

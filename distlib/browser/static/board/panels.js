@@ -69,8 +69,9 @@
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
       mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
       isOff && !run.isMidway && run.isOrdered && oldest.id !== id && el("span.queued", { "aria-hidden": true }, text("inLine", view.cast.about(oldest))),
-      canBeOvertaken && el("span.queued", { "aria-hidden": true }, text("sentEarlier")),
-      run.isDuplicate(message) && el("span.queued", { "aria-hidden": true }, text("duplicateTag")),
+      run.isMidway && el("span.queued", { "aria-hidden": true }, text("afterList")),
+      canBeOvertaken && !run.isMidway && el("span.queued", { "aria-hidden": true }, text("sentEarlier")),
+      run.isDuplicate(message) && !run.isMidway && el("span.queued", { "aria-hidden": true }, text("duplicateTag")),
       isCoached && el("span.coach", { "aria-hidden": true }, text("coach")),
     ];
   };
@@ -137,7 +138,7 @@
       back,
       options.isPuzzle && button("story", () => game.view.showStory(options.rounds?.game.level ?? level), { symbol: "page" }, text("story")),
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
-      run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend),
+      run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend, { look: level.isChange && mayResend && "move" }),
       hasClaims && tool("hint", () => game.hint(), "hint", costsStar ? "costlyHint" : "hint", isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
       hasClaims && game.acceptsVerdict && !game.proof && declare,
     ];
@@ -157,13 +158,12 @@
     return offer(game, "declare", () => game.declare(), looks, text("testLastGuarantee"));
   };
 
-  /* Return the verdict on the stage, a character's reaction to it, and the invitation to the next round. */
+  /* Return the ending on the stage, and the invitation to the next round. */
   const stamp = (game) => {
     const { won, level, options } = game;
-    const headline = headlineOf(game);
     const onward = options.rounds && button("onward", options.onward.go, { look: "invitation", symbol: "next" }, options.onward.label);
     const invitation = game.breach ? afterBreach(game) : onward || secondRound(game, "invitation");
-    return [el(won || game.breach ? ".verdict" : ".verdict.held", {}, headline), dsBoard.reactionTo(headline, level), invitation];
+    return [dsBoard.drawEnding(headlineOf(game), level, { isHeld: !won && !game.breach }), invitation];
   };
 
   const breachNote = ({ breach, guarantees: { hasTarget, truth }, stars }) => [
@@ -205,7 +205,9 @@
     ];
   };
 
-  const hasLostMail = ({ frames, start }) => frames.slice(start).some(({ event }) => event?.kind === "lose");
+  /* Return whether the player has chosen to lose a message, as opposed to delivering it to a node that was down. */
+  const hasLostMail = ({ frames, start }) =>
+    frames.slice(start).some(({ event, scene }) => event?.kind === "lose" && scene.nodes.find(({ id }) => id === event.node).isUp);
 
   /* A lost message often looks like a win, so a level may say why it isn't one. */
   const whyDeadEnd = ({ run, level, guarantees }) => (hasLostMail(run) && (guarantees.current ?? level).onLoss) || text("deadEndWhy");
@@ -302,18 +304,18 @@
   dsBoard.drawGame = (game, isLively) => {
     const { run, view, won, proof, breach, advice, experiments, isHuntingMedals } = game;
     const hasEnded = game.hasEnded || Boolean(breach);
-    const { scene, flying } = run.picture;
+    const { flying } = run.picture;
+    const scene = { ...run.picture.scene, ...(breach && game.guarantees.picture) };
     const isOver = Boolean(won || proof || breach);
     const { finale } = run.now;
     const finalEnvelope = (message) => scriptedEnvelope(view, message, finale.event, () => game.act(() => game.deliverFinale()));
     const isFresh = run.isAtStart;
-    const reaction = hasEnded && game.level.reactions?.find(({ title }) => title === headlineOf(game));
-    const reacting = (node) => (reaction && node.portrait === reaction.portrait ? { ...node, mood: reaction.mood } : node);
+    const nodes = hasEnded ? dsBoard.reacting(scene.nodes, headlineOf(game), game.level) : scene.nodes;
     const isDareOver = scene.stake?.tone === "wait" && (proof || breach || game.isPlayedOut); // the stake would still egg the player on
     view.draw({
       mode: "play",
       mood: hasEnded ? (won || breach ? "won" : "held") : isFresh ? "fresh" : "",
-      scene: { ...scene, nodes: scene.nodes.map(reacting), ...(isDareOver && { stake: { ...scene.stake, note: proof || game.showsGuarantees ? "" : text("noDanger") } }) },
+      scene: { ...scene, nodes, ...(isDareOver && { stake: { ...scene.stake, note: proof || game.showsGuarantees ? "" : text("noDanger") } }) },
       flying: hasEnded ? [] : flying,
       working: hasEnded || isFresh ? undefined : (run.job ?? run.now).event?.node,
       isLively,

@@ -474,6 +474,7 @@
       this.view.holdFocus();
       const frames = this.run.numbered;
       if (this.proof) Object.assign(frames.at(-1), { stamp: this.level.triumph || text("held"), isHeld: true });
+      if (this.breach) frames.at(-1).scene = { ...this.run.now.scene, ...this.guarantees.picture };
       const exit = { label: text("takeOver"), lastLabel: text(this.isBorrowed ? "seeResult" : "backToResult"), go };
       return playFrames(this.view, frames, { index, isDiagramInFront, exit });
     }

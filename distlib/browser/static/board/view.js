@@ -35,14 +35,6 @@
     return el(".story", {}, sentences.map(draw));
   };
 
-  /* Return what a character says when a level ends with this headline, or nothing. */
-  dsBoard.reactionTo = (headline, { reactions = [] }) => {
-    const reaction = reactions.find(({ title }) => title === headline);
-    if (!reaction) return null;
-    const face = dsBoard.face(reaction.portrait, reaction.mood);
-    return el(".reaction", {}, el("span.speaker", {}, face, reaction.name), el("span.bubble", {}, reaction.text));
-  };
-
   /* Return a portrait of each of a level's nodes, optionally all in the same `mood`. */
   dsBoard.actorsOf = ({ opening: { nodes }, offstage, troupe }, mood) => {
     const cast = new Cast(nodes, troupe);

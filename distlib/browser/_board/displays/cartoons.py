@@ -1,0 +1,144 @@
+"""The cartoon that the board shows above a game's headline.
+
+A cartoon has three props, of which the middle one is the largest. A prop is the name of a Fluent Emoji, or of a drawing
+in `tools/bundle_pictures.py`. A leading minus sign crosses it out. "Ann/happy" is a character in one of the moods of
+`static/board/faces.js`, and "snapshot" is Ann's party photo.
+"""
+
+from __future__ import annotations
+
+from distlib.browser._board.scene import Json
+
+CARTOONS = {
+    # The banks
+    "$40 vanished": "bank money-with-wings magnifying-glass-tilted-left",
+    "$40 out of thin air": "magic-wand dollar-banknote top-hat",
+    "Bob’s $40 never comes": "dollar-banknote snail spider-web",
+    "Every dollar is safe": "bank money-bag shield",
+    "Two yes votes, no payment": "thumbs-up -dollar-banknote thumbs-up",
+    "Both banks are stuck": "bank hourglass-not-done bank",
+    "Alice pays twice": "dollar-banknote Bob/happy dollar-banknote",
+    "Charged for a failed payment": "mobile-phone money-with-wings cross-mark",
+    "Bob’s $40 is on the house": "bank wrapped-gift Bob/happy",
+    "“Cancelled”, but Alice paid": "cross-mark money-with-wings Bob/happy",
+    "Lunch, and not a dollar lost": "bank steaming-bowl money-bag",
+    "Safe, but nobody gets lunch": "money-bag -sandwich hourglass-not-done",
+    "100,000 pennies for nothing": "coin abacus coin",
+    "100 pizzas go cold": "snowflake pizza snowflake",
+    "Not a penny lost": "coin pig shield",
+    "Alice treats the pigeons": "dove pizza dove",
+    "The crossword gets finished": "pencil newspaper hot-beverage",
+    # The holiday
+    "A flight, but no bed": "airplane -bed luggage",
+    "A bed, but no flight": "bed -airplane luggage",
+    "A holiday on paper": "-airplane receipt -bed",
+    "A flight and a bed": "airplane desert-island tropical-drink",
+    "Two holidays, one Alice": "desert-island luggage desert-island",
+    "A $900 staycation": "money-with-wings couch-and-lamp tropical-drink",
+    "An empty room, held forever": "chocolate-bar bed spider-web",
+    # The wedding
+    "Ann is married. Bob isn’t.": "Ann/happy ring broken-heart",
+    "Bob is married. Ann isn’t.": "Bob/happy ring broken-heart",
+    "Married, and neither knows": "red-question-mark wedding red-question-mark",
+    "Nobody asked Bob": "Ann/happy wedding red-question-mark",
+    "Ann has two husbands": "Bob/suspicious ring Dan/suspicious",
+    "Bob has two wives": "ring wedding ring",
+    "Happily ever after": "Ann/happy wedding Bob/happy",
+    "Ann is left at the altar": "hourglass-not-done wilted-flower spider-web",
+    # The essay
+    "Ann’s essay is gone": "dashing-away -memo magnifying-glass-tilted-left",
+    "Sent to the wrong door": "memo door alarm-clock",
+    "The essay survives": "memo graduation-cap hundred-points",
+    "Round and round it goes": "memo carousel-horse dizzy",
+    "Left behind in the move": "memo wastebasket delivery-truck",
+    "Saved in mid-move": "delivery-truck memo hundred-points",
+    "Back where she started": "memo boomerang alarm-clock",
+    "Ann hands in the rude draft": "memo face-with-symbols-on-mouth teacher",
+    "One essay, two opinions": "hundred-points balance-scale page-facing-up",
+    # The liar
+    "One coin, spent twice": "bicycle coin pizza",
+    "No coin is spent twice": "ballot-box-with-ballot coin shield",
+    "Only the liar still has a vote": "-thumbs-up ballot-box-with-ballot -thumbs-up",
+    "Voted for pizza, got a jet": "-pizza airplane ballot-box-with-ballot",
+    "Safe, but Bob has a veto": "coin stop-sign Bob/smug",
+    # The theatre
+    "One seat, sold twice": "admission-tickets seat admission-tickets",
+    "The seat stays empty": "coat seat performing-arts",
+    "One seat, one ticket": "admission-tickets seat performing-arts",
+    "Bob is left outside": "musical-notes door cloud-with-rain",
+    # The match
+    "Bob is locked out": "locked headstone spider-web",
+    "Stampede!": "bison telephone bison",
+    "Ann goes home with the lock": "locked house-with-garden zzz",
+    "Bob can’t be locked out": "stopwatch unlocked soccer-ball",
+    "Everybody is sent off": "-soccer-ball stadium cricket",
+    "The goal that never was": "soccer-ball goal-net red-question-mark",
+    "Bob gets to cheer": "soccer-ball trophy party-popper",
+    "Bob sleeps through the match": "soccer-ball sleeping-face zzz",
+    "Got it. Lost it.": "soccer-ball hole spiral-calendar",
+    "An endless pizza break": "locked pizza infinity",
+    "A rude awakening": "telephone alarm-clock sleeping-face",
+    "Pestering pays": "mobile-phone trophy soccer-ball",
+    "The phone never rings": "spider-web telephone zzz",
+    "Bob is the last to know": "soccer-ball snail newspaper",
+    "Stuck at 1–1": "soccer-ball ice megaphone",
+    # The shop
+    "A free bike": "-dollar-banknote bicycle ribbon",
+    "Paid for, never sent": "money-with-wings -bicycle spider-web",
+    "“Failed”, but delivered": "cross-mark bicycle package",
+    "No free bikes": "receipt bicycle dollar-banknote",
+    "Refunded, but delivered": "dollar-banknote bicycle party-popper",
+    "Buy one, get one free": "bicycle receipt bicycle",
+    "One payment, one bike": "dollar-banknote bicycle check-mark-button",
+    # The photo
+    "The photo is back": "headstone snapshot ghost",
+    "Deleted for good": "wilted-flower headstone sparkles",
+    "Back under a false name": "disguised-face snapshot label",
+    # The restaurant
+    "Ann eats alone": "chair fork-and-knife-with-plate chair",
+    "Nobody eats alone": "Ann/happy clinking-glasses Bob/happy",
+    "Two tables for one": "pizza broken-heart sushi",
+    "One text, counted twice": "speech-balloon parrot speech-balloon",
+    "They swap restaurants": "sushi children-crossing pizza",
+    # The fairground
+    "Stranded on the Ferris wheel": "crescent-moon ferris-wheel owl",
+    "A ghost on the Ferris wheel": "crescent-moon ghost ferris-wheel",
+    "Everyone gets home": "ferris-wheel house-with-garden balloon",
+    # The crown
+    "It arrived before it left": "crown mantelpiece-clock dizzy",
+    "One crown too many": "crown police-car crown",
+    "The crown is missing": "handbag -crown magnifying-glass-tilted-left",
+    "A right royal deadlock": "locked crown locked",
+    "The crown is out to lunch": "sandwich crown teapot",
+    "Exactly one crown": "castle crown check-mark-button",
+    # The circus, whose scenery shows a performer who has landed in the custard
+    "Everybody stays dry": "person-cartwheeling circus-tent clapping-hands",
+    # The parade
+    "Half a horse": "drum tail trumpet",
+    "A parade with no horse": "drum -horse trumpet",
+    "A horse with two heads": "drum heads trumpet",
+    "The horse delivers pizza": "pizza horse motor-scooter",
+    "One whole horse": "drum horse trumpet",
+    # The puppy
+    "$20 turns up too late": "dollar-banknote snail alarm-clock",
+    "$20 vanished": "pig money-with-wings magnifying-glass-tilted-left",
+    "Ann settles for a goldfish": "bone tropical-fish tennis",
+    "Ann orders a pony": "bone horse couch-and-lamp",
+    "They get the puppy": "bone dog tennis",
+    "The pony is back": "carrot horse couch-and-lamp",
+    "$20 counted twice": "dollar-banknote horse dollar-banknote",
+    "The puppy comes home": "bone dog house-with-garden",
+}
+"""The props for each headline."""
+
+
+def _prop(word: str) -> Json:
+    portrait, _, mood = word.partition("/")
+    if mood:
+        return {"portrait": portrait, "mood": mood}
+    return {"picture": word.removeprefix("-"), "isCrossedOut": word.startswith("-")}
+
+
+def props(headline: str) -> list[Json]:
+    """Return the props of a headline's cartoon, if it has one."""
+    return [_prop(word) for word in CARTOONS.get(headline, "").split()]

@@ -1,0 +1,32 @@
+/* What the stage shows when a game ends: a cartoon, the headline, and what one of the characters has to say about it. */
+"use strict";
+(() => {
+  const { el } = dsBoard;
+
+  const prop = ({ picture, isCrossedOut, portrait, mood }) => {
+    if (portrait) return el("span.prop.cameo", {}, dsBoard.face(portrait, mood));
+    if (picture === "snapshot") return el("span.prop", {}, dsBoard.snapshot("ann"));
+    return el(isCrossedOut ? "span.prop.crossed-out" : "span.prop", { "data-picture": picture });
+  };
+
+  const reactionTo = (headline, { reactions = [] }) => reactions.find(({ title }) => title === headline);
+
+  /* Return a scene's nodes, in which the character who remarks on a headline makes the same face as under it. */
+  dsBoard.reacting = (nodes, headline, level) => {
+    const reaction = reactionTo(headline, level);
+    return nodes.map((node) => (reaction && node.portrait === reaction.portrait ? { ...node, mood: reaction.mood } : node));
+  };
+
+  /* Return the ending of a level that has this headline. It `isHeld` if the protocol has survived. */
+  dsBoard.drawEnding = (headline, level, { isHeld }) => {
+    const verdict = el(isHeld ? ".verdict.held" : ".verdict", {}, headline);
+    const reaction = reactionTo(headline, level);
+    if (!reaction) return verdict;
+    const { props = [], portrait, mood, name, text } = reaction;
+    return [
+      props.length > 0 && el(".cartoon", { "aria-hidden": true }, el(".props", {}, props.map(prop))),
+      verdict,
+      el(".reaction", {}, el("span.speaker", {}, dsBoard.face(portrait, mood), name), el("span.bubble", {}, text)),
+    ];
+  };
+})();
