@@ -25,7 +25,7 @@ EMOJI = {
     "bed": "bed",
     "bench": "chair",
     "bike": "bicycle",
-    "blank": "page-facing-up",
+    "blank": "white-large-square",
     "bolt": "face-with-symbols-on-mouth",
     "check": "check-mark-button",
     "cross": "cross-mark",
@@ -73,10 +73,11 @@ EMOJI = {
 
 def _horse_halves(horse: str) -> dict[str, str]:
     """Return the drawings for a horse costume that has gone wrong, given that of a horse facing left."""
-    head, tail = (f'<svg x="{x}" width="16" height="32" viewBox="{x} 0 16 32">{horse}</svg>' for x in (0, 16))
+    head = f'<svg width="16" height="32" viewBox="0 0 16 32">{horse}</svg>'
+    tail = f'<svg x="16" y="12" width="16" height="20" viewBox="16 12 16 20">{horse}</svg>'  # below the mane
     return {
         "head": f'<g transform="translate(7)">{head}</g>',
-        "tail": f'<g transform="translate(-7)">{tail}</g>',
+        "tail": f'<g transform="translate(-16 -12) scale(1.35)">{tail}</g>',
         "heads": f'{head}<g transform="matrix(-1 0 0 1 32 0)">{head}</g>',
     }
 

@@ -37,7 +37,7 @@ def test_breaking_both_false_guarantees_earns_the_star_and_the_model_checker_the
     deliver_after_failing(board)
     expect(board.locator(".db-verdict")).to_have_text("“Failed”, but delivered")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
-    expect(board.locator("[data-do=declare]")).to_be_focused()
+    expect(board.get_by_role("button", name="Attack the last guarantee")).to_be_focused()
     press(board, "declare")
     expect(board.locator(".db-guarantee[data-tone=good]")).to_contain_text("Mia never gets a bike without paying.")
     assert not page.locator(".why:visible").count()  # it would repeat the board's explanation
@@ -45,6 +45,16 @@ def test_breaking_both_false_guarantees_earns_the_star_and_the_model_checker_the
     assert "You have solved 1 of " in str(page.locator(".solved-count").text_content())
     assert board.locator("xpath=ancestor::section[1]").locator(".why").is_visible()
     assert page.locator(".why").count() > page.locator(".why:visible").count() == 1
+
+
+def test_the_last_guarantee_can_be_attacked_from_a_fresh_start_before_the_model_checker_takes_over(page):
+    board = open_puzzle(page, SHOP)
+    break_the_false_guarantees(board)
+    press(board, "next guarantee")
+    expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("no order yet")
+    expect(board.locator(".db-wording")).to_have_text("Mia never gets a bike without paying.")
+    press(board, "declare")
+    expect(board.locator(".db-verdict")).to_have_text("No free bikes")
 
 
 def test_a_guarantee_stays_broken_after_an_undo_and_cannot_be_broken_twice(page):

@@ -95,7 +95,7 @@ def test_every_puzzle_can_be_solved_by_keyboard_in_as_few_steps_as_the_model_che
         else:
             headlines = [guarantee.headline for guarantee in DISPLAYS[name].guarantees if guarantee.is_broken_by]
             assert break_the_false_guarantees(board) == headlines
-            board.locator("[data-do=declare]:focus").press("Enter")
+            board.locator("[data-do=declare]").press("Enter")
             board.locator(".db-held").wait_for()
     assert not [url for url in loaded if "pyodide" in url]
 

@@ -291,7 +291,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="One move, two timestamps. Please let me be the one to tell Her Majesty.",
             star=2,
             rule="Each guard logs the time when “Move it” arrives, and tells the auditor where the crown was at noon.",
-            so_far="The Queen has said “Move it”. Make a guard’s clock strike noon, and that guard will report.",
+            so_far="The Queen has said “Move it”. A guard reports once that has arrived and the clock has struck noon.",
             why=(
                 "One guard logged the move before noon and the other after it, so only one report included it. If each "
                 "guard dates the move separately, one slow message or one slow clock gives it two timestamps."

@@ -223,6 +223,7 @@ _A_BANK_TIMES_OUT = (
             "It must abort the whole payment before releasing a bank."
         ),
         hint="You can resend any message that has arrived. Can the coordinator tell a duplicate from a new yes?",
+        needs_resend=True,
         boast="Take two: a bank takes its yes back, I cross it out, and we all go to lunch.",
         last_word="I crossed that yes out! Who has time to check whether it came back?",
         star=2,

@@ -42,6 +42,8 @@ class Change:
     """What has already happened, if the game starts partway through a run."""
     hint: str = ""
     """A nudge for the player."""
+    needs_resend: bool = False
+    """Whether a win takes a duplicate, in which case the board draws attention to its Resend button."""
 
     def board(self, original: Mapping[str, Any]) -> Board:
         """Return the board of the changed protocol, given the puzzle's arguments for `explore`."""
@@ -55,7 +57,8 @@ class Change:
     def level(self, original: Mapping[str, Any]) -> Json:
         """Return the level, with the model checker's result and every scene."""
         board = self.board(original)
-        return {**board.level(), "search": search(board), "isChange": True, "scenes": required_scenes(board)}
+        flags = {"isChange": True, "needsResend": self.needs_resend}
+        return {**board.level(), **flags, "search": search(board), "scenes": required_scenes(board)}
 
 
 def finished_search(board: Board) -> Ahead:

@@ -78,7 +78,7 @@ class _Counting(WithoutCat):
     def message(self, message: Any) -> Label:
         label = super().message(message)
         if isinstance(message, _CountedAck):
-            return label._replace(text="Got it (1 text)" if message.texts == 1 else f"Got it ({message.texts} texts)")
+            return label._replace(text=f"Got it (my text #{message.texts})")
         return label
 
     def explain(self, step: Happening) -> str:
@@ -172,6 +172,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Count the texts",
             rule="“Got it” now says how many texts its sender has sent, and friends wait for that many.",
             hint="Ann counts Bob’s texts, but doesn’t compare them. What could you resend?",
+            needs_resend=True,
             why=(
                 "Bob’s “Got it” arrived twice, so Ann counted two texts and never saw “Pizza”. A network can duplicate "
                 "a message, so counting arrivals can’t prove that nothing is missing."

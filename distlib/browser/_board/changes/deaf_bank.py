@@ -115,6 +115,7 @@ _DEAF_BANK = (
         rule="Once the bank manager has sent Alice’s money to Bob, he shreds the order.",
         so_far="Bob has baked the pizzas. Once the bank is ready too, Alice will say “Go ahead”.",
         hint="Let Alice pay, and then use Resend. Which old letter would make the manager listen to “Go ahead” again?",
+        needs_resend=True,
         why=(
             "The manager had shredded the order, so a duplicate looked new, and “Go ahead” charged Alice again. "
             "A server can only recognize a duplicate if it has kept a record."

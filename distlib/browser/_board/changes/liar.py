@@ -284,6 +284,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Sign every vote",
             rule="To buy anything, Bob needs a signed “Yes” from both Ann and Cat. Mal can’t forge signatures.",
             hint="Does a signed “Yes” say what it is for? “Resend” makes a duplicate of an old message.",
+            needs_resend=True,
             why=(
                 "A signature proves who said “Yes”, but these votes didn’t say which poll they were for. Reusing an "
                 "old signed message is called a replay attack."

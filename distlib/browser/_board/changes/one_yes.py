@@ -223,6 +223,7 @@ _ONE_YES = (
         rule="The ringmaster waits for two calls of “Ready!” Calls are numbered, and each number counts once.",
         so_far="Lola has quit to wash her hair, so there’s nobody to nag. Hugo has yet to answer.",
         hint="A duplicate “Ready!” doesn’t count. What else could you resend, to get a new one?",
+        needs_resend=True,
         why=(
             "Hugo was asked twice and answered twice, so the ringmaster counted two yes votes before he heard the "
             "no. Count voters, not votes."

@@ -151,7 +151,7 @@ class _Napping(Fetching):
     def status(self, name: str, world: World) -> Label:
         bob: Any = world.nodes["r2"]
         if name == "r2" and bob.is_asleep:
-            return Label("sleeps forever", "bad") if self.harm(world) else Label("napping")
+            return Label("sleeps forever", "bad") if self.harm(world) else Label("napping, for now")
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:

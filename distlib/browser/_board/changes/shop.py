@@ -62,7 +62,7 @@ class _Counting(BikeShop):
             return "Order #1? Never heard of it. Out goes another bike."
         if parcels:
             return "It remembers shipping #1, so the second bike stays on the shelf."
-        return "It notes #1 in memory only. The bike won’t leave until that is on disk."
+        return "It notes #1 in memory only. All that it saves to disk is the number of bikes."
 
     def stake(self, world: World) -> Stake:
         stake, (_, parcels) = super().stake(world), outbox.saved(world)
@@ -175,6 +175,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="It knew that a bike had left. Asking whose seemed nosy.",
             rule="The warehouse now spots duplicates with a fast list in memory. Its disk just counts the bikes.",
             hint="What would make the warehouse forget order #1? “Resend” can deliver a duplicate of “Ship #1”.",
+            needs_resend=True,
             why=(
                 "The crash erased the warehouse’s list, so it took a duplicate of “Ship #1” for a new order and "
                 "shipped a second bike. The record that catches duplicates must survive crashes."

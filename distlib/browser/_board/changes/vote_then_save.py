@@ -228,8 +228,8 @@ class Pizza(Horse):
 _VOTE_THEN_SAVE = (
     Change(
         title="Add a health check",
-        rule="The mayor now follows each question with “Any crashes?”, and needs both a yes and an “All fine”.",
-        so_far="Sparky is the head, and has given both answers. A robot that forgets its part always grabs a head.",
+        rule="The mayor now needs a yes and an “All fine”. A robot that forgets its part always grabs a head.",
+        so_far="The mayor follows each question with “Any crashes?” Sparky is the head, and has given both answers.",
         why=(
             "The health check arrived first, so Rusty said “All fine”, and then said yes, crashed and forgot. "
             "A check describes the past, and only a promise on disk covers the future."

@@ -205,7 +205,7 @@ def _draft(election: str, signed: str) -> Draft:
 
 BLUEPRINTS = {
     "a majority with a liar": Blueprint(
-        goal="Never spend a coin twice, and never let one voter block three who agree.",
+        goal="Never spend a coin twice, and don’t give any one voter a veto.",
         premise="Every week brings a new coin, and a new poll: bike or pizza? Mal will try all three of your tricks.",
         decisions=(
             Decision(

@@ -193,7 +193,10 @@ class Audit(Story):
 
     def stake(self, world: World) -> Stake:
         """Return the auditor's total, beside the correct one."""
-        return Stake(*_outlook(world), [("Real crowns", "1"), ("Crowns counted", str(counted(world)))])
+        is_over = snapshots.read_finished(world)
+        return Stake(
+            *_outlook(world), [("Real crowns", "1"), ("Counted" if is_over else "Counted so far", str(counted(world)))]
+        )
 
     def harm(self, world: World) -> str:
         """Return a headline for the audit's wrong total."""

@@ -111,10 +111,14 @@ class Branches(Story):
         if name in uncounted(world):
             return Label("hasn’t counted")
         if name != "a":
-            return self.cats_status(world) if name == "c" else Label("has counted")
+            return self.cats_status(world) if name == "c" else self._bobs_status(world)
         if error := self.error(world):
             return Label(f"spends ${error} too much" if error > 0 else f"thinks they’re ${-error} short", "bad")
         return Label("choosing a name", "good") if self.is_settled(world) else Label("adding up the counts")
+
+    def _bobs_status(self, world: World) -> Label:
+        _, bob, _ = world.of(snapshot.Branch)
+        return Label(f"has only ${bob.balance} now" if bob.balance < (bob.recorded or 0) else "has counted")
 
     def cats_status(self, world: World) -> Label:
         """Return what Cat does with late money, once she has counted."""
@@ -172,7 +176,7 @@ class Branches(Story):
     def stake(self, world: World) -> Stake:
         """Return how much of the money the snapshot has found."""
         found = sum(_balances(world)) + sum(self.late_money(name, world) for name in PAYERS)
-        figures = [("Counted", f"${found} of ${TOTAL}")]
+        figures = [("Total counted", f"${found} of ${TOTAL}")]
         if self.is_settled(world):
             return Stake("Every dollar is counted, so they get the puppy.", "good", figures)
         return Stake(self.mistake(world) or self._still_to_do(world), "bad" if self.harm(world) else "wait", figures)

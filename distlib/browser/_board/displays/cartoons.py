@@ -92,7 +92,7 @@ CARTOONS = {
     "One payment, one bike": "dollar-banknote bicycle check-mark-button",
     # The photo
     "The photo is back": "headstone snapshot ghost",
-    "Deleted for good": "wilted-flower headstone sparkles",
+    "Deleted for good": "broom -framed-picture sparkles",
     "Back under a false name": "disguised-face snapshot label",
     # The restaurant
     "Ann eats alone": "chair fork-and-knife-with-plate chair",
@@ -122,9 +122,9 @@ CARTOONS = {
     # The puppy
     "$20 turns up too late": "dollar-banknote snail alarm-clock",
     "$20 vanished": "pig money-with-wings magnifying-glass-tilted-left",
-    "Ann settles for a goldfish": "bone tropical-fish tennis",
+    "Ann settles for a goldfish": "bone tropical-fish softball",
     "Ann orders a pony": "bone horse couch-and-lamp",
-    "They get the puppy": "bone dog tennis",
+    "They get the puppy": "bone dog softball",
     "The pony is back": "carrot horse couch-and-lamp",
     "$20 counted twice": "dollar-banknote horse dollar-banknote",
     "The puppy comes home": "bone dog house-with-garden",

@@ -97,7 +97,7 @@ class Circus(Story):
             case tpc.Decision():
                 return Label("It’s off", "bad", symbol="ban")
             case tpc.Ask():
-                return Label("Are we on yet?", "wait", symbol="timer")
+                return Label("Hurry up!", "bad", symbol="timer")
         return Label("Start the show" if isinstance(message, tpc.Begin) else "I’m back")
 
     def timer(self, name: str, timer: Hashable) -> str:
@@ -219,7 +219,7 @@ class _OneYes(Circus):
     title = "One yes"
     plays_on = True
     story = (
-        "Lola and Hugo catch each other on the trapeze, high above a tub of custard. Both quit if they’re nagged, "
+        "Lola and Hugo catch each other on the trapeze, high above a tub of custard. Anyone who’s nagged quits, "
         "but “Ready!” is a promise to stay. The ringmaster is a careful man, who waits for “Ready!” before he shouts "
         "“Go!”"
     )

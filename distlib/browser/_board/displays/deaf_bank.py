@@ -319,7 +319,7 @@ class _DeafManager(PizzaOrder):
             return Stake("Only Alice knows, and her phone is dead.", "wait")
         if world.nodes[ALICE] is None and state_of(BOB, world) == tpc.IN_DOUBT and not is_settled(MANAGER, world):
             if _QUESTION in world.in_flight:
-                return Stake("It only counts if Bob’s question arrives.", "wait")
+                return Stake("Bob’s question has yet to reach the bank.", "wait")
             return Stake("Does the bank know? Bob hasn’t asked.", "wait")
         if state_of(ALICE, world) == tpc.COMMITTED:
             return Stake("The deal is on.")

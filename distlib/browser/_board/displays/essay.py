@@ -264,7 +264,7 @@ class Essay(Story):
     def stake(self, world: World) -> Stake:
         """Return what Ann believes and where her essay really is."""
         holders = disks_with_essay(world)
-        place = _PLACES[holders] if holders or _has_heard(world) else "its way"
+        place = _PLACES[holders] if holders or _has_heard(world) else "no disk yet"
         note, tone = (self.cause, "bad") if self.harm(world) else self.outlook(world)
         return Stake(note, tone, [("Ann sees", "“Saved”" if _has_heard(world) else "saving…"), ("Essay on", place)])
 
@@ -410,7 +410,7 @@ class _MissedDeadline(_Deadline):
 
     def status(self, name: str, world: World) -> Label:
         """Show that Ann is too late."""
-        return Label("missed the deadline", "bad") if name == "client" else super().status(name, world)
+        return Label("handing in late", "bad") if name == "client" else super().status(name, world)
 
     def stake(self, world: World) -> Stake:
         """Let the clock strike nine."""

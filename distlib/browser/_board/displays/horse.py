@@ -220,12 +220,12 @@ class _VoteThenSave(Horse):
     plays_on = True
     story = (
         "Two robots share a horse costume in the village parade. The mayor shouts “Go!” only if both ends have said "
-        "yes. A robot says yes before saving its promise, and one with no promise pulls out if asked “Still on?”"
+        "yes. A robot says yes before it saves that promise; if it has forgotten when asked, it pulls out."
     )
     goal = "Parade half a horse: one end must pull out."
     on_loss = "A lost message only delays the parade. Sparky has to pull out for good."
     normal = "Both robots say yes, the mayor shouts “Go!”, and the village gets a whole horse."
-    boast = "Two robots, one horse costume. Even if one crashes, “Go!” will fetch it."
+    boast = "Two robots, one horse costume. Even a crash won’t stop this parade."
     last_word = "It would have worked if they hadn’t talked to each other."
     without_plug = (MAYOR, RUSTY)
     prelude = (REQUEST, "deliver coordinator>p1 Prepare", "deliver p1>coordinator Vote")

@@ -132,7 +132,7 @@ class Liar(Story):
         return f"Vote “{BALLOTS[message.value]}”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
-        return Label(BALLOTS[message.value], detail="a vote", symbol=ITEMS[message.value])
+        return Label(BALLOTS[message.value], symbol=ITEMS[message.value])
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]

@@ -45,7 +45,7 @@ class Photo(Story):
     title = "Back from the dead"
     story = (
         "Ann has taken a party photo that she already regrets. “Sync” copies it between her phone and her laptop. "
-        "A deleted photo leaves a tombstone to block old copies, and each sync tidies away whatever looks finished."
+        "A deleted photo leaves a tombstone to block old copies, and Sync clears out tombstones to save space."
     )
     goal = "Bring the deleted photo back to Ann’s phone."
     prelude = ("timer a update",)
@@ -111,7 +111,7 @@ class Photo(Story):
             return [Entry("party.jpg", shade=1, symbol="photo")]
         if node.data.time:
             return [Entry("Tombstone", symbol="tombstone")]
-        return [Entry("No photo", is_firm=False, symbol="photo")]
+        return [Entry("No photo", is_firm=False, symbol="ban")]
 
     def disk(self, name: str, saved: Any) -> str:
         """Leave the disk off every card."""

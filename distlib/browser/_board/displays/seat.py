@@ -69,8 +69,8 @@ class Seat(Story):
     )
     hint = "Suppose that Bob has his hold slip. What keeps Ann’s booking out, and for how long?"
     why = (
-        "All that the crash erased was a promise to say no. That let in Ann’s delayed booking while Bob’s "
-        "slip was still good. A server must save what it has promised, as well as what it has done."
+        "All that the crash erased was a promise to say no. The box office then accepted Ann’s booking, "
+        "although Bob’s slip was still good. A server must save what it has promised, as well as what it has done."
     )
     top = ("p", "q")
     boast = "I’ve learned my lesson: every sale is saved first. A crash can’t lose one."
@@ -95,7 +95,7 @@ class Seat(Story):
         if name == "p" and "y" in _booked(world):
             return Label("has missed out")
         if name == "p" and any(office.promised > 1 for office in world.of(paxos.Acceptor)):
-            return Label("blocked by the hold")
+            return Label("too late, for now", "wait")
         return Label("trying to book", "wait") if node.promises else Label("wants the seat")
 
     def figure(self, name: str, world: World) -> str:

@@ -242,7 +242,7 @@ class BikeShop(Story):
             case outbox.Delivered():
                 return "The shop wasn’t waiting for this receipt, so nothing changes."
             case "again" if step.name == "customer" and orders:
-                return "Her phone says “Failed” and sends order #1 again. Will the shop recognize it?"
+                return "Her phone says “Failed” and sends order #1 again, although she has been charged."
             case "again" if step.name == "customer":
                 return "No reply has come, so her phone says “Failed” and sends order #1 again."
         if step.kind is not Kind.START:

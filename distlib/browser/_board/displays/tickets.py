@@ -62,7 +62,7 @@ class Tickets(Story):
         if name == "disk" and not office.nothing_lost(world):
             return Label("one rider short", "bad")
         if name == "disk":
-            return Label(f"set in turn {node.written}" if node.written else "not set yet")
+            return Label(f"newest turn seen: {node.newest}" if node.newest else "no turn recorded")
         if _is_erased(name, world):
             return Label("rider stranded", "bad")
         if node.done:
@@ -139,8 +139,8 @@ class _LateWrite(Tickets):
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob have each let one rider onto the Ferris wheel. They take numbered turns to read a counter and add "
-        "1. Any rider it misses is left up there all night. "
+        "Ann and Bob have each let one rider onto the Ferris wheel. To add 1 to the rider counter, each needs a "
+        "numbered turn from the lock, and turns can expire. "
         "The counter refuses a write if a newer turn has already written."
     )
     goal = "Get a rider counted, and then erased."
@@ -175,8 +175,8 @@ class _LateWrite(Tickets):
     )
     hint = "Ann can’t overwrite Bob, but Bob can overwrite Ann. What if he never sees her rider?"
     why = (
-        "Ann’s late write slipped in after Bob had read 0, so his 1 replaced hers: a lost update. Each request carries "
-        "its turn’s number, called a fencing token, but the counter took no notice of the one on Bob’s read."
+        "A turn’s number is called a fencing token. Bob’s read carried token 2, but the counter didn’t record it, so "
+        "it still accepted Ann’s write with token 1. Bob’s 1 then replaced hers: a lost update."
     )
     boast = "My counter checks every write. I’ve never lost a rider."
     last_word = "I put a guard on the writes. Who knew that reading could be dangerous?"

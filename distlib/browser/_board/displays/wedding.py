@@ -23,7 +23,7 @@ _PICTURES = {
 _STATUSES = {
     "": Label("engaged"),
     tpc.IN_DOUBT: Label("in doubt", "wait"),
-    tpc.COMMITTED: Label("celebrating", "good"),
+    tpc.COMMITTED: Label("married", "good"),
     tpc.ABORTED: Label("called it off"),
 }
 _REGISTER = {
@@ -250,8 +250,8 @@ class _ColdFeet(Wedding):
     )
     hint = "Suppose neither of them has heard from the registrar. Does that mean that they aren’t married?"
     why = (
-        "Neither had heard a decision, but that didn’t stop the registrar from making one. In two-phase commit, "
-        "everybody who has said yes must wait for the coordinator (here, the registrar). That wait is called blocking."
+        "Bob took “neither of us knows” to mean “nothing was decided”, but the registrar could still say “Married”. In "
+        "two-phase commit, anyone who has said yes must wait for the decision. That wait is called blocking."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:

@@ -64,14 +64,13 @@
     const looks = { look: "lose", symbol: "cross", label: text("lose", about) };
     const isCoached = run.isAtStart && !isOff && run.now.flying[0].id === id && !game.options.par && (run.now.flying.length === 1 || !game.experiments.list.length);
     const [oldest, ...later] = run.picture.flying.filter(({ from, to }) => from === message.from && to === message.to);
-    const canBeOvertaken = game.level.network === "multiset" && oldest.id === id && later.some((other) => other.id !== id);
+    const canBeOvertaken = !run.isOrdered && oldest.id === id && later.some((other) => other.id !== id);
     return [
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
       mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
       isOff && !run.isMidway && run.isOrdered && oldest.id !== id && el("span.queued", { "aria-hidden": true }, text("inLine", view.cast.about(oldest))),
-      run.isMidway && el("span.queued", { "aria-hidden": true }, text("afterList")),
-      canBeOvertaken && !run.isMidway && el("span.queued", { "aria-hidden": true }, text("sentEarlier")),
-      run.isDuplicate(message) && !run.isMidway && el("span.queued", { "aria-hidden": true }, text("duplicateTag")),
+      canBeOvertaken && el("span.queued", { "aria-hidden": true }, text("sentEarlier")),
+      run.isDuplicate(message) && el("span.queued", { "aria-hidden": true }, text("duplicateTag")),
       isCoached && el("span.coach", { "aria-hidden": true }, text("coach")),
     ];
   };
@@ -110,16 +109,16 @@
       offer(game, action, () => isOff || perform(), { symbol, isOff, ...looks }, text(word));
     const isAtStart = run.isAtStart && !game.proof;
     const mayHunt = game.isSolved && !game.isHuntingMedals && game.experiments.list.length > 0 && (game.hasEnded || isAtStart);
-    const resetWord = game.breach && !game.guarantees.hasTarget ? "attackItYourself" : "startOver";
     const back = [
       options.skip && !game.hasEnded && button("skip round", options.skip, { symbol: "skip" }, text("skipRound")),
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
-      mayHunt ? tool("hunt", () => game.huntMedals(), "medal", "untried") : tool("reset", () => game.startOver(), "reset", resetWord, isAtStart),
+      mayHunt ? tool("hunt", () => game.huntMedals(), "medal", "untried") : tool("reset", () => game.startOver(), "reset", "startOver", isAtStart),
     ];
     if (game.hasEnded || game.breach) {
       return [
         back,
         run.frames.length > 1 && button("replay", () => game.replay(0, true).play(), { symbol: "diagram" }, text("replay")),
+        game.breach && !game.guarantees.hasTarget && tool("declare", () => game.declare(), "shield", "checker"),
         game.won && options.link && offer(game, "share", () => game.share(), { symbol: "link" }, text("share")),
       ];
     }
@@ -132,13 +131,13 @@
     const isSettled = isOver || Boolean(run.flawedFrame);
     const question = el("span.question", { "aria-hidden": true }, icon("shield"), text("thinkItsSafe"));
     const [symbol, ...verdict] = game.showsGuarantees ? ["shield", text("checker")] : [null, question, " ", text("nobodyCan")];
-    const declare = offer(game, "declare", () => isSettled || game.declare(), { symbol, isOff: isSettled }, ...verdict);
+    const declare = offer(game, "declare", () => isSettled || game.declare(), { symbol, isOff: isSettled, look: game.showsGuarantees && "move" }, ...verdict);
     const mayResend = run.resendable(game.advice?.resent).length > 0;
     return [
       back,
       options.isPuzzle && button("story", () => game.view.showStory(options.rounds?.game.level ?? level), { symbol: "page" }, text("story")),
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
-      run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend, { look: level.isChange && mayResend && "move" }),
+      run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend, { look: level.needsResend && mayResend && "move" }),
       hasClaims && tool("hint", () => game.hint(), "hint", costsStar ? "costlyHint" : "hint", isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
       hasClaims && game.acceptsVerdict && !game.proof && declare,
     ];
@@ -151,11 +150,10 @@
 
   const headlineOf = ({ won, breach, level }) => (breach ? breach.harm : won ? won.harm || text("broken") : level.triumph || text("held"));
 
-  /* Return the button that leads on from a broken guarantee. The model checker takes on the last one. */
+  /* Return the button that leads on from a broken guarantee. */
   const afterBreach = (game) => {
-    const looks = { look: "invitation", symbol: "next" };
-    if (game.guarantees.hasTarget) return offer(game, "next guarantee", () => game.nextGuarantee(), looks, text("nextGuarantee"));
-    return offer(game, "declare", () => game.declare(), looks, text("testLastGuarantee"));
+    const label = text(game.guarantees.hasTarget ? "nextGuarantee" : "attackLastGuarantee");
+    return offer(game, "next guarantee", () => game.nextGuarantee(), { look: "invitation", symbol: "next" }, label);
   };
 
   /* Return the ending on the stage, and the invitation to the next round. */
@@ -170,7 +168,7 @@
     el(".headline", {}, text(hasTarget ? "firstBreach" : "secondBreach"), !hasTarget && stars !== undefined && dsBoard.drawStars(stars)),
     hasTarget && el(".facts.disproved", {}, text("disproved"), " ", el("s", {}, breach.text)),
     el(".said", {}, breach.why),
-    !hasTarget && el(".facts.remark", {}, say("lastGuarantee", truth)),
+    hasTarget ? stars === 0 && el(".remark", {}, text("oneMoreForStar")) : el(".facts.remark", {}, say("lastGuarantee", truth)),
   ];
 
   /* Return the sentences that say how short a win was, or how thorough a proof was. */
@@ -238,10 +236,9 @@
     const mayLose = hasMail && (run.keepsMessages || has("lose"));
     const mayDeliver = hasMail && soFar(level); // otherwise the prompt says how
     const mayCrash = has("crash") && run.now.scene.crashes !== null;
-    const mayResend = level.isChange && run.resendable().length > 0;
     const hasButtons = hasMail && run.now.scene.nodes.some((node) => cardButtons(game, node).flat().some((one) => one?.matches?.(".db-timer")));
     const sentence = (word) => el("span", {}, text(word));
-    const items = [mayLose && item("cross", "keyLose"), mayCrash && item("plug", "keyCrash"), mayResend ? sentence("keyResend") : hasButtons && sentence("keyButtons")];
+    const items = [mayLose && item("cross", "keyLose"), mayCrash && item("plug", "keyCrash"), level.needsResend ? sentence("keyResend") : hasButtons && sentence("keyButtons")];
     return el(".key", {}, mayDeliver && sentence("begin"), items);
   };
 

@@ -395,11 +395,9 @@
       return this.startOver();
     }
 
-    /* Move on from a broken guarantee. The last one inherits the run, so that the protocol can be seen to recover. */
-    async nextGuarantee() {
+    nextGuarantee() {
       this.guarantees.isNextMade = true;
-      this.isGuided = false;
-      if (this.guarantees.hasTarget) await this.startOver();
+      return this.startOver();
     }
 
     /* Undo moves until a win is possible again. */
@@ -423,7 +421,8 @@
     async declare() {
       const { search } = this.level;
       if (this.showsGuarantees) {
-        await this.nextGuarantee();
+        this.guarantees.isNextMade = true; // the run stays on the board, so that the protocol can be seen to recover
+        this.isGuided = false;
         this.tell(say("attackingGuarantee", this.guarantees.truth));
       }
       const [advice] = await Promise.all([this.adviser.search(""), search && this.view.showSearch(search)]);
