@@ -99,7 +99,7 @@ def _style_sheet() -> str:
 def fetch_pictures(sheet: Path) -> None:
     """Write the style sheet and the pictures beside it, unless they are up to date.
 
-    If the pictures can't be downloaded, an earlier style sheet is kept, or else an empty one is written.
+    If the pictures can't be downloaded, keep the existing style sheet, or write an empty one if there is none.
     """
     rules = _style_sheet()
     if sheet.is_file() and sheet.read_text(encoding="utf-8") == rules:

@@ -1,4 +1,4 @@
-"""A move restyles the board on which it is made, and leaves the rest of the page alone.
+"""A move restyles only its own board and leaves the rest of the page alone.
 
 When a descendant of a `:has()` anchor changes, Chromium may restyle the anchor's whole subtree. A single rule such as
 `body:has(.cover) p` therefore makes every move several times slower, on every page that loads it.

@@ -151,7 +151,7 @@ def test_a_character_keeps_its_colour_in_a_round_that_another_has_left(page):
     expect(bob).to_have_attribute("data-hue", hue)
 
 
-def test_the_resend_button_stands_out_only_in_a_round_that_takes_a_duplicate(page):
+def test_the_resend_button_stands_out_only_in_a_round_that_needs_a_duplicate(page):
     open_solved_puzzles(page)
     board = board_of(page, "a bank times out")
     press(board, "round 2")

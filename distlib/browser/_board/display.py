@@ -112,7 +112,7 @@ class Guarantee(NamedTuple):
     stage, explains `why` it broke, and gives the engineer the `last_word`. A `rule` is the part of the protocol that
     this guarantee rests on, which the board highlights in place of the story's key sentence. `on_loss` takes the place
     of the display's attribute of that name. If the guarantee is about a simpler protocol than the one being played, its
-    own `display` draws the cards and the stake at the moment when it breaks.
+    own `display` draws the cards and the stake when the guarantee breaks.
     """
 
     text: str
@@ -247,7 +247,7 @@ class Display:
         return Label(spaced(type(message).__name__).capitalize(), detail=detail)
 
     def message_from(self, source: str, message: Any) -> Label:
-        """Return the label of an envelope from a given node. Override this if its meaning depends on the sender."""
+        """Return the label of a message from `source`. Override this if the label depends on the sender."""
         return self.message(message)
 
     def timer(self, name: str, timer: Hashable) -> str:

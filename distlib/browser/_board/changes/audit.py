@@ -209,7 +209,7 @@ def _reports_add_up(world: World) -> bool:
 class Timestamped(Audit):
     """Shows each guard's clock, and the timestamp that the guard gives the move."""
 
-    goal = "Make the two noon reports add up wrongly."
+    goal = "Make the noon reports give the wrong total."
     timers: ClassVar = {"noon": "Strike noon"}
 
     def status(self, name: str, world: World) -> Label:
@@ -291,10 +291,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="One move, two timestamps. Please let me be the one to tell Her Majesty.",
             star=2,
             rule="Each guard logs the time when “Move it” arrives, and tells the auditor where the crown was at noon.",
-            so_far="The Queen has said “Move it”. A guard reports once that has arrived and the clock has struck noon.",
+            so_far="The Queen has said “Move it”. Each guard waits for both her order and noon, and then reports.",
             why=(
                 "One guard logged the move before noon and the other after it, so only one report included it. If each "
-                "guard dates the move separately, one slow message or one slow clock gives it two timestamps."
+                "guard timestamps the move separately, one slow message or slow clock can make them disagree."
             ),
             hint="What if one guard gets “Move it” before noon, and the other gets it after noon?",
             display=Timestamped(),

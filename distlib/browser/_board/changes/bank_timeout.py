@@ -195,7 +195,7 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the banks first",
         rule=(
-            "After the vote, both banks must now get ready to commit. If Alice’s bank times out, it commits if it’s "
+            "A new phase after the vote gets both banks ready to commit. If Alice’s bank times out, it commits if it’s "
             "ready, and cancels if not."
         ),
         so_far="The coordinator has a yes from Bob’s bank. Alice’s bank has voted yes too, and wants its lunch.",

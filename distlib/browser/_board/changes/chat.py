@@ -78,7 +78,7 @@ class _Counting(WithoutCat):
     def message(self, message: Any) -> Label:
         label = super().message(message)
         if isinstance(message, _CountedAck):
-            return label._replace(text=f"Got it (my text #{message.texts})")
+            return label._replace(text=f"Got it (texts sent: {message.texts})")
         return label
 
     def explain(self, step: Happening) -> str:

@@ -417,7 +417,7 @@ _SHORTCUTS = (
         rule="The old server never freezes. If the file has left, it still accepts Ann’s save, and forwards a copy.",
         so_far="The new server already has the blank file. Ann doesn’t know, and is saving to the old one.",
         why=(
-            "The old server said “Saved” although its disk was about to be wiped. The essay’s only way to the new "
+            "The old server said “Saved” although its disk was about to be wiped. The essay’s only route to the new "
             "server was one forwarded message, and that message never arrived."
         ),
         hint="The file left without the essay. How else can the essay reach the new server, and can you stop it?",

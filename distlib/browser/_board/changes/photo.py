@@ -202,7 +202,7 @@ _HOTFIXES = (
             "The laptop saved a duplicate under a new name, and the tombstone blocked only the old name. Receiving "
             "a message twice should have the same effect as receiving it once. Engineers call that idempotence."
         ),
-        hint="The laptop renames a photo that it already has. Does the tombstone cover the new name?",
+        hint="The laptop gives a duplicate photo a new name. Does the tombstone cover that name too?",
         display=_FileNames(),
         arguments={
             "nodes": _photo_on_both(_NamingReplica, _HoardingReplica),

@@ -62,7 +62,7 @@ class _Counting(BikeShop):
             return "Order #1? Never heard of it. Out goes another bike."
         if parcels:
             return "It remembers shipping #1, so the second bike stays on the shelf."
-        return "It notes #1 in memory only. All that it saves to disk is the number of bikes."
+        return "It records #1 only in memory. Its disk stores just the number of bikes."
 
     def stake(self, world: World) -> Stake:
         stake, (_, parcels) = super().stake(world), outbox.saved(world)

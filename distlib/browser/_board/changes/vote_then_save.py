@@ -229,7 +229,7 @@ _VOTE_THEN_SAVE = (
     Change(
         title="Add a health check",
         rule="The mayor now needs a yes and an “All fine”. A robot that forgets its part always grabs a head.",
-        so_far="The mayor follows each question with “Any crashes?” Sparky is the head, and has given both answers.",
+        so_far="After each question, the mayor asks “Any crashes?” Sparky is the head, and has given both answers.",
         why=(
             "The health check arrived first, so Rusty said “All fine”, and then said yes, crashed and forgot. "
             "A check describes the past, and only a promise on disk covers the future."

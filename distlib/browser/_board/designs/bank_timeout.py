@@ -173,7 +173,7 @@ def _draft(cue: str, duty: str) -> Draft:
 BLUEPRINTS = {
     "a bank times out": Blueprint(
         goal="Keep the $40 safe, but give a waiting bank a way out.",
-        premise="If the coordinator crashes, a bank that is tired of waiting asks the other bank for news.",
+        premise="If the coordinator crashes, a waiting bank times out and asks the other bank for news.",
         decisions=(
             Decision(
                 "cue",

@@ -160,7 +160,7 @@ def _have_cancelled_alone(world: World) -> bool:
 
 BLUEPRINTS = {
     "everybody in doubt": Blueprint(
-        goal="Never leave just one married, but free Ann if the wedding is certainly off.",
+        goal="Marry both or neither, but let Ann go if the wedding is definitely off.",
         premise="The registrar may sleep for years. Ann has said “I do”, and writes to Bob: “I’m in doubt”.",
         decisions=(
             Decision(

@@ -190,7 +190,7 @@ def _draft(calling: str, waiting: str) -> Draft:
 BLUEPRINTS = {
     "a page for two": Blueprint(
         goal="Get Bob the score.",
-        premise="The scoreboard calls the reporter just once, unless you change that. Any message may be lost.",
+        premise="By default, the scoreboard calls the reporter just once. Any message may be lost.",
         decisions=(
             Decision(
                 "calling",

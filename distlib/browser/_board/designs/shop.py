@@ -204,7 +204,7 @@ def _draft(save: str, delete: str) -> Draft:
 BLUEPRINTS = {
     "a shop and its warehouse": Blueprint(
         goal="Ship every confirmed order, and give away no bikes.",
-        premise="The shop now saves a reminder, and resends “Ship #1” while it has one. The warehouse ignores duplicates.",
+        premise="The shop now resends “Ship #1” until it deletes its saved reminder. The warehouse ignores duplicates.",
         decisions=(
             Decision(
                 "save",

@@ -197,7 +197,7 @@ class _Shortcut(Branches):
     """Shows the wrong total that the friends get if Cat adds no late money, or all of it."""
 
     def error(self, world: World) -> int:
-        """Return the error of the shortcut that has failed."""
+        """Return the amount by which the failed shortcut overcounts (negative if it undercounts)."""
         return _doubled(world) or -sum(_missed(world).values())
 
     def late_money(self, name: str, world: World) -> int:
@@ -205,7 +205,7 @@ class _Shortcut(Branches):
         return super().late_money(name, world) + (_doubled(world) if name == "c" else 0)
 
     def cats_status(self, world: World) -> Label:
-        """Return Cat's part in the error."""
+        """Return Cat's status, which says whether she missed the money or counted it twice."""
         if doubled := _doubled(world):
             return Label(f"added the ${doubled} again", "bad")
         return Label(f"missed the ${missed}", "bad") if (missed := _missed(world).get("c")) else Label("has counted")
@@ -221,7 +221,7 @@ class _Shortcut(Branches):
 class _Savings(Branches):
     """Round 1 builds up the rule for late money: adding none is too little, and adding all of it is too much.
 
-    Each false guarantee is a simpler rule, and the cards show its total when it breaks. The protocol never changes.
+    Each false guarantee is a simpler rule, whose total the cards show when it breaks. The protocol never changes.
     """
 
     title = "Money in flight"
@@ -262,7 +262,7 @@ class _Savings(Branches):
             headline="Ann settles for a goldfish",
             why=(
                 "The $20 was in the mail, or “in flight”, so it wasn’t in anybody’s piggy bank. "
-                "All three counts were true, and the total was still wrong."
+                "All three counts were right, but the total was still wrong."
             ),
             last_word="Fine. Cat can add it when it turns up. What could go wrong?",
             display=_Shortcut(),

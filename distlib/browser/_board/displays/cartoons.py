@@ -1,6 +1,6 @@
 """The cartoon that the board shows above a game's headline.
 
-A cartoon has three props, of which the middle one is the largest. A prop is the name of a Fluent Emoji, or of a drawing
+A cartoon has three props, and the middle one is the largest. A prop is the name of a Fluent Emoji or of a drawing
 in `tools/bundle_pictures.py`. A leading minus sign crosses it out. "Ann/happy" is a character in one of the moods of
 `static/board/faces.js`, and "snapshot" is Ann's party photo.
 """

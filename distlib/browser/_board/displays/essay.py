@@ -349,7 +349,7 @@ class _EagerMove(TrustedSave):
     def outlook(self, world: World) -> tuple[str, str]:
         """Say so if the move can no longer put the essay at risk."""
         if any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight):
-            return "The file left blank. Undo, and try another order.", "wait"
+            return "The file was sent blank. Undo and try another order.", "wait"
         return super().outlook(world)
 
 
@@ -413,7 +413,7 @@ class _MissedDeadline(_Deadline):
         return Label("handing in late", "bad") if name == "client" else super().status(name, world)
 
     def stake(self, world: World) -> Stake:
-        """Let the clock strike nine."""
+        """Say that the deadline has passed."""
         return Stake("It’s nine o’clock, and Ann is at the wrong server.", "bad")
 
 

@@ -209,7 +209,7 @@ def headlines(level: Json) -> set[str]:
 
 
 def with_reactions(level: Json, turn: int = 0) -> Json:
-    """Return a level with a remark and a cartoon for each headline. The `turn` chooses between its remarks."""
+    """Return a level with a remark and a cartoon for each headline. `turn` selects which remark is used."""
     reactions = []
     for headline in sorted(headlines(level) & REACTIONS.keys()):
         remarks = REACTIONS[headline]

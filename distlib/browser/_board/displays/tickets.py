@@ -62,7 +62,7 @@ class Tickets(Story):
         if name == "disk" and not office.nothing_lost(world):
             return Label("one rider short", "bad")
         if name == "disk":
-            return Label(f"newest turn seen: {node.newest}" if node.newest else "no turn recorded")
+            return Label(f"has recorded turn {node.newest}" if node.newest else "no turn recorded")
         if _is_erased(name, world):
             return Label("rider stranded", "bad")
         if node.done:

@@ -11,13 +11,13 @@
 
   const reactionTo = (headline, { reactions = [] }) => reactions.find(({ title }) => title === headline);
 
-  /* Return a scene's nodes, in which the character who remarks on a headline makes the same face as under it. */
+  /* Return a scene's nodes, with the speaker's card showing the same mood as the portrait under the headline. */
   dsBoard.reacting = (nodes, headline, level) => {
     const reaction = reactionTo(headline, level);
     return nodes.map((node) => (reaction && node.portrait === reaction.portrait ? { ...node, mood: reaction.mood } : node));
   };
 
-  /* Return the ending of a level that has this headline. It `isHeld` if the protocol has survived. */
+  /* Return a level's ending for this headline. `isHeld` is true if the protocol survived. */
   dsBoard.drawEnding = (headline, level, { isHeld }) => {
     const verdict = el(isHeld ? ".verdict.held" : ".verdict", {}, headline);
     const reaction = reactionTo(headline, level);

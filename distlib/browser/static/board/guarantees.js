@@ -16,7 +16,7 @@
     reset() {
       this.brokenCount = 0;
       this.latest = null; // the frame that has most recently broken a guarantee
-      this.picture = null; // the cards and the stake of that breach, if the guarantee draws its own
+      this.picture = null; // the cards and the stake at that breach, if the guarantee has its own display
       this.isNextMade = true; // whether the player has moved on from that breach
       this.wereGuided = false; // whether the gold ring has helped to break one
       this.ways = new Map(); // the advice for each run

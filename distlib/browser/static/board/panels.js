@@ -150,7 +150,7 @@
 
   const headlineOf = ({ won, breach, level }) => (breach ? breach.harm : won ? won.harm || text("broken") : level.triumph || text("held"));
 
-  /* Return the button that leads on from a broken guarantee. */
+  /* Return the button that moves on to the next guarantee after one breaks. */
   const afterBreach = (game) => {
     const label = text(game.guarantees.hasTarget ? "nextGuarantee" : "attackLastGuarantee");
     return offer(game, "next guarantee", () => game.nextGuarantee(), { look: "invitation", symbol: "next" }, label);

@@ -421,7 +421,7 @@
     async declare() {
       const { search } = this.level;
       if (this.showsGuarantees) {
-        this.guarantees.isNextMade = true; // the run stays on the board, so that the protocol can be seen to recover
+        this.guarantees.isNextMade = true; // the run stays on the board, so that the player can watch the protocol recover
         this.isGuided = false;
         this.tell(say("attackingGuarantee", this.guarantees.truth));
       }

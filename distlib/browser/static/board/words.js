@@ -83,7 +83,7 @@ dsBoard.WORDS = {
   lineByLine: "The list runs one line at a time, and you can *pull the plug* between any two lines.",
   upNext: "Next line: {line}",
   finishFirst: "Finish the to-do list first, or pull the plug.",
-  othersWait: "Messages wait until the list ends or you pull the plug.",
+  othersWait: "Messages wait until you finish the list or pull the plug.",
 
   // Playing
   stepTaken: "Step {count}",
@@ -224,7 +224,7 @@ dsBoard.WORDS = {
   onAnotherDuplicate: "Once was enough, thank you.",
   onOvertaking: "That one jumped the queue! Is that even allowed?",
   onMoreOvertaking: "I sent those in a particular order, you know.",
-  onToDoList: "My code runs one line at a time. It has always reached the end so far.",
+  onToDoList: "My code runs one line at a time. So far, it’s always made it to the end.",
   onCloseCall: "Hang on. Where are you going with this?",
   onAnotherCloseCall: "I don’t like that look on your face.",
   onYetAnotherCloseCall: "That’s probably harmless. Probably.",
