@@ -74,10 +74,10 @@ EMOJI = {
 def _horse_halves(horse: str) -> dict[str, str]:
     """Return the drawings for a horse costume that has gone wrong, given that of a horse facing left."""
     head = f'<svg width="16" height="32" viewBox="0 0 16 32">{horse}</svg>'
-    tail = f'<svg x="16" y="12" width="16" height="20" viewBox="16 12 16 20">{horse}</svg>'  # below the mane
+    tail = f'<svg x="17.7" width="14" height="32" viewBox="17.7 0 14 32">{horse}</svg>'  # just behind the mane
     return {
         "head": f'<g transform="translate(7)">{head}</g>',
-        "tail": f'<g transform="translate(-16 -12) scale(1.35)">{tail}</g>',
+        "tail": f'<g transform="translate(-10 -3) scale(1.1)">{tail}</g>',
         "heads": f'{head}<g transform="matrix(-1 0 0 1 32 0)">{head}</g>',
     }
 

@@ -126,6 +126,19 @@ def test_the_guarantees_and_their_endings_fit_a_phone_and_are_accessible(page, t
         check()
 
 
+def test_the_model_checker_can_be_called_before_any_attack_on_the_last_guarantee(page):
+    return_to_the_cover(page)
+    page.get_by_role("button", name="Round 3").click()
+    board = page.locator(".board-place")
+    board.locator(".db-guarantee").wait_for()
+    break_the_false_guarantees(board)
+    press(board, "next guarantee")
+    page.emulate_media(reduced_motion="no-preference")  # so that the recovery is drawn step by step
+    press(board, "declare")
+    expect(board.locator(".db-stamp .db-held")).to_be_visible(timeout=60_000)
+    expect(board.locator(".db-note")).not_to_contain_text("null")
+
+
 def test_the_covers_tabs_give_way_to_a_to_do_list(page):
     page.set_viewport_size({"width": 1440, "height": 900})
     return_to_the_cover(page)

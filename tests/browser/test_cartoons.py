@@ -11,9 +11,9 @@ def test_every_headline_has_a_cartoon_of_three_props_unless_the_scenery_shows_th
 
 
 def test_a_prop_can_be_a_picture_a_crossed_out_picture_or_a_character(monkeypatch):
-    monkeypatch.setitem(CARTOONS, "No bed", "money-bag -bed Ann/happy")
+    monkeypatch.setitem(CARTOONS, "No bed", "money-bag -bed ann/happy")
     assert props("No bed") == [
         {"picture": "money-bag", "isCrossedOut": False},
         {"picture": "bed", "isCrossedOut": True},
-        {"portrait": "Ann", "mood": "happy"},
+        {"portrait": "ann", "mood": "happy"},
     ]

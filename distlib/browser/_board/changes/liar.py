@@ -289,7 +289,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "A signature proves who said “Yes”, but these votes didn’t say which poll they were for. Reusing an "
                 "old signed message is called a replay attack."
             ),
-            so_far="Ann and Cat have voted for a pizza. Once a message has arrived, “Resend” makes a duplicate of it.",
+            so_far="Ann and her friend Cat have voted for a pizza. Once Bob has bought it, Mal can ask for a jet.",
             boast="Mal gets no vote, and he can’t forge one. What can he do, ask nicely?",
             last_word="I checked both signatures. Twice, now that I think of it.",
             star=0,

@@ -228,7 +228,7 @@ class Pizza(Horse):
 _VOTE_THEN_SAVE = (
     Change(
         title="Add a health check",
-        rule="The mayor now needs a yes and an “All fine”. A robot that forgets its part always grabs a head.",
+        rule="Each robot must now report “All fine” as well as say yes. One that forgets its part grabs a head.",
         so_far="After each question, the mayor asks “Any crashes?” Sparky is the head, and has given both answers.",
         why=(
             "The health check arrived first, so Rusty said “All fine”, and then said yes, crashed and forgot. "

@@ -1,7 +1,7 @@
 """The cartoon that the board shows above a game's headline.
 
 A cartoon has three props, and the middle one is the largest. A prop is the name of a Fluent Emoji or of a drawing
-in `tools/bundle_pictures.py`. A leading minus sign crosses it out. "Ann/happy" is a character in one of the moods of
+in `tools/bundle_pictures.py`. A leading minus sign crosses it out. "ann/happy" is a character in one of the moods of
 `static/board/faces.js`, and "snapshot" is Ann's party photo.
 """
 
@@ -17,10 +17,10 @@ CARTOONS = {
     "Every dollar is safe": "bank money-bag shield",
     "Two yes votes, no payment": "thumbs-up -dollar-banknote thumbs-up",
     "Both banks are stuck": "bank hourglass-not-done bank",
-    "Alice pays twice": "dollar-banknote Bob/happy dollar-banknote",
+    "Alice pays twice": "dollar-banknote bob/happy dollar-banknote",
     "Charged for a failed payment": "mobile-phone money-with-wings cross-mark",
-    "Bob’s $40 is on the house": "bank wrapped-gift Bob/happy",
-    "“Cancelled”, but Alice paid": "cross-mark money-with-wings Bob/happy",
+    "Bob’s $40 is on the house": "bank wrapped-gift bob/happy",
+    "“Cancelled”, but Alice paid": "cross-mark money-with-wings bob/happy",
     "Lunch, and not a dollar lost": "bank steaming-bowl money-bag",
     "Safe, but nobody gets lunch": "money-bag -sandwich hourglass-not-done",
     "100,000 pennies for nothing": "coin abacus coin",
@@ -37,13 +37,13 @@ CARTOONS = {
     "A $900 staycation": "money-with-wings couch-and-lamp tropical-drink",
     "An empty room, held forever": "chocolate-bar bed spider-web",
     # The wedding
-    "Ann is married. Bob isn’t.": "Ann/happy ring broken-heart",
-    "Bob is married. Ann isn’t.": "Bob/happy ring broken-heart",
+    "Ann is married. Bob isn’t.": "ann/happy ring broken-heart",
+    "Bob is married. Ann isn’t.": "bob/happy ring broken-heart",
     "Married, and neither knows": "red-question-mark wedding red-question-mark",
-    "Nobody asked Bob": "Ann/happy wedding red-question-mark",
-    "Ann has two husbands": "Bob/suspicious ring Dan/suspicious",
+    "Nobody asked Bob": "ann/happy wedding red-question-mark",
+    "Ann has two husbands": "bob/suspicious ring dan/suspicious",
     "Bob has two wives": "ring wedding ring",
-    "Happily ever after": "Ann/happy wedding Bob/happy",
+    "Happily ever after": "ann/happy wedding bob/happy",
     "Ann is left at the altar": "hourglass-not-done wilted-flower spider-web",
     # The essay
     "Ann’s essay is gone": "dashing-away -memo magnifying-glass-tilted-left",
@@ -59,8 +59,8 @@ CARTOONS = {
     "One coin, spent twice": "bicycle coin pizza",
     "No coin is spent twice": "ballot-box-with-ballot coin shield",
     "Only the liar still has a vote": "-thumbs-up ballot-box-with-ballot -thumbs-up",
-    "Voted for pizza, got a jet": "-pizza airplane ballot-box-with-ballot",
-    "Safe, but Bob has a veto": "coin stop-sign Bob/smug",
+    "Voted for pizza, got a jet": "pizza airplane ballot-box-with-ballot",
+    "Safe, but Bob has a veto": "coin stop-sign bob/smug",
     # The theatre
     "One seat, sold twice": "admission-tickets seat admission-tickets",
     "The seat stays empty": "coat seat performing-arts",
@@ -96,7 +96,7 @@ CARTOONS = {
     "Back under a false name": "disguised-face snapshot label",
     # The restaurant
     "Ann eats alone": "chair fork-and-knife-with-plate chair",
-    "Nobody eats alone": "Ann/happy clinking-glasses Bob/happy",
+    "Nobody eats alone": "ann/happy clinking-glasses bob/happy",
     "Two tables for one": "pizza broken-heart sushi",
     "One text, counted twice": "speech-balloon parrot speech-balloon",
     "They swap restaurants": "sushi children-crossing pizza",

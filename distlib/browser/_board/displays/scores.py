@@ -241,8 +241,8 @@ class Leased(Scores):
     )
     hint = "Stalling Bob isn’t a win. If you walked away now, and every timer ran out, would he still be stuck?"
     why = (
-        "If the holder leaves, the lease expires and Bob gets another chance. You can keep delaying him, "
-        "but as soon as you stop, he gets the score."
+        "If the holder leaves, the lease expires and Bob gets another chance. You can keep delaying him "
+        "(starvation), but as soon as you stop, he gets the score."
     )
     boast = "My reporter has the quietest job in football."
     last_word = "That one holds! You can stall Bob, but every lease runs out in the end."

@@ -175,8 +175,8 @@ class _LateWrite(Tickets):
     )
     hint = "Ann can’t overwrite Bob, but Bob can overwrite Ann. What if he never sees her rider?"
     why = (
-        "A turn’s number is called a fencing token. Bob’s read carried token 2, but the counter didn’t record it, so "
-        "it still accepted Ann’s write with token 1. Bob’s 1 then replaced hers: a lost update."
+        "A turn’s number is called a fencing token. The counter didn’t record the newer token on Bob’s read, so it "
+        "still accepted Ann’s write with the older one. Bob’s 1 then replaced hers: a lost update."
     )
     boast = "My counter checks every write. I’ve never lost a rider."
     last_word = "I put a guard on the writes. Who knew that reading could be dangerous?"

@@ -285,11 +285,11 @@
       const request = now.finale.event.kind === "lose" ? "fatalLoss" : isContinued ? "nextFinale" : "finale";
       return [el(".said", {}, view.cast.narrate(now, !now.isAftermath)), el(".remark", {}, text(request))];
     }
-    const { effects, done } = now.event;
-    const step = !now.isAftermath && [counter(game), " "];
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
     const closing = el(".opening", {}, el(".remark", {}, text(!game.proof ? "aftermath" : game.showsGuarantees ? "guaranteeSettling" : "settling")), skip);
     if (game.proof) return closing; // a recovery is too quick for a caption on each step
+    const { effects, done } = now.event;
+    const step = !now.isAftermath && [counter(game), " "];
     return [
       el(".said", {}, step, view.cast.narrate(now, !now.isAftermath)),
       effects.length > 0 && view.cast.list(effects, done ?? Infinity),
