@@ -53,6 +53,7 @@ def test_the_last_guarantee_can_be_attacked_from_a_fresh_start_before_the_model_
     press(board, "next guarantee")
     expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("no order yet")
     expect(board.locator(".db-wording")).to_have_text("Mia never gets a bike without paying.")
+    assert not board.locator("[data-do='round 2']").count()
     press(board, "declare")
     expect(board.locator(".db-verdict")).to_have_text("No free bikes")
 

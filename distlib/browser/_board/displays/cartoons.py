@@ -62,9 +62,9 @@ CARTOONS = {
     "Voted for pizza, got a jet": "pizza airplane ballot-box-with-ballot",
     "Safe, but Bob has a veto": "coin stop-sign bob/smug",
     # The theatre
-    "One seat, sold twice": "admission-tickets seat admission-tickets",
-    "The seat stays empty": "coat seat performing-arts",
-    "One seat, one ticket": "admission-tickets seat performing-arts",
+    "One seat, sold twice": "admission-tickets chair admission-tickets",
+    "The seat stays empty": "coat chair performing-arts",
+    "One seat, one ticket": "admission-tickets chair performing-arts",
     "Bob is left outside": "musical-notes door cloud-with-rain",
     # The match
     "Bob is locked out": "locked headstone spider-web",

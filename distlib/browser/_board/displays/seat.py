@@ -118,7 +118,7 @@ class Seat(Story):
             return [Entry("On Ann’s lap" if is_on_lap else "In the seat", shade=2, symbol="ticket")]
         if name == "q" and fan.promises and fan.value == "y":
             return [Entry("Hold slip", symbol="page")]
-        return [Entry("No ticket", is_firm=False, symbol="ticket")]
+        return [Entry("No ticket", is_firm=False, symbol="ban")]
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":

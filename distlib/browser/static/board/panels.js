@@ -277,7 +277,7 @@
       const opening = level.prelude && !run.headStart ? {} : level; // a hunt for medals may skip the prelude
       const prompt = soFar(opening) ?? el(".said", {}, el("b", {}, opening.prompt || text(now.flying.length ? "begin" : "beginWithoutMail")));
       const guided = guidance(game);
-      const shortcut = game.isDecided && game.rounds && el(".actions", {}, secondRound(game));
+      const shortcut = game.isDecided && !game.guarantees.brokenCount && game.rounds && el(".actions", {}, secondRound(game));
       return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || key(game)];
     }
     if (now.finale) {

@@ -59,7 +59,7 @@
   };
 
   /* Return a stake that doesn't report harm yet, because an envelope in flight may still undo it. */
-  dsBoard.inSuspense = (stake) => (stake?.tone === "bad" ? { ...stake, tone: "wait", note: dsBoard.text("atRisk") } : stake);
+  dsBoard.inSuspense = (stake, key = "atRisk") => (stake?.tone === "bad" ? { ...stake, tone: "wait", note: dsBoard.text(key) } : stake);
 
   dsBoard.Run = class {
     constructor(level, source) {
@@ -166,7 +166,7 @@
       const { stake = scene.stake } = flaw;
       const isWon = flaw.showsHarm && flaw.aftermath.every(({ event }) => event.kind !== "lose" || old.includes(event.envelope.id));
       if (isWon) return { ...scene, stake, won: { ...flaw, isOpen: false }, flaw: null };
-      return { ...scene, stake: dsBoard.inSuspense(stake), won: null, flaw: { ...flaw, stake } };
+      return { ...scene, stake: dsBoard.inSuspense(stake, "nearlyWon"), won: null, flaw: { ...flaw, stake } };
     }
 
     /* The events that would turn the current scene's flaw into a win, if it has one. */

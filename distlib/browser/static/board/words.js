@@ -14,6 +14,7 @@ dsBoard.WORDS = {
   reachable: "Still possible",
   unreachable: "Now impossible",
   atRisk: "Everything now depends on what’s in flight.",
+  nearlyWon: "Nearly there! Now deal with what’s still in flight.",
   noDanger: "Your goal is out of reach in this run.",
   crashesLeft: "Crashes left: {count}",
 
