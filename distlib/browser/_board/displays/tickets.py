@@ -118,7 +118,7 @@ class Tickets(Story):
             return head_count(world, "One rider was counted twice, but none was missed.", "wait")
         if _count(world) == len(_OTHER):
             return head_count(world, "Both riders are counted, and will get home tonight.")
-        return head_count(world, "An uncounted rider is left up there all night.", "wait")
+        return head_count(world, "Any rider they miss will be up there all night.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if office.nothing_lost(world) else "Stranded on the Ferris wheel"
