@@ -160,7 +160,7 @@ def _have_cancelled_alone(world: World) -> bool:
 
 BLUEPRINTS = {
     "everybody in doubt": Blueprint(
-        goal="Marry both or neither, but let Ann go if the wedding is definitely off.",
+        goal="Marry both or neither, and don’t keep Ann waiting if Bob can safely cancel.",
         premise="The registrar may sleep for years. Ann has said “I do”, and writes to Bob: “I’m in doubt”.",
         decisions=(
             Decision(
