@@ -25,7 +25,7 @@ EMOJI = {
     "bed": "bed",
     "bench": "chair",
     "bike": "bicycle",
-    "blank": "white-large-square",
+    "blank": "page-facing-up",
     "bolt": "face-with-symbols-on-mouth",
     "check": "check-mark-button",
     "cross": "cross-mark",

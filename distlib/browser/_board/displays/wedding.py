@@ -251,7 +251,8 @@ class _ColdFeet(Wedding):
     hint = "Suppose neither of them has heard from the registrar. Does that mean that they aren’t married?"
     why = (
         "Bob took “neither of us knows” to mean “nothing was decided”, but the registrar could still say “Married”. In "
-        "two-phase commit, anyone who has said yes must wait for the coordinator (the registrar). That’s called blocking."
+        "two-phase commit, anyone who has said yes must wait for the coordinator (the registrar). That’s called "
+        "blocking."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:

@@ -411,7 +411,8 @@
     /* Give the level's own hint first. After that, turn the countdown and the gold ring on or off. */
     hint() {
       const nudge = this.guarantees.hasTarget ? this.guarantees.current.hint : this.level.hint;
-      if (nudge && !this.wasNudged) this.message = [nudge, " ", say(this.stars === undefined ? "pressAgain" : "pressAgainAndPay")];
+      const isFree = this.stars === undefined || (this.showsGuarantees && !this.guarantees.hasTarget);
+      if (nudge && !this.wasNudged) this.message = [nudge, " ", say(isFree ? "pressAgain" : "pressAgainAndPay")];
       else this.isGuided = !this.isGuided;
       this.wasNudged = true;
       this.wasGuided ||= this.isGuided;
