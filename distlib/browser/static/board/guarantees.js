@@ -1,6 +1,6 @@
 /* The first round of a puzzle whose protocol is correct. The engineer makes three guarantees, one at a time, and the player
- * earns the star by breaking the first two. The model checker then confirms the last. A guarantee stays broken after Undo
- * and Start over. */
+ * earns the star by breaking the first two. The player may attack the last, and the model checker confirms it.
+ * A guarantee stays broken after Undo and Start over. */
 "use strict";
 (() => {
   const { el, icon, text } = dsBoard;

@@ -60,7 +60,7 @@
     if (won || scene.flaw) return remark("shocked", "onFlaw");
     if (run.flawedFrame) return remark("sheepish", "onEscape");
     if (game.message && game.isRefuted) return remark("sheepish", "onWrongVerdict");
-    if (game.isAtLastGuarantee) return remark("worried", game.waiting ? "whileChecked" : dsBoard.variantFor(level, THIRD_BOASTS));
+    if (game.isChecking) return remark("worried", "whileChecked");
     if (run.job) return remark("worried", "onToDoList");
     const { isKnownBreakable, distance } = game;
     if (isKnownBreakable ? distance === null : game.isPlayedOut) return remark("happy", "onDeadEnd");

@@ -62,12 +62,6 @@
       return this.proof ? undefined : this.guarantees.breachAt(this.run.now);
     }
 
-    /* Whether the engineer has just made the last guarantee, which the model checker is now testing. */
-    get isAtLastGuarantee() {
-      const { guarantees, run } = this;
-      return guarantees.latest === run.now && !guarantees.hasTarget && !this.breach && !this.proof && !run.job;
-    }
-
     /* The number of steps to a win or to a breach of the guarantee, or null if there is no way. It is undefined if unknown. */
     get distance() {
       const { guarantees, run } = this;
@@ -122,6 +116,7 @@
       this.queue = this.queue.then(async () => {
         this.message = null;
         this.isRefuted = false; // whether this action was a wrong verdict
+        this.isChecking = false; // whether it asked the model checker to test a guarantee
         try {
           await action();
         } catch (error) {
@@ -424,6 +419,7 @@
       if (this.showsGuarantees) {
         this.guarantees.isNextMade = true; // the run stays on the board, so that the player can watch the protocol recover
         this.isGuided = false;
+        this.isChecking = true;
         this.tell(say("attackingGuarantee", this.guarantees.truth));
       }
       const [advice] = await Promise.all([this.adviser.search(""), search && this.view.showSearch(search)]);
