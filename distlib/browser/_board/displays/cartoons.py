@@ -37,8 +37,8 @@ CARTOONS = {
     "A $900 staycation": "money-with-wings couch-and-lamp tropical-drink",
     "An empty room, held forever": "chocolate-bar bed spider-web",
     # The wedding
-    "Ann is married. Bob isn’t.": "ann/happy ring broken-heart",
-    "Bob is married. Ann isn’t.": "bob/happy ring broken-heart",
+    "Ann is married. Bob isn’t.": "bouquet ring broken-heart",
+    "Bob is married. Ann isn’t.": "top-hat ring broken-heart",
     "Married, and neither knows": "red-question-mark wedding red-question-mark",
     "Nobody asked Bob": "ann/happy wedding red-question-mark",
     "Ann has two husbands": "bob/suspicious ring dan/suspicious",

@@ -164,11 +164,11 @@
     return [dsBoard.drawEnding(headlineOf(game), level, { isHeld: !won && !game.breach }), invitation];
   };
 
-  const breachNote = ({ breach, guarantees: { hasTarget, truth }, stars }) => [
+  const breachNote = ({ breach, guarantees: { hasTarget, truth, wereGuided }, stars }) => [
     el(".headline", {}, text(hasTarget ? "firstBreach" : "secondBreach"), !hasTarget && stars !== undefined && dsBoard.drawStars(stars)),
     hasTarget && el(".facts.disproved", {}, text("disproved"), " ", el("s", {}, breach.text)),
     el(".said", {}, breach.why),
-    hasTarget ? stars === 0 && el(".remark", {}, text("oneMoreForStar")) : el(".facts.remark", {}, say("lastGuarantee", truth)),
+    hasTarget ? stars === 0 && !wereGuided && el(".remark", {}, text("oneMoreForStar")) : el(".facts.remark", {}, say("lastGuarantee", truth)),
   ];
 
   /* Return the sentences that say how short a win was, or how thorough a proof was. */
