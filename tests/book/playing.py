@@ -56,17 +56,26 @@ def follow_the_hints(board: Locator) -> str:
     pytest.fail(f"The hints did not lead to a win in {MOST_PRESSES} presses. The board says:\n{board.inner_text()}")
 
 
+def break_the_guarantee(board: Locator) -> str:
+    """Follow the hints by keyboard until the guarantee on the board is broken, and return the headline."""
+    turn_on_the_hints(board)
+    follow_the_hints(board)
+    return str(board.locator(".db-stamp .db-verdict").text_content())
+
+
+def bet(board: Locator, *, rightly: bool) -> None:
+    """Bet, by keyboard, on the true guarantee or on the false one."""
+    _, false, true = board.evaluate("place => book.levels[place.dataset.shown].guarantees")
+    board.locator("[aria-busy=false] [data-do=bet]").press("Enter")
+    board.get_by_role("button", name=(true if rightly else false)["text"]).press("Enter")
+    board.locator(".db-disproved").wait_for(state="detached")
+
+
 def break_the_false_guarantees(board: Locator) -> list[str]:
-    """Follow the hints by keyboard until only the true guarantee is left, and return the two headlines."""
-    headlines = []
-    for is_second in (False, True):
-        if is_second:
-            board.locator("[data-do='next guarantee']:focus").press("Enter")
-            board.locator(".db-stamp .db-verdict").wait_for(state="detached")
-        turn_on_the_hints(board)
-        follow_the_hints(board)
-        headlines.append(str(board.locator(".db-stamp .db-verdict").text_content()))
-    return headlines
+    """Break the first guarantee, bet on the other false one and break it too, and return the two headlines."""
+    first = break_the_guarantee(board)
+    bet(board, rightly=False)
+    return [first, break_the_guarantee(board)]
 
 
 def return_to_the_cover(page: Page, address: str = "/book/index.html") -> Locator:

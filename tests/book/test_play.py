@@ -19,6 +19,7 @@ from distlib.transactions.log_based import outbox
 from tests.book.firefox import PATIENCE_SECONDS
 from tests.book.playing import (
     SHORTEST,
+    bet,
     board_of,
     break_the_false_guarantees,
     copied_link,
@@ -186,10 +187,10 @@ def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_
     board = return_to_the_cover(page)  # a returning reader can choose between the games
     board.get_by_role("button", name="Round 3").click()
     board.locator(".db-guarantee").wait_for()
-    press(board, "deliver coordinator>p1", "deliver coordinator>p2", "timer coordinator", "next guarantee")
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("deciding")
-    press(board, "plug", "reset")  # the crash has left both banks stuck
+    press(board, "plug")  # the crash has left both banks stuck
+    bet(board, rightly=False)
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "declare")
     board.locator(".db-held").wait_for()
     expect(board.locator(".db-amounts")).to_contain_text("$140")  # rather than a timeout and an abort

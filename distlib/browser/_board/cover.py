@@ -92,6 +92,17 @@ class CarefulBanks(Banks):
     )
     guarantees = (
         Guarantee(
+            "One crash can’t leave both banks stuck.",
+            _blocks_both_banks,
+            hint="A bank that has voted yes may not decide for itself. Which machine does it depend on?",
+            headline="Both banks are stuck",
+            why=(
+                "Both banks have promised to obey a decision, and the only machine that can make it is down. They must "
+                "wait until it restarts. This is called blocking, and it is two-phase commit’s great weakness."
+            ),
+            last_word="The money is perfectly safe. It’s just that nobody can touch it.",
+        ),
+        Guarantee(
             "If both banks vote yes, Bob gets paid.",
             lambda step: _states(step) == [tpc.ABORTED, tpc.IN_DOUBT, tpc.IN_DOUBT],
             hint="A vote counts only once it arrives. How long will the coordinator wait for it?",
@@ -103,17 +114,6 @@ class CarefulBanks(Banks):
             last_word="They said yes, but they didn’t say it to me.",
         ),
         Guarantee("Money never vanishes or appears."),
-        Guarantee(
-            "One crash can’t leave both banks stuck.",
-            _blocks_both_banks,
-            hint="A bank that has voted yes may not decide for itself. Which machine does it depend on?",
-            headline="Both banks are stuck",
-            why=(
-                "Both banks have promised to obey a decision, and the only machine that can make it is down. They must "
-                "wait until it restarts. This is called blocking, and it is two-phase commit’s great weakness."
-            ),
-            last_word="The money is perfectly safe. It’s just that nobody can touch it.",
-        ),
     )
     hint = "What if a bank crashes, or a message arrives twice? Can you make any machine go back on its word?"
     why = (

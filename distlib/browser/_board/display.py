@@ -167,7 +167,7 @@ class Display:
     guarantees: Sequence[Guarantee] = ()
     """Three guarantees, exactly one of which holds. In the book, they replace a `goal` that nobody can reach.
 
-    The engineer makes them one at a time: the false ones in this order, and then the true one.
+    The player breaks the first false one, and then bets on which of the other two is true.
     """
     hint: str = ""
     """A nudge that is shown before the board gives away any moves."""

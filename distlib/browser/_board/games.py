@@ -54,7 +54,7 @@ def levels(name: str) -> Iterator[Json]:
 
 
 def _guarantees(display: Display, scenes: Sequence[Json]) -> list[Json]:
-    """Return the display's guarantees in the order in which the engineer makes them, with the false ones first.
+    """Return the display's guarantees with the false ones first, in the order in which the player can break them.
 
     A guarantee `holds` if nothing in any scene breaks it. Events refer to it by its `number`.
     """

@@ -66,7 +66,7 @@
     const isCloseCall = distance !== null && run.length && distance <= (isKnownBreakable ? CLOSE_CALL_STEPS : 1);
     if (isCloseCall) return remark("worried", dsBoard.variantFor(level, distance === 1 ? PLEAS : DOUBTS));
     const boasts = [level.boast, ...[SECOND_BOASTS, THIRD_BOASTS].map((keys) => text(dsBoard.variantFor(level, keys)))];
-    return complaint(game) ?? { mood: "smug", words: boasts[game.guarantees.brokenCount] };
+    return complaint(game) ?? { mood: "smug", words: game.guarantees.current?.holds ? boasts[2] : boasts[game.guarantees.brokenCount] };
   };
 
   /* Return the engineer's mood and words after the frames of an attack on the player's design. */

@@ -112,6 +112,7 @@
     const mayHunt = game.isSolved && !game.isHuntingMedals && game.experiments.list.length > 0 && isBetweenGames;
     const back = [
       options.skip && !game.hasEnded && button("skip round", options.skip, { symbol: "skip" }, text("skipRound")),
+      game.guarantees.leftover && game.guarantees.hasTarget && !isOver && offer(game, "declare", () => game.declare(), { symbol: "skip" }, text("skipAhead")),
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
       mayHunt ? tool("hunt", () => game.huntMedals(), "medal", "untried") : tool("reset", () => game.startOver(), "reset", "startOver", isAtStart),
     ];
@@ -150,31 +151,28 @@
 
   const headlineOf = ({ won, breach, level }) => (breach ? breach.harm : won ? won.harm || text("broken") : level.triumph || text("held"));
 
-  const nextGuarantee = (game, word, symbol) =>
-    offer(game, "next guarantee", () => game.nextGuarantee(), { look: "invitation", symbol }, text(word));
-
-  /* Return the button that leads from an ending to the next guarantee or round. The last guarantee has a wager instead. */
+  /* Return the button that leads from an ending to the bet, to the model checker or to the next round. */
   const invitation = (game) => {
-    const { rounds, onward } = game.options;
-    if (game.breach) return game.guarantees.hasTarget && nextGuarantee(game, "nextGuarantee", "next");
-    return rounds ? button("onward", onward.go, { look: "invitation", symbol: "next" }, onward.label) : secondRound(game, "invitation");
+    const { breach, guarantees, options } = game;
+    const looks = { look: "invitation", symbol: "next" };
+    if (breach && !guarantees.bet) return offer(game, "bet", () => game.placeBet(), looks, text("placeBet"));
+    if (breach && !guarantees.isTruthProved) return offer(game, "declare", () => game.declare(), looks, text("checkLast"));
+    return options.rounds ? button("onward", options.onward.go, looks, options.onward.label) : secondRound(game, "invitation");
   };
 
-  /* Return the last guarantee, with a button to attack it and a button to leave it to the model checker. */
-  const wager = (game) => [
-    el(".facts.remark", {}, say("lastGuarantee", game.guarantees.truth)),
-    el(".wager", {}, nextGuarantee(game, "betBreaks"), offer(game, "declare", () => game.declare(), { look: "invitation" }, text("betHolds"))),
+  const breachNote = ({ breach, stars, wasGuided, isSolved }) => [
+    el(".headline", {}, text("won"), stars !== undefined && dsBoard.drawStars(stars)),
+    el(".facts.disproved", {}, text("disproved"), " ", el("s", {}, breach.text)),
+    el(".said", {}, breach.why),
+    stars !== undefined && wasGuided && !isSolved && el(".remark", {}, text("usedHint")),
   ];
 
-  const breachNote = (game) => {
-    const { breach, stars } = game;
-    const { hasTarget, wereGuided } = game.guarantees;
-    return [
-      el(".headline", {}, text(hasTarget ? "firstBreach" : "secondBreach"), !hasTarget && stars !== undefined && dsBoard.drawStars(stars)),
-      hasTarget && el(".facts.disproved", {}, text("disproved"), " ", el("s", {}, breach.text)),
-      el(".said", {}, breach.why),
-      hasTarget ? stars === 0 && !wereGuided && el(".remark", {}, text("oneMoreForStar")) : wager(game),
-    ];
+  /* Return an offer to break the false guarantee that the player didn't bet on, or has skipped. */
+  const leftover = (game) => {
+    const guarantee = game.guarantees.leftover;
+    if (!guarantee) return undefined;
+    const prove = offer(game, "next guarantee", () => game.nextGuarantee(), {}, text("breakLeftover"));
+    return el(".actions", {}, el(".remark", {}, text("leftover", guarantee)), prove);
   };
 
   /* Return the sentences that say how short a win was, or how thorough a proof was. */
@@ -197,15 +195,15 @@
     const { won, level, options, stars } = game;
     const isScored = stars !== undefined && !game.isBorrowed;
     const progress = game.wasGuided && !game.isSolved ? "usedHint" : ["usedHint", "twoStarsLeft", "oneStarLeft", "noStarsLeft"][stars];
-    const { truth } = game.guarantees;
-    const verdict = game.hasBetOnTruth ? "betWon" : "guaranteeHolds";
-    const remark = game.message ?? (isScored && text(progress));
+    const { truth, bet } = game.guarantees;
+    const verdict = bet === truth ? "betWon" : "guaranteeHolds";
+    const remark = game.message ?? (isScored && !truth && text(progress));
     return [
       el(".headline", {}, text(truth ? verdict : !won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && dsBoard.drawStars(stars)),
       truth && el(".said", {}, el("b", {}, truth.text)),
       level.why && el(".said", {}, level.why),
       el(".facts", {}, facts(game).filter(Boolean).join(" ")),
-      remark && el(".remark", {}, remark),
+      remark ? el(".remark", {}, remark) : leftover(game),
       !game.rounds && !options.rounds && dsBoard.exits(options), // otherwise there is an invitation
     ];
   };
@@ -285,7 +283,8 @@
       const prompt = soFar(opening) ?? el(".said", {}, el("b", {}, opening.prompt || text(now.flying.length ? "begin" : "beginWithoutMail")));
       const guided = guidance(game);
       const shortcut = game.isDecided && !game.guarantees.brokenCount && game.rounds && el(".actions", {}, secondRound(game));
-      const warning = game.showsGuarantees && game.acceptsVerdict && el(".remark", {}, say("mayHold"));
+      const { bet, current } = game.guarantees;
+      const warning = game.showsGuarantees && (current.holds || current === bet) && el(".remark", {}, say(current.holds ? "mustHold" : "betLost"));
       return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || warning || key(game)];
     }
     if (now.finale) {

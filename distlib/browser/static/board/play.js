@@ -88,9 +88,9 @@
       return (this.rounds ?? this.options.rounds)?.stars;
     }
 
-    /* Whether following the gold ring would forfeit a star. The last guarantee doesn't carry one. */
+    /* Whether following the gold ring would forfeit a star. The guarantees have only one star between them. */
     get isStarAtStake() {
-      return this.stars !== undefined && (!this.showsGuarantees || this.guarantees.hasTarget);
+      return this.stars !== undefined && (!this.showsGuarantees || (this.guarantees.hasTarget && !this.isSolved));
     }
 
     /* Whether this run can't be won, and has neither an experiment to offer nor any suspense left. */
@@ -127,6 +127,7 @@
         } catch (error) {
           this.message = [error.message];
         }
+        this.guarantees.followTo(this.run.now);
         this.waiting--;
         this.advice = null;
         this.draw(!this.waiting);
@@ -240,10 +241,9 @@
     count() {
       this.movesMade++;
       this.isBorrowed = false;
-      if (this.guarantees.credit(this.run.now, this.wasGuided)) {
-        this.awaitsApplause = true;
+      if (this.guarantees.credit(this.run.now)) {
         this.wasNudged = false; // each guarantee has a nudge of its own
-        if (!this.guarantees.hasTarget) this.report(); // the last guarantee holds, so the player's part is done
+        this.report();
       }
       if (!this.experiments.credit(this.run.now)) return;
       this.place.dispatchEvent(new CustomEvent("boardticked", { bubbles: true, detail: [...this.experiments.done] }));
@@ -379,10 +379,9 @@
 
     async startOver() {
       const { guarantees, experiments, run } = this;
-      if (this.proof && this.wasGuided) guarantees.reset();
+      if (this.proof && !this.isSolved && !guarantees.leftover) guarantees.reset(); // so that the star can still be earned
       this.proof = null;
-      this.isGuided = this.isBorrowed = false;
-      this.wasGuided = guarantees.wereGuided;
+      this.isGuided = this.wasGuided = this.isBorrowed = guarantees.isTruthShown = false;
       await run.restart(this.level.prelude);
       if (this.isHuntingMedals && experiments.ahead(run.now).length < experiments.open.length) await run.restart(); // the prelude rules one out
       if (!this.movesMade) this.view.steadier.forget();
@@ -393,6 +392,14 @@
       this.guarantees.withdraw();
       this.experiments.show(null);
       return this.startOver();
+    }
+
+    /* Ask which of the other two guarantees is true. Confirm a right answer, and let the player disprove a wrong one. */
+    async placeBet() {
+      const { guarantees } = this;
+      const option = (guarantee) => ({ action: `option ${guarantee.number}`, content: guarantees.drawCandidate(guarantee), guarantee });
+      guarantees.bet = (await this.view.choose(text("whichGuarantee"), guarantees.candidates.map(option)))?.guarantee;
+      if (guarantees.bet) await (guarantees.bet.holds ? this.declare() : this.nextGuarantee());
     }
 
     nextGuarantee() {
@@ -421,7 +428,7 @@
     async declare() {
       const { search } = this.level;
       if (this.showsGuarantees) {
-        this.hasBetOnTruth = Boolean(this.breach); // as opposed to attacking it first
+        this.guarantees.isTruthShown = this.guarantees.isTruthProved = true;
         this.guarantees.isNextMade = true; // the run stays on the board, so that the player can watch the protocol recover
         this.isGuided = false;
         this.isChecking = true;
@@ -440,7 +447,8 @@
       try {
         if (this.options.isPuzzle) await dsBoard.playRecovery(this);
       } finally {
-        this.report();
+        if (this.showsGuarantees) this.awaitsApplause = true; // their star is for breaking one
+        else this.report();
       }
       return undefined;
     }
