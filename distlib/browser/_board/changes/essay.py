@@ -8,7 +8,7 @@ from importlib import import_module
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.essay import Essay, TrustedSave, disks_with_essay, sharding
 from distlib.node import CancelTimer, Save, Send, SetTimer, Step, World
 
@@ -120,9 +120,6 @@ class _ImpatientMove(TrustedSave):
         if _servers_in_charge(world) > 1:
             return "Both are in charge, but their files are the same.", "wait"
         return "One server is in charge." if _servers_in_charge(world) else "Neither server is in charge.", "calm"
-
-    def stake(self, world: World) -> Stake:
-        return super().stake(world)._replace(figures=())
 
     def harm(self, world: World) -> str:
         return "" if _one_version(world) else "One essay, two opinions"

@@ -13,7 +13,6 @@ from distlib.node import World
 sharding: Any = import_module("distlib.file_systems.sharding.protocol")
 
 SERVERS = ("s1", "s2")
-_PLACES = {(): "neither disk", ("s1",): "old disk", ("s2",): "new disk", ("s1", "s2"): "both disks"}
 
 
 def disks_with_essay(world: World) -> tuple[str, ...]:
@@ -73,7 +72,7 @@ class Essay(Story):
 
     goal = "Let Ann see “Saved”, but lose her essay."
     normal = "When nothing fails, Ann saves her essay, and it moves to the new server with the file."
-    cause = "The old server said that the essay was safe and then wiped its disk, so one lost envelope was fatal."
+    cause = "Ann is fast asleep, and neither server has her essay."
     """What the stake says once the essay is gone."""
     can_ann_retry = True
     """Whether Ann's card has a button while she waits."""
@@ -108,7 +107,7 @@ class Essay(Story):
         if name == "directory" and node.moved:
             return Label("move complete", "good")
         if name == "directory":
-            return Label("moving the file" if has_move_begun(world) else "ready to start")
+            return Label("moving the file" if has_move_begun(world) else "in no hurry")
         idle = "retired" if name == "s1" else "expects the file"
         texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: idle}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
@@ -193,7 +192,7 @@ class Essay(Story):
             case sharding.Answer():
                 return "Her screen says “Saved”, so she throws away her notes and goes to bed."
             case sharding.Give() if node.copy.state == sharding.NONE:
-                return "It packs the file into an envelope, and deletes its own copy. Very tidy."
+                return "It sends the file to its new home, and retires."
             case sharding.Give():
                 return "It sends the file, and keeps a frozen copy that accepts no more changes."
             case sharding.Take() if step.before.saved[step.name]:
@@ -223,21 +222,18 @@ class Essay(Story):
         return ""
 
     def stake(self, world: World) -> Stake:
-        """Return what Ann believes and where her essay really is."""
-        holders = disks_with_essay(world)
-        place = _PLACES[holders] if holders or has_heard(world) else "no disk yet"
-        note, tone = (self.cause, "bad") if self.harm(world) else self.outlook(world)
-        return Stake(note, tone, [("Ann sees", "“Saved”" if has_heard(world) else "saving…"), ("Essay on", place)])
+        """Return a line about the essay. The cards already show what Ann believes and where the essay is."""
+        return Stake(self.cause, "bad") if self.harm(world) else Stake(*self.outlook(world))
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Say why the essay doesn't count as lost yet, in one line of a phone's screen, and return a tone to match."""
         holders = disks_with_essay(world)
         if not holders and was_sent(world, sharding.Answer):  # the player may have lost that reply
-            return "Neither server has it, but Ann hasn’t seen “Saved”.", "wait"
+            return "Ann is still waiting to see “Saved”.", "wait"
         if not holders:
             return "Three thousand words, due tomorrow.", "calm"
         if holders == ("s2",) and old_copy_state(world) == sharding.NONE:
-            return "The essay now lives only on the new disk.", "good"
+            return "The move worked: the essay is on the new disk.", "good"
         return "Two disks have the essay, for now." if holders[1:] else "The essay is safe on one disk.", "good"
 
     def is_last_copy(self, message: Any) -> bool:
@@ -278,6 +274,7 @@ class _EagerMove(TrustedSave):
         "Ann is saving her essay. Tonight, a technician is moving her file to a new server. "
         "Ann sees “Saved” only after a server has written her essay to its disk."
     )
+    opening = "Ann has pressed Save. Tap her envelope to deliver it."
     boast = "“Saved” means it’s on disk, and my disks never fail. Good luck."
     last_word = "The essay was perfectly safe until I put the only copy in the post."
     scenery = "study"
@@ -303,14 +300,20 @@ class _EagerMove(TrustedSave):
     )
     hint = "Watch both disks during a move. Is the file always on one of them?"
     why = (
-        "The old server wiped its disk as it sent the file, so the only copy of the essay was in an envelope, and a "
-        "network may lose any envelope. Keep your copy until you get an acknowledgement."
+        "The old server wiped its disk as it sent the file, so the envelope that you lost held the only copy. "
+        "A sender must keep its copy until the receiver says “Got it”, which is called an acknowledgement."
     )
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Say on the technician's button what there is to move."""
+        if name == "directory" and not has_move_begun(world):
+            return "Move the essay" if disks_with_essay(world) else "Move blank page"
+        return super().action(name, timer, world)
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Say so if the move can no longer put the essay at risk."""
         if any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight):
-            return "The file left before Ann’s essay got into it. Try “Undo”.", "wait"
+            return "Only a blank page has moved. Try “Undo”.", "wait"
         return super().outlook(world)
 
 
