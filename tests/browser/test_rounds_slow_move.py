@@ -11,10 +11,18 @@ NEW_ADDRESS, OLD_ADDRESS = (f"deliver directory>client At(server {server})" for 
 SAVE, DELETE = "deliver client>s1 Write", "deliver directory>s1 Drop"
 
 
-def test_a_stale_address_breaks_only_the_first_guarantee():
-    assert guarantees_broken(NAME, *ASK, *MOVE, *ASK, NEW_ADDRESS, OLD_ADDRESS) == {0}
+def test_old_directions_break_the_first_guarantee_only_once_the_fish_have_moved_in():
+    assert guarantees_broken(NAME, *ASK, *MOVE, DELETE, OLD_ADDRESS) == {0}
+    assert not guarantees_broken(NAME, *ASK, *MOVE, OLD_ADDRESS, DELETE)
 
 
-def test_an_ignored_save_breaks_the_second_guarantee_only_after_the_freeze():
-    assert guarantees_broken(NAME, *MOVE, DELETE, SAVE) == {1}
-    assert not guarantees_broken(NAME, *MOVE, SAVE, DELETE)
+def test_directions_that_ann_asks_for_after_the_move_break_nothing():
+    assert not guarantees_broken(NAME, *MOVE, DELETE, *ASK, NEW_ADDRESS)
+
+
+def test_reordered_directions_break_only_the_second_guarantee():
+    assert guarantees_broken(NAME, *ASK, *MOVE, *ASK, NEW_ADDRESS, OLD_ADDRESS) == {1}
+
+
+def test_a_late_save_breaks_nothing():
+    assert not guarantees_broken(NAME, *MOVE, DELETE, SAVE)

@@ -60,9 +60,9 @@ def _brings_blank_file(step: Happening) -> bool:
     return isinstance(step.subject, sharding.Take) and not step.subject.text
 
 
-def _reaches_empty_server(step: Happening) -> bool:
-    """Return whether the essay, which is on no disk yet, reaches the old server after it has deleted its copy."""
-    return is_save_at_old_server(step, sharding.NONE) and not disks_with_essay(step.before)
+def _is_sent_to_fish_tank(step: Happening) -> bool:
+    """Return whether Ann, who is still waiting, is directed to the old server after it has been wiped."""
+    return brings_stale_address(step) and old_copy_state(step.before) == sharding.NONE
 
 
 class CarefulMove(Essay):
@@ -88,15 +88,16 @@ class CarefulMove(Essay):
 
 
 class _Deadline(CarefulMove):
-    """Shows Ann looking for the right server, a minute before her deadline."""
+    """Shows Ann looking for the right server, while the old one is retired and turned into a fish tank."""
 
     def status(self, name: str, world: World) -> Label:
-        """Show how Ann's evening is going, and what “frozen” and “ready” mean."""
+        """Show which server Ann is at, and whether each server takes saves."""
+        if name == "directory":
+            return Label("gives directions")
         if name == "s2":
-            return Label("ready, in charge", "good") if world.saved[name] else Label("not ready")
-        if name == "s1" and old_copy_state(world) == sharding.STOPPED:
-            has_ignored_save = getattr(world.nodes[name], "has_ignored_save", False)
-            return Label("frozen: ignored Ann" if has_ignored_save else "frozen: no changes", "wait")
+            return Label("takes saves", "good") if world.saved[name] else Label("not ready")
+        if name == "s1" and old_copy_state(world) != sharding.SERVES:
+            return Label("retired") if old_copy_state(world) == sharding.NONE else Label("frozen: no saves", "wait")
         if name == "client" and _came_from(world):
             return Label("back at old server" if _came_from(world) == "s2" else "stuck at old server", "wait")
         return super().status(name, world)
@@ -110,51 +111,56 @@ class _Deadline(CarefulMove):
             return super().figure(name, world)
         if ann.place == "s2":
             return "“Found it!”"
-        return {"s1": "“Let me in!”", "s2": "“You again?!”"}.get(_came_from(world), "Saving…")
+        return {"s1": "“Let me in!”", "s2": "“You again?!”"}.get(_came_from(world), "")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Put a fish in the old server once it has been wiped."""
+        if name == "s1" and old_copy_state(world) == sharding.NONE:
+            return [Entry("Fish tank", shade=1, symbol="fish")]
+        return super().entries(name, world)
+
+    def message(self, message: Any) -> Label:
+        """Say what the order to delete the file will do to the old server."""
+        if isinstance(message, sharding.Drop):
+            return Label("Wipe, add fish", symbol="fish")
+        return super().message(message)
+
+
+class _FedToTheFish(_Deadline):
+    """Shows the moment at which stale directions lead Ann to the fish tank."""
+
+    def status(self, name: str, world: World) -> Label:
+        """Show where Ann has ended up."""
+        labels = {"client": Label("at the fish tank", "bad"), "s1": Label("feeding time", "bad")}
+        return labels.get(name) or super().status(name, world)
+
+    def figure(self, name: str, world: World) -> str:
+        """Let Ann and the librarian react."""
+        return {"directory": "“I said NEW!”", "client": "“Why is it wet?”"}.get(name, "")
 
     def stake(self, world: World) -> Stake:
-        """Omit the figures, which would only repeat the cards."""
-        return super().stake(world)._replace(figures=())
+        """Say what Ann is doing with her essay."""
+        return Stake("Ann is handing in 3,000 words to a guppy.", "bad")
 
 
 class _MissedDeadline(_Deadline):
-    """Shows the moment at which stale directions cost Ann her last minute."""
-
-    def status(self, name: str, world: World) -> Label:
-        """Show that Ann is too late."""
-        return Label("handing in late", "bad") if name == "client" else super().status(name, world)
+    """Shows the moment at which stale directions call Ann away from the new server."""
 
     def stake(self, world: World) -> Stake:
-        """Say that the deadline has passed."""
-        return Stake("It’s nine o’clock, and Ann is at the wrong server.", "bad")
-
-
-class _EmptyHouse(_Deadline):
-    """Shows the moment at which Ann's save reaches a server that has retired."""
-
-    def status(self, name: str, world: World) -> Label:
-        """Show that the save was ignored."""
-        return Label("empty: ignored Ann", "bad") if name == "s1" else super().status(name, world)
-
-    def figure(self, name: str, world: World) -> str:
-        """Let the librarian celebrate while Ann waits."""
-        return {"directory": "“All moved!”", "client": "“Anyone home?”"}.get(name) or super().figure(name, world)
-
-    def stake(self, world: World) -> Stake:
-        """Say that neither server has the essay."""
-        return Stake("The move is over, and neither server has the essay.", "bad")
+        """Say that Ann has left the right server."""
+        return Stake("Ann had found the right server, and now she’s left it.", "bad")
 
 
 class _SlowMove(_Deadline):
     title = "A file moves slowly"
     story = (
         "Ann’s essay is due at nine. She presses Save at 8:59, just as the librarian moves her file to a new server. "
-        "She can ask the librarian for directions. "
+        "She can ask the librarian for directions. Once it has retired, the old server will become a fish tank. "
         "To be safe, the old server keeps a frozen copy, which nobody can change, until the move is done."
     )
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
     prelude = ("timer directory move", "deliver directory>s1")
-    opening = "The file has just left, without Ann’s essay. The old server’s copy is frozen, so nobody can change it."
+    opening = "Ann’s file is moving. Meanwhile, the old server is frozen: it ignores saves."
     experiments = (
         Experiment(
             "Cold shoulder",
@@ -177,31 +183,31 @@ class _SlowMove(_Deadline):
     )
     guarantees = (
         Guarantee(
-            "If the new server is ready, Ann is sent there.",
-            brings_stale_address,
-            rule="As soon as the new server is ready, it tells the librarian, who tells Ann where to save.",
-            hint="Get the new server ready. When does the librarian find out?",
-            headline="Sent to the wrong door",
+            "Ann is never directed to a fish tank.",
+            _is_sent_to_fish_tank,
+            rule="The old server will become a fish tank, but only after the librarian starts saying “Use new server”.",
+            hint="The librarian’s directions are up to date when they are sent. When does Ann read them?",
+            headline="Ann’s essay feeds the fish",
             why=(
-                "The librarian answered before hearing that the new server was ready. The old server takes no more "
-                "saves, so Ann is stuck until the news reaches her. That wait is called downtime."
+                "The librarian wrote “Use old server” before the fish moved in, and you delivered it afterwards. "
+                "An answer that has gone out of date on its way is called stale."
             ),
-            last_word="It isn’t an outage. It’s a brief, unscheduled period of reflection.",
-            display=_MissedDeadline(),
+            last_word="It’s our new liquid-cooled storage.",
+            on_loss="Lost directions send Ann nowhere. She has to read them.",
+            display=_FedToTheFish(),
         ),
         Guarantee(
-            "Once the freeze is over, no save is ignored.",
-            _reaches_empty_server,
-            rule="The old server ignores saves while it is frozen. The freeze ends when it is told to delete its copy.",
-            hint="Ann’s “Save essay” is already addressed. What will be at that address once the move is over?",
-            headline="Posted to an empty house",
+            "Once Ann finds the new server, she stays.",
+            is_misdirected,
+            rule="Ann follows the librarian’s directions, and the librarian never switches back to the old server.",
+            hint="Ann can ask twice. Must the answers arrive in order?",
+            headline="Sent to the wrong door",
             why=(
-                "Ann sent her save before the move, and you delivered it afterwards, when the old server had no file "
-                "to put it in. A move can’t readdress messages that are in flight, so Ann must retry."
+                "You delivered an old answer after a newer one, and Ann couldn’t tell which was which. "
+                "Real systems put a version number on their directions, so that clients can ignore stale ones."
             ),
-            last_word="The move went perfectly. It’s the post that is living in the past.",
-            on_loss="A lost save doesn’t count: a server has to receive it and ignore it.",
-            display=_EmptyHouse(),
+            last_word="She always follows the latest advice. The latest to arrive, anyway.",
+            display=_MissedDeadline(),
         ),
         Guarantee(
             "Once Ann sees “Saved”, her essay is safe.",
@@ -213,7 +219,7 @@ class _SlowMove(_Deadline):
         "You can keep Ann waiting, but she only has to try again. The old server keeps its copy until the new one has "
         "the file, and never says “Saved” for a change that the move would leave behind."
     )
-    boast = "Ann won’t even notice the move. I’ve already told Marketing."
+    boast = "New directions first, fish second. It’s watertight."
     last_word = "Freeze, copy, confirm, wipe. Dull, isn’t it? I’m very proud."
     scenery = "library"
     triumph = "The essay survives"
@@ -242,29 +248,32 @@ class _SlowMove(_Deadline):
             case sharding.Write() if is_save_at_old_server(step, sharding.SERVES):
                 return "The file hasn’t left yet, so this is the right server, and it accepts the essay on time."
             case sharding.Drop() if not step.is_ignored:
-                return "It deletes its frozen copy, so the freeze is over."
+                return "Out goes the frozen copy, and in goes a guppy."
             case sharding.Taken() if not step.is_ignored:
-                return "The librarian now says “Use new server”, and tells the old one to delete its copy."
+                return "The librarian switches to “Use new server”, and only then orders the fish."
+            case sharding.Where():
+                server = "new" if step.before.saved["directory"] else "old"
+                return f"The librarian writes down the current directions: “Use {server} server”."
             case sharding.Write() if is_save_at_old_server(step, sharding.STOPPED):
                 return "It is still frozen, so it ignores the save. Ann can ask for directions and try again."
             case sharding.Write() if is_save_at_old_server(step, sharding.NONE) and disks_with_essay(step.before):
                 return "The new server already has the essay, so this is only a spare copy of Ann’s save."
+            case sharding.Write() if is_save_at_old_server(step, sharding.NONE) and _came_from(step.before):
+                return "The guppy ignores it. Ann can ask for directions and try again."
             case sharding.Write() if is_save_at_old_server(step, sharding.NONE):
-                return "It no longer has the file, so it ignores the save."
+                return "The guppy ignores it. But nobody directed Ann here: she sent this save before the fish came."
             case sharding.Write() if step.name == "s2" and old_copy_state(step.before) == sharding.NONE:
                 return "It saves the essay. The old copy has already been deleted, so this is the only one."
             case sharding.At() if has_heard(step.before) or is_misdirected(step):
                 pass
-            case sharding.At() if brings_stale_address(step):
-                return "The new server is ready, but Ann can’t tell. She tries the old one again."
+            case sharding.At() if _is_sent_to_fish_tank(step):
+                return "The directions are out of date, but Ann can’t tell. Off she goes to the fish tank."
             case sharding.At(server="s1") if old_copy_state(step.before) == sharding.SERVES:
                 return "The old server is still in charge, so these directions are right, for now."
             case sharding.At(server="s1"):
-                return "The new server isn’t ready yet, so there’s nowhere better to send her. She can ask again."
+                return "She tries the old server again. It’s frozen, but it isn’t a fish tank yet."
             case sharding.At():
                 return "She switches to the new server, and sends her essay there."
-            case sharding.Take() if not step.before.saved["s2"] and _came_from(step.before):
-                return "Now it’s ready, and writes to tell the librarian. Ann has had no new directions yet."
             case sharding.Take() if not step.before.saved["s2"]:
                 return "With the file on its disk, it is ready for saves, and writes to tell the librarian."
             case sharding.Take() if _brings_blank_file(step) and disks_with_essay(step.before):
@@ -273,6 +282,8 @@ class _SlowMove(_Deadline):
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Remind the player of the deadline until the essay is on a disk."""
+        if has_heard(world) and disks_with_essay(world) == ("s2",):
+            return "The move worked: Ann’s essay is safe and dry.", "good"
         if not disks_with_essay(world):
             return "It’s 8:59, and Ann’s essay is due at nine.", "wait"
         return super().outlook(world)
