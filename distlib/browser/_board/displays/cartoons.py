@@ -50,7 +50,7 @@ CARTOONS = {
     "Round and round it goes": "memo carousel-horse dizzy",
     "Left behind in the move": "memo wastebasket delivery-truck",
     "Saved in mid-move": "delivery-truck memo hundred-points",
-    "Posted to an empty house": "memo derelict-house spider-web",
+    "Ann’s essay feeds the fish": "memo tropical-fish graduation-cap",
     "Ann hands in the rude draft": "memo face-with-symbols-on-mouth teacher",
     "One essay, two opinions": "hundred-points balance-scale page-facing-up",
     # The liar
