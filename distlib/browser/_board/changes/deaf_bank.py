@@ -62,31 +62,28 @@ class _Tidy(PizzaOrder):
 
     def card(self, name: str, world: World) -> Card:
         if not _times_done(name, world):
-            return super().card(name, world)
+            status, picture = super().card(name, world)
+            return status, picture._replace(text="Order on file", symbol="page") if name == MANAGER else picture
         if name == BOB:
             return CARDS[BOB][tpc.COMMITTED]
         if self.harm(world):
             return Label("a job well done", "good"), Entry("$2,000 paid", shade=4, symbol=PENNIES)
         if state_of(name, world):
-            return Label("ready again", "wait"), Entry("100,000 more pennies", shade=3, symbol=PENNIES)
-        return Label("“What order?”"), Entry("Paid and shredded", is_firm=False, symbol="blank")
-
-    def message(self, message: Any) -> Label:
-        label = super().message(message)
-        return label._replace(text="Count $1,000") if isinstance(message, tpc.Prepare) else label
+            return Label("ready again", "wait"), Entry("Another $1,000", shade=3, symbol=PENNIES)
+        return Label("“What order?”"), Entry("Order shredded", is_firm=False, symbol="blank")
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if ignores_decision(step):
-            return "“Go ahead with what?” He has no such order on his desk, so this goes in the bin."
+            return "“Go ahead with what?” He has no order on file, so this falls on deaf ears."
         if step.name != MANAGER:
             return ""
         if isinstance(step.subject, tpc.Decision):
             ending = ", and shreds the order" if _pays_once(step.after) else " all over again"
             return f"He sends Alice’s money to Bob{ending}."
         if not before and _times_done(MANAGER, step.before):
-            return "“Ah, a new order!” He counts another 100,000 pennies."
+            return "“Ah, a new order!” He counts out another $1,000."
         if before and isinstance(step.subject, tpc.Prepare):
-            return "This order is still on his desk, so he spots the duplicate and doesn’t count again."
+            return "This order is still on file, so he spots the duplicate and doesn’t count again."
         return ""
 
     def harm(self, world: World) -> str:
@@ -176,7 +173,7 @@ class _OneDesk(PizzaOrder):
     def message(self, message: Any) -> Label:
         label = super().message(message)
         if isinstance(message, tpc.Prepare):
-            return label._replace(text=f"Count {_price(message.transfer)}")
+            return label._replace(text=f"Order: {_price(message.transfer)}")
         is_yes = isinstance(message, tpc.Vote) and message.answer == "yes"
         return label._replace(text=f"{_price(message.transfer)} ready") if is_yes else label
 
@@ -223,7 +220,7 @@ def _explain_desk(step: Happening) -> str:
             return f"The {_price(on_desk)} order is still on his desk, so he refuses this one."
         return f"He counts out {_price(step.subject.transfer)} in pennies, and tells Alice that it’s ready."
     if not on_desk:
-        return "His desk is empty, so this letter goes in the bin."
+        return "His desk is empty, so this falls on deaf ears."
     if step.subject.state == tpc.COMMITTED:
         return f"He pays the order on his desk, and Bob gets {_price(on_desk)}."
     return f"He sweeps the {_price(on_desk)} order off his desk."
@@ -233,15 +230,15 @@ _DEAF_BANK = (
     Change(
         title="Shred the paperwork",
         star=0,
-        rule="Once the bank manager has sent Alice’s money to Bob, he shreds the order.",
-        so_far="The pennies are already counted. But Alice has a bad signal, and her phone has sent the order twice.",
+        rule="The manager used to keep every order. Now he shreds it once he has paid.",
+        so_far="The manager is ready to pay Bob. Alice has sent her order twice by accident.",
         hint="When would the duplicate order look new to the manager? After that, which letter should you resend?",
         needs_resend=True,
         why=(
             "The manager had shredded the order, so a duplicate looked new, and “Go ahead” charged Alice again. "
             "A server can only recognize a duplicate if it has kept a record."
         ),
-        boast="Send “Go ahead” twice if you like. My bank will be deaf to the second one.",
+        boast="I’ve bought a shredder! He can’t pay an order twice if it’s confetti.",
         last_word="We have no record of charging her twice. Or once.",
         display=_Tidy(),
         arguments={
@@ -254,14 +251,14 @@ _DEAF_BANK = (
     Change(
         title="One order at a time",
         star=1,
-        rule="The manager’s desk has room for one order. “Go ahead” pays that order, and “Cancel” discards it.",
+        rule="The manager’s new desk holds only one order. “Go ahead” pays that order, and “Cancel” bins it.",
         so_far="Alice ordered 100 pizzas ($1,000), then sent “Cancel” and ordered just one ($10) instead.",
         hint="Alice says “Go ahead” only after “$10 ready”. Could a different order be on the desk by then?",
         why=(
-            "The manager never checked which order a letter meant, so “Cancel” cleared the new order and "
-            "“Go ahead” paid the old one. That’s why every decision needs a transaction ID."
+            "You swapped the orders on his desk, so the “Go ahead” for $10 paid $1,000. The message never said "
+            "which order it meant. Real systems put an order number, or transaction ID, on every message."
         ),
-        boast="He spots every duplicate now, and Alice approves the price herself.",
+        boast="No more shredder, so duplicates won’t fool him. I’ve shrunk his desk instead.",
         last_word="In fairness, it came with a free dip.",
         display=_OneDesk(),
         arguments={

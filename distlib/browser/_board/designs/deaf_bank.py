@@ -171,7 +171,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "A saved note that says “this is cancelled” is called a tombstone. It survives a crash, and stops every "
-            "late or duplicate order. The price is a permanent record of every cancellation."
+            "late or duplicate order. Keep it for as long as the order could still arrive."
         ),
         "last_word": "A record of an order that never happened? More paperwork! I love it.",
     },
@@ -200,7 +200,7 @@ def _draft(early: str, forget: str) -> Draft:
 BLUEPRINTS = {
     "a deaf bank": Blueprint(
         goal="Once the manager gets “Cancel”, he never starts counting.",
-        premise="The manager refuses any order that he knows is cancelled. A nap wipes his memory, just like a crash.",
+        premise="Cure his deafness: he now refuses any order that he knows is cancelled. A crash wipes his memory.",
         decisions=(
             Decision(
                 "early",

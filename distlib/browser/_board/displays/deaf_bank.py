@@ -22,7 +22,7 @@ Card = tuple[Label, Entry]
 CARDS: dict[str, dict[str, Card]] = {
     MANAGER: {
         "": (Label("no order yet"), Entry("Doing the crossword", is_firm=False, symbol="page")),
-        tpc.IN_DOUBT: (Label("ready, waiting"), Entry("100,000 pennies", shade=3, symbol=PENNIES)),
+        tpc.IN_DOUBT: (Label("ready, waiting"), Entry("$1,000 in pennies", shade=3, symbol=PENNIES)),
         tpc.COMMITTED: (Label("money sent", "good"), Entry("$1,000 paid", shade=2, symbol="check")),
         tpc.ABORTED: (Label("has cancelled"), Entry("Pennies in the vault", symbol="bank")),
     },
@@ -56,8 +56,8 @@ class PizzaOrder(Story):
     scenery = "office"
     top: Sequence[str] = (ALICE,)
     offstage: Sequence[str] = ("customer",)
-    names: ClassVar = {ALICE: "Alice’s phone", MANAGER: "Bank manager", BOB: "Bob", "customer": "Alice’s guests"}
-    symbols: ClassVar = {**dict.fromkeys(names, "person"), ALICE: "phone"}
+    names: ClassVar = {ALICE: "Alice", MANAGER: "Bank manager", BOB: "Bob", "customer": "Alice’s guests"}
+    symbols: ClassVar = dict.fromkeys(names, "person")
     buttons: ClassVar[Mapping[str, str]] = {}
     """The label of each node's timeout, if the player may fire it."""
     asked: Sequence[str] = ()
@@ -74,7 +74,7 @@ class PizzaOrder(Story):
             return Label("“Wait, what?”", "bad")
         if state := state_of(name, world):
             return Label("has said “Go ahead”", "good") if state == tpc.COMMITTED else Label("has cancelled")
-        return Label("“We’re hungry!”" if getattr(world.nodes[name], "missing", None) else "“What pizzas?”")
+        return Label("wants 100 pizzas" if getattr(world.nodes[name], "missing", None) else "“What pizzas?”")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         return [self.card(name, world)[1]] if name in CARDS else None
@@ -85,9 +85,9 @@ class PizzaOrder(Story):
     def message(self, message: Any) -> Label:
         match message:
             case tpc.Prepare() if message.amount < 0:
-                return Label("Count my pennies", symbol=PENNIES)
+                return Label("Order: $1,000", symbol=PENNIES)
             case tpc.Prepare():
-                return Label("Bake 100 pizzas", symbol="pizza")
+                return Label("Order: 100 pizzas", symbol="pizza")
             case tpc.Vote(answer="yes"):
                 return Label("Ready", symbol="thumb")
             case tpc.Vote():
@@ -126,19 +126,17 @@ class PizzaOrder(Story):
 
 def _explain_alice(step: Happening, before: str, after: str) -> str:
     if step.kind is Kind.CRASH:
-        if before:
-            return "Her decision is safe on disk."
-        return "There’s no decision on the phone’s disk."
+        return "Her phone is dead, so nobody can reach her."
     if step.kind is Kind.START:
-        return "It finds Alice’s decision on disk." if after else "Its disk is empty, so it has forgotten the order."
+        return "Her phone has kept her decision." if after else "She hadn’t decided, and her phone has lost the order."
     if step.kind is Kind.TIMER:
-        return "Alice is tired of waiting, and will have toast instead."
+        return "She’ll have toast instead, so she sends “Cancel” to both of them."
     if _presumes_abort(step):
-        return "It has no record of any pizzas, so it plays it safe and cancels."
+        return "She has no record of any pizzas, so she plays it safe and cancels."
     if before != after:
         return "Both said “Ready”, so Alice goes ahead." if after == tpc.COMMITTED else "Alice cancels the order."
     if isinstance(step.subject, tpc.Ask):
-        return "It sends her decision again." if after else "Alice hasn’t decided yet."
+        return "She sends her decision again." if after else "Alice hasn’t decided yet."
     return "Too late: Alice has made up her mind." if after else ""
 
 
@@ -151,7 +149,7 @@ def _explain_participant(step: Happening, before: str, after: str) -> str:
         case tpc.Prepare() if before:
             return "He has done that already, and says “Ready” again."
         case tpc.Prepare():
-            work = "counts 100,000 pennies" if step.name == MANAGER else "bakes 100 pizzas"
+            work = "counts out $1,000 in pennies" if step.name == MANAGER else "bakes 100 pizzas"
             return f"He {work} and says “Ready”. Now he must wait for Alice’s decision."
         case tpc.Ask() if not before:
             return "He hasn’t said “Ready” yet, so he can still call it off. He notes that and answers “Cancel”."
@@ -164,7 +162,7 @@ def _explain_participant(step: Happening, before: str, after: str) -> str:
 
 def _explain_decision(name: str, before: str, decision: str) -> str:
     if not before:
-        return "“Cancel what?” He hasn’t seen an order, so this goes in the bin."
+        return "“Cancel what?” He hasn’t seen an order, so this falls on deaf ears."
     if before != tpc.IN_DOUBT:
         return "He knew that already."
     if name == BOB:
@@ -172,7 +170,7 @@ def _explain_decision(name: str, before: str, decision: str) -> str:
     return (
         "He sends Alice’s money to Bob."
         if decision == tpc.COMMITTED
-        else "He stops work, and the pennies go back in the vault."
+        else "He stops work and puts the pennies back, just as the engineer promised."
     )
 
 
@@ -211,8 +209,8 @@ class _DeafManager(PizzaOrder):
 
     title = "A deaf bank"
     story = (
-        "Alice is buying 100 pizzas, and paying in pennies. She sends one order to Bob, who bakes, and one to the bank "
-        "manager, who counts. If Alice changes her mind, her “Cancel” stops any work in progress."
+        "Alice orders 100 pizzas. Bob bakes them, and her bank manager counts out the $1,000 in pennies. "
+        "When both are ready, she says “Go ahead”. If she says “Cancel”, they stop."
     )
     normal = "Both say “Ready”, Alice says “Go ahead”, and the pennies are swapped for the pizzas."
     goal = "Make Alice pay for a cancelled order."
@@ -220,9 +218,9 @@ class _DeafManager(PizzaOrder):
     boast = "One word from Alice, and everybody stops. My bank is a very good listener."
     last_word = "My bank may be deaf, but it never loses a penny."
     prelude = (REQUEST, "deliver coordinator>p2 Prepare", "deliver p2>coordinator Vote")
-    opening = "Bob has baked the pizzas. Once the bank is ready too, Alice will say “Go ahead”."
+    opening = "Bob has baked Alice’s pizzas. Her order for the money is still on its way to the bank."
     without_plug = (MANAGER, BOB)
-    buttons: ClassVar = {ALICE: "Cancel the order", MANAGER: "Ask Alice", BOB: "Ask the bank"}
+    buttons: ClassVar = {ALICE: "Cancel the order", MANAGER: "Ask Alice", BOB: "Ask them both"}
     asked = (ALICE, MANAGER)
     experiments = (
         Experiment(
@@ -239,27 +237,27 @@ class _DeafManager(PizzaOrder):
         ),
         Experiment(
             "Never heard of it",
-            "Make Alice’s phone cancel without using its button or sending it “I refuse”.",
-            "A crash made it forget the order, so “Cancel” was the only safe answer.",
+            "Make Alice cancel without using her button or sending her “I refuse”.",
+            "A crash made her forget the order, so “Cancel” was the only safe answer.",
             _presumes_abort,
         ),
     )
     guarantees = (
         Guarantee(
-            "Nobody does any work after getting “Cancel”.",
+            "The bank never counts after getting “Cancel”.",
             lambda step: _has_wasted_work(step.after) and not _has_wasted_work(step.before),
             hint="Letters can overtake each other on the way. What if there’s nothing to cancel yet?",
             headline="100,000 pennies for nothing",
             why=(
-                "“Cancel” arrived first, and the manager binned it because he had nothing to cancel. The order then "
-                "looked brand new. When one message overtakes another, that’s called reordering."
+                "You let “Cancel” overtake the order, which is called reordering. The manager is deaf to “Cancel” "
+                "until he has an order to cancel. When the order came, he started counting."
             ),
             last_word="He needed the exercise. Anyway, not a penny has left the bank.",
-            rule="When Alice’s “Cancel” arrives, Bob and the bank manager stop any work in progress.",
+            rule="The bank manager counts out Alice’s order in pennies. “Cancel” makes him stop.",
             on_loss="A lost “Cancel” doesn’t count. He must get it first, and then start work.",
         ),
         Guarantee(
-            "If the phone dies, the bank knows what to do.",
+            "If Alice crashes, the bank knows what to do.",
             lambda step: _is_blocked(step.after) and not _is_blocked(step.before),
             hint="Until the manager says “Ready”, he can always answer “Cancel”. What can he tell Bob afterwards?",
             headline="100 pizzas go cold",
@@ -267,19 +265,19 @@ class _DeafManager(PizzaOrder):
                 "“Ready” is a promise to do whatever Alice decides. Both have promised, and neither has heard her "
                 "decision, so all they can do is wait. This is called blocking."
             ),
-            last_word="So we restart the phone. If it has forgotten the order, it cancels. No charge!",
-            rule="Bob can ask the bank what to do. The manager may cancel on his own until he has said “Ready”.",
+            last_word="Cold pizza is a delicacy. And not a penny has left the bank.",
+            rule="If Alice crashes, Bob can ask for help. The manager may cancel until he has said “Ready”.",
             on_loss="A lost message proves nothing, because Bob can always ask again.",
         ),
         Guarantee(
             "Alice never pays for a cancelled order.",
-            rule="Alice’s phone saves her decision on disk. After a crash, it cancels any undecided order.",
+            rule="The bank pays only on “Go ahead”. Alice decides once, and a crash can’t erase that.",
         ),
     )
     hint = "Her money moves only after “Go ahead”. Can you get Alice to say that once she has cancelled?"
     why = (
-        "If a crash makes the phone forget the order, it plays it safe and cancels. Money moves only after “Go ahead”, "
-        "and a decision never changes. Databases work this way too, and call it two-phase commit."
+        "Counting pennies isn’t paying: money moves only on “Go ahead”, and Alice never says that after “Cancel”. "
+        "Getting everybody ready first and then deciding once is called two-phase commit."
     )
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -290,18 +288,15 @@ class _DeafManager(PizzaOrder):
         }
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Hide the manager's button until Bob has settled, since only a recovery needs it."""
-        return "" if name == MANAGER and not is_settled(BOB, world) else super().action(name, timer, world)
+        """Hide Bob's button until Alice has crashed, and the manager's until Bob has settled."""
+        has_crashed = world.nodes[ALICE] is None or _RESTART_NOTICE in world.in_flight
+        is_needed = {BOB: has_crashed, MANAGER: is_settled(BOB, world)}.get(name, True)
+        return super().action(name, timer, world) if is_needed else ""
 
     def status(self, name: str, world: World) -> Label:
         if name == ALICE and state_of(ALICE, world) == tpc.ABORTED and _RESTART_NOTICE in world.in_flight:
             return Label("back on, says “Cancel”")
         return super().status(name, world)
-
-    def disk(self, name: str, saved: Any) -> str:
-        """Return the decision that Alice's phone has saved, which is all that survives a crash."""
-        decision = (saved or {}).get(TRANSFER) if name == ALICE else None
-        return f"“{self.message(tpc.Decision(TRANSFER, decision)).text}”" if decision else ""
 
     def card(self, name: str, world: World) -> Card:
         if _is_blocked(world):
@@ -310,15 +305,15 @@ class _DeafManager(PizzaOrder):
             return Label("“No idea!”", "wait"), Entry("Sleeping on the pennies", shade=4, symbol="bed")
         if name == BOB or not _has_ignored_abort(world):
             return super().card(name, world)
-        return WASTED_WORK if _has_wasted_work(world) else (Label("“Cancel what?”"), CARDS[MANAGER][""][1])
+        return WASTED_WORK if _has_wasted_work(world) else (Label("deaf to “Cancel”", "wait"), CARDS[MANAGER][""][1])
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Prepare) and not before and _has_wasted_work(step.after):
             return "“Ah, an order!” He rolls up his sleeves and counts every last penny."
         if step.name == BOB and step.kind is Kind.TIMER:
-            return "“Go ahead” or “Cancel”? Bob asks the bank manager, and tries Alice’s phone too."
+            return "“Go ahead” or “Cancel”? Bob asks both Alice and the bank manager."
         if step.name == MANAGER and isinstance(step.subject, tpc.Ask) and step.after.nodes[ALICE] is not None:
-            return "“No idea!” But Alice’s phone is on, so Bob can still ask her." if before == tpc.IN_DOUBT else ""
+            return "“No idea!” But Alice is back, so Bob can still ask her." if before == tpc.IN_DOUBT else ""
         return ""
 
     def stake(self, world: World) -> Stake:
@@ -333,7 +328,7 @@ class _DeafManager(PizzaOrder):
         if _has_wasted_work(world):
             return Stake("The order is off, and the manager has no idea.", "wait")
         if state_of(MANAGER, world) == tpc.ABORTED:
-            return Stake("The bank knows what to do: cancel.")
+            return Stake("The manager has heard “Cancel”, and stopped.")
         if state_of(MANAGER, world):
             return Stake("The pennies are counted.")
         return Stake("Not a penny counted yet.")
