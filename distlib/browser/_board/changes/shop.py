@@ -4,87 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
-from importlib import import_module
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.shop import PRICE, BikeShop, outbox
+from distlib.browser._board.displays.shop import PRICE, BikeShop
 from distlib.browser._board.displays.story import Story
-from distlib.node import CancelTimer, Message, Node, Save, Send, SetTimer, Step, World
+from distlib.node import CancelTimer, Message, Node, Send, SetTimer, Step, World
 from distlib.runtimes.trace import Kind
-
-lb: Any = import_module("distlib.transactions.log_based")
-shops: Any = import_module("distlib.transactions.log_based.mistakes")
 
 _PRICES = {"coffee": 2, "bike": PRICE}  # dollars
 _OTHER = {"coffee": "bike", "bike": "coffee"}
 _MOST_SWAPS = 4
 _BROWSING_SECONDS = (1.0, 1.0)
-
-
-@dataclass(frozen=True)
-class _CountingWarehouse(outbox.Warehouse):  # type: ignore[misc]
-    """A warehouse that deduplicates requests in memory. It uses its saved parcels only as a count."""
-
-    parcels: tuple[str, ...] = ()  # on disk
-    shipped: frozenset[str] = frozenset()  # in memory
-
-    def on_deliver(self, shop: str, order: str) -> Any:
-        done = Send(shop, outbox.Delivered(order))
-        if order in self.shipped:
-            return self, (done,)
-        node = replace(self, shipped=self.shipped | {order}, parcels=(*self.parcels, order))
-        return node, (Save(node.parcels), done)
-
-
-class _Counting(BikeShop):
-    goal = "Get Mia two bikes for the price of one."
-
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        if name != "warehouse":
-            return None
-        return [("", "seen #1")] if node.shipped else []
-
-    def disk(self, name: str, saved: Any) -> str:
-        return f"bikes out: {len(saved)}" if name == "warehouse" and saved else super().disk(name, saved)
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if name == "warehouse" and (parcels := world.saved[name]):
-            return [Entry(self.disk(name, parcels).capitalize(), shade=2, symbol="bike")]
-        return super().entries(name, world)
-
-    def pauses(self, step: Happening) -> bool:
-        """Step through the warehouse's to-do list only for the first bike, where the shortest win needs a crash."""
-        return not step.before.saved["warehouse"] if step.name == "warehouse" else super().pauses(step)
-
-    def is_redundant(self, target: str, message: Any) -> bool:
-        return False  # the acknowledgement is an item on the warehouse's to-do list
-
-    def explain(self, step: Happening) -> str:
-        _, parcels = outbox.saved(step.before)
-        if step.name != "warehouse":
-            return super().explain(step)
-        if step.kind is Kind.START and parcels:
-            return "The warehouse can tell that one bike has left, but not whose it was."
-        if step.kind is not Kind.DELIVER:
-            return super().explain(step)
-        if self.harm(step.after):
-            return "Order #1? Never heard of it. Out goes another bike."
-        if parcels:
-            return "It remembers shipping #1, so the second bike stays on the shelf."
-        return "It records #1 only in memory. Its disk stores just the number of bikes."
-
-    def stake(self, world: World) -> Stake:
-        stake, (_, parcels) = super().stake(world), outbox.saved(world)
-        if self.harm(world):
-            return stake._replace(note="Mia paid for one bike and got two.")
-        if parcels and not getattr(world.nodes["warehouse"], "shipped", ()):
-            return stake._replace(note="The warehouse forgot #1.", tone="wait")
-        return stake
-
-    def harm(self, world: World) -> str:
-        return super().harm(world) and "Buy one, get one free"
+_RETRY_SECONDS = (1.0, 1.0)
+_MOST_REQUESTS = 3
 
 
 @dataclass(frozen=True)
@@ -103,7 +37,7 @@ class Ship(Message):
 
 @dataclass(frozen=True)
 class _Visitor(Node[Any, None]):
-    """A customer who is standing at the till, and so needs no messages."""
+    """A customer who deals with the shop in person, and so needs no messages."""
 
     def on_start(self, saved: None) -> Step[Self]:
         return self, ()
@@ -241,6 +175,135 @@ class _Swapping(Story):
         return "" if _paid_in_full(world) else "One coffee, with pedals"
 
 
+@dataclass(frozen=True)
+class Request(Message):
+    """The shop's request that the warehouse ship Mia's bike."""
+
+
+@dataclass(frozen=True)
+class Answer(Message):
+    """The warehouse's reply, which says whether it had a bike to ship."""
+
+    is_shipped: bool
+
+
+@dataclass(frozen=True)
+class _RefundingShop(Node[Any, None]):
+    """A shop that retries until the warehouse answers, and refunds the order if the first answer is a refusal."""
+
+    requests: int = 0
+    answer: Answer | None = None
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self.on_timer("retry")
+
+    def on_timer(self, timer: str) -> Step[Self]:
+        node = replace(self, requests=self.requests + 1)
+        again = (SetTimer("retry", _RETRY_SECONDS),) if node.requests < _MOST_REQUESTS else ()
+        return node, (*again, Send("warehouse", Request()))
+
+    def on_answer(self, warehouse: str, is_shipped: bool) -> Step[Self]:
+        return (self, ()) if self.answer else (replace(self, answer=Answer(is_shipped)), (CancelTimer("retry"),))
+
+
+@dataclass(frozen=True)
+class _LastBikeWarehouse(Node[Any, None]):
+    """A warehouse with one bike, which answers each request from its current stock."""
+
+    has_bike: bool = True
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, ()
+
+    def on_request(self, shop: str) -> Step[Self]:
+        return replace(self, has_bike=False), (Send(shop, Answer(self.has_bike)),)
+
+
+def _has_shipped(world: World) -> bool:
+    warehouse: Any = world.nodes["warehouse"]
+    return not warehouse.has_bike
+
+
+def _answer(world: World) -> Answer | None:
+    """Return the answer on which the shop has acted, if any."""
+    return getattr(world.nodes["shop"], "answer", None)
+
+
+def _keeps_the_payment(world: World) -> bool:
+    """Check that the shop never refunds a bike that has been shipped."""
+    return not (_has_shipped(world) and _answer(world) == Answer(is_shipped=False))
+
+
+class _Refunding(Story):
+    """Shows who has the last bike, and who has Mia's money."""
+
+    goal = "Get Mia the bike and her money back."
+    scenery = BikeShop.scenery
+    top = ("customer", "shop")
+    names: ClassVar = BikeShop.names
+    timers: ClassVar = {"retry": "Time out and retry"}
+
+    def status(self, name: str, world: World) -> Label:
+        if name == "customer":
+            return Label("out riding", "good") if _has_shipped(world) else Label("wants a bike", "wait")
+        if name == "warehouse":
+            return Label("all done" if _has_shipped(world) else "no order yet")
+        if self.harm(world):
+            return Label("“So sorry!”", "bad")
+        return Label("sale closed", "good") if _answer(world) else Label("no answer yet", "wait")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        if name == "shop":
+            if self.harm(world):
+                return [Entry("Empty till", is_firm=False, symbol="disk")]
+            return [Entry(f"Mia’s ${PRICE}", shade=1, symbol="disk")]
+        if name == "warehouse":
+            if _has_shipped(world):
+                return [Entry("Empty shelf", is_firm=False, symbol="parcel")]
+            return [Entry("The last bike", shade=2, symbol="bike")]
+        if self.harm(world):
+            return [Entry(f"A bike and ${PRICE}", shade=4, symbol="bike")]
+        if _has_shipped(world):
+            return [Entry("Mia’s bike", shade=2, symbol="bike")]
+        return [Entry("No parcel yet", is_firm=False, symbol="parcel")]
+
+    def message(self, message: Any) -> Label:
+        if isinstance(message, Request):
+            return Label("Ship #1", symbol="parcel")
+        return Label("Shipped", "good", symbol="check") if message.is_shipped else Label("Sold out", "bad", "", "cross")
+
+    def pauses(self, step: Happening) -> bool:
+        return False
+
+    def explain(self, step: Happening) -> str:
+        if step.kind is Kind.LOSE:
+            return "The shop can’t tell a lost message from a slow one."
+        match step.subject:
+            case Request() if _has_shipped(step.before):
+                return "It checks the shelf. Oh dear, somebody has bought the last bike."
+            case Request():
+                return "Out goes the last bike, straight to Mia."
+            case Answer() if _answer(step.before):
+                return "The shop has already had its answer, so it ignores this one."
+            case Answer(is_shipped=True):
+                return f"The shop keeps the ${PRICE} and closes the sale, just as the engineer planned."
+            case Answer():
+                return f"The shop apologizes, and refunds Mia’s ${PRICE}."
+            case "retry":
+                return "No answer has come, so the shop asks again."
+        return ""
+
+    def stake(self, world: World) -> Stake:
+        if self.harm(world):
+            return Stake("Mia was beaten to the last bike by Mia.", "bad")
+        if _answer(world):
+            return Stake("One bike, one payment. Try “Undo”.", "wait")
+        return Stake("The shop is waiting to hear from the warehouse.", "calm")
+
+    def harm(self, world: World) -> str:
+        return "" if _keeps_the_payment(world) else "A bike and a refund"
+
+
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a shop and its warehouse": (
         Change(
@@ -265,19 +328,25 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             },
         ),
         Change(
-            title="Speed up the warehouse",
-            boast="No more coffee. But I’ve made the warehouse a hundred times faster.",
-            last_word="It knew that a bike had left. Asking whose seemed nosy.",
-            rule="The warehouse now spots duplicates with a fast list in memory. Its disk just counts the bikes.",
-            hint="What would make the warehouse forget order #1? “Resend” can deliver a duplicate of “Ship #1”.",
-            needs_resend=True,
+            title="Offer refunds",
+            boast="No more swaps. And with one bike left, I can’t possibly ship two.",
+            last_word="We’ve also sent her a voucher, for the disappointment.",
+            rule="The shop retries until the warehouse answers. If the bike is sold out, Mia gets a refund.",
+            so_far=f"Mia has paid ${PRICE} for the last bike. There are no other customers.",
+            hint="Who could buy the last bike before a “Ship #1” arrives? The shop acts on the first answer it gets.",
             why=(
-                "The crash erased the warehouse’s list, so it took a duplicate of “Ship #1” for a new order and "
-                "shipped a second bike. The record that catches duplicates must survive crashes."
+                "One “Ship #1” took the last bike, so its duplicate got “Sold out”, and the shop believed that. "
+                "A request should be idempotent: a duplicate changes nothing, and gets the same answer."
             ),
             star=1,
-            display=_Counting(),
-            arguments={"nodes": lb.business(shop=shops.DirectShop, warehouse=_CountingWarehouse)},
+            display=_Refunding(),
+            arguments={
+                "nodes": {"customer": _Visitor(), "shop": _RefundingShop(), "warehouse": _LastBikeWarehouse()},
+                "messages": "multiset",
+                "losses": 1,
+                "crashes": 0,
+                "always": {"keeps the payment": _keeps_the_payment},
+            },
         ),
     )
 }

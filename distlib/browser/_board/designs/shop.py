@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
+from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.changes.shop import lb
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.shop import BikeShop, outbox, with_phone
 from distlib.node import Save, Send, World
+
+lb: Any = import_module("distlib.transactions.log_based")
 
 
 @dataclass(frozen=True)
@@ -184,8 +186,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_CONFIRMED, "“Confirmed” arrives. Mia is out riding her bike."),
         ),
         "why": (
-            "This is a transactional outbox. No crash can separate the payment from the reminder, which stays until "
-            "the bike has left. Resending can create duplicates, but the fixed warehouse ignores those."
+            "Save the reminder with the payment, so that no crash can separate them. Keep it until the job is done, "
+            "so that no lost message matters. This is called a transactional outbox."
         ),
         "last_word": "Her money, her order and her bike. Three out of three!",
     },
@@ -209,9 +211,7 @@ def _draft(save: str, delete: str) -> Draft:
 BLUEPRINTS = {
     "a shop and its warehouse": Blueprint(
         goal="Ship every confirmed order, and give away no bikes.",
-        premise=(
-            "The warehouse is fixed. Now give the shop a reminder: a note on disk that keeps it resending “Ship #1”."
-        ),
+        premise=("Retries are now safe. Give the shop a reminder: a note on disk that keeps it resending “Ship #1”."),
         decisions=(
             Decision(
                 "save",

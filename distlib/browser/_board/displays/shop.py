@@ -118,8 +118,8 @@ class BikeShop(Story):
             hint="The shop works through a to-do list. What if it crashes halfway, and then gets the order again?",
             headline="Paid for, never sent",
             why=(
-                "The shop took $200 and crashed before telling the warehouse. When Mia retried, the shop saw "
-                "“#1 paid” and just confirmed. Saving and sending are two steps, and a crash can come between them."
+                "You crashed the shop between charging Mia and telling the warehouse. When she retried, it saw "
+                "“#1 paid” and assumed that the whole job was done. This is called the dual-write problem."
             ),
             last_word="We did steps 1 and 3. Two out of three isn’t bad.",
             on_loss="Losing a message doesn’t count: the shop did remember to send it.",
@@ -131,11 +131,11 @@ class BikeShop(Story):
         Guarantee(
             "“Failed” means that no bike will come.",
             lambda step: _has_bike_despite_failure(step.after) and not _has_bike_despite_failure(step.before),
-            hint="Mia’s phone says “Failed” when it times out. Which message can wait without stopping the bike?",
+            hint="Mia’s phone says “Failed” when it times out. Does that stop an order that is on its way?",
             headline="“Failed”, but delivered",
             why=(
-                "The order went through, and only the confirmation was missing. Mia’s phone can’t tell a lost order "
-                "from a slow reply, so a timeout means “I don’t know”, however confidently the screen says “Failed”."
+                "Nothing was broken: Mia’s phone just stopped waiting, and the order went through anyway. A slow "
+                "message looks exactly like a lost one, so a timeout only means “I don’t know”."
             ),
             last_word="Our failures are delivered just as promptly as our successes.",
             rule="Mia’s phone says “Failed” if it times out before “Confirmed” arrives.",
@@ -260,7 +260,7 @@ class BikeShop(Story):
             return "Its disk is empty, so it hasn’t charged Mia."
         if _is_on_its_way(step.before):
             return "It finds “#1 paid” on its disk, so it won’t charge Mia again."
-        return "It finds “#1 paid”. It gets one more chance to send “Ship #1”, when Mia retries."
+        return "Its to-do list is gone, but its disk still says “#1 paid”. Mia is waiting for a reply."
 
     def stake(self, world: World) -> Stake:
         """Return a single line, because the cards already show the money and the bikes."""
@@ -307,11 +307,7 @@ class _FirstRound(BikeShop):
             return super().outlook(world)
         if _is_on_its_way(world):
             return "The shop did step 1, and then step 2.", "good"
-        if world.nodes["shop"] is None:
-            return "Step 2 isn’t done. Restart the shop.", "wait"
-        if getattr(world.nodes["customer"], "shows_failure", False):
-            return "Will Mia’s retry lead to step 2?", "wait"
-        return "Step 2 isn’t done. Make Mia retry.", "wait"
+        return "Not forgotten yet: Mia can still retry.", "wait"
 
 
 DISPLAYS: dict[str, Display] = {"a shop and its warehouse": _FirstRound()}
