@@ -86,7 +86,7 @@ CARTOONS = {
     "“Failed”, but delivered": "cross-mark bicycle package",
     "No free bikes": "receipt bicycle dollar-banknote",
     "One coffee, with pedals": "hot-beverage bicycle coin",
-    "Buy one, get one free": "bicycle receipt bicycle",
+    "A bike and a refund": "dollar-banknote bicycle money-with-wings",
     "One payment, one bike": "dollar-banknote bicycle check-mark-button",
     # The photo
     "The photo is back": "headstone snapshot ghost",

@@ -145,7 +145,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Ann", "Bob said “Got it”. What exactly did he get?"),
     ],
     "One coffee, with pedals": [("Mia", "Best coffee I’ve ever ridden. Do you do refills?")],
-    "Buy one, get one free": [("Mia", "Lovely! One for each foot.")],
+    "A bike and a refund": [("Mia", "Sold out? What a shame. I’ll ride over and complain.")],
     "Ann settles for a guppy": [("Cat", "I threw it a stick. It just looked at me.")],
     "Ann orders a pony": [("Bob", "We’re $20 in debt, and it’s eating the sofa.")],
     "They get the puppy": [("Ann", "All $300! We’re calling him Marker.")],

@@ -271,7 +271,9 @@
         const isAhead = node.isUp && !saved && (memory ? write === 0 : write >= 0);
         // A picture of the disk updates only after the to-do list's last write.
         const isWritten = node.isLogOnDisk && saved && !event.effects.slice(done).some(({ kind }) => kind === "save");
-        return { ...node, isUp: true, memory, ...(!isAhead && { status }), ...(saved && { disk: saved.disk, figure }), ...(isWritten && { entries }) };
+        // If the picture stands for the whole disk, a caption would only repeat it.
+        const disk = node.isLogOnDisk && !after.nodes[place].disk ? "" : saved?.disk;
+        return { ...node, isUp: true, memory, ...(!isAhead && { status }), ...(saved && { disk, figure }), ...(isWritten && { entries }) };
       };
       const taken = flying.findIndex(({ id }) => id === event.envelope?.id);
       const shown = flying.filter((_, place) => place !== taken);
