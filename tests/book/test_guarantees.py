@@ -1,11 +1,11 @@
-"""A puzzle whose protocol is correct is solved by breaking the first two of the engineer's three guarantees."""
+"""A puzzle whose protocol is correct is solved by breaking one guarantee, and ends with a bet on two more."""
 
 from __future__ import annotations
 
 import pytest
 from playwright.sync_api import expect
 
-from tests.book.playing import break_the_false_guarantees, press, return_to_the_cover
+from tests.book.playing import bet, break_the_false_guarantees, break_the_guarantee, press, return_to_the_cover
 from tests.book.reader import barriers
 
 pytestmark = pytest.mark.browser
@@ -28,17 +28,13 @@ def open_puzzle(page, name):
     return board
 
 
-def test_breaking_both_false_guarantees_earns_the_star_and_the_model_checker_then_confirms_the_third(page):
+def test_breaking_the_first_guarantee_earns_the_star_and_the_model_checker_then_confirms_a_right_bet(page):
     board = open_puzzle(page, SHOP)
     lose_the_order(board)
     expect(board.locator(".db-verdict")).to_have_text("Paid for, never sent")
-    assert not page.locator(".solved").count()
-    press(board, "next guarantee")
-    deliver_after_failing(board)
-    expect(board.locator(".db-verdict")).to_have_text("“Failed”, but delivered")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
-    expect(board.get_by_role("button", name="I can break it")).to_be_focused()
-    board.get_by_role("button", name="I bet it holds").click()
+    expect(board.get_by_role("button", name="Next: a quick bet")).to_be_focused()
+    bet(board, rightly=True)
     expect(board.locator(".db-guarantee[data-tone=good]")).to_contain_text("Mia never gets a bike without paying.")
     expect(board.locator(".db-headline")).to_have_text("Good bet: it holds!")
     assert not page.locator(".why:visible").count()  # it would repeat the board's explanation
@@ -48,10 +44,46 @@ def test_breaking_both_false_guarantees_earns_the_star_and_the_model_checker_the
     assert page.locator(".why").count() > page.locator(".why:visible").count() == 1
 
 
-def test_the_last_guarantee_can_be_attacked_from_a_fresh_start_before_the_model_checker_takes_over(page):
+def test_after_a_right_bet_the_player_can_break_the_other_guarantee_and_go_straight_to_round_2(page):
+    board = open_puzzle(page, SHOP)
+    lose_the_order(board)
+    bet(board, rightly=True)
+    expect(board.locator(".db-remark")).to_contain_text("means that no bike will come")
+    press(board, "next guarantee")
+    deliver_after_failing(board)
+    expect(board.locator(".db-verdict")).to_have_text("“Failed”, but delivered")
+    expect(board.locator(".db-invitation")).to_have_text("Round 2: break version 2.0")
+
+
+def test_after_a_wrong_bet_the_player_is_asked_to_break_that_guarantee_and_may_skip_it(page):
+    board = open_puzzle(page, SHOP)
+    lose_the_order(board)
+    bet(board, rightly=False)
+    expect(board.locator(".db-remark")).to_contain_text("you bet on the false one")
+    expect(board.locator(".db-wording")).to_have_text("“Failed” means that no bike will come.")
+    board.get_by_role("button", name="Skip").click()
+    expect(board.locator(".db-headline")).to_have_text("This guarantee holds")
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
+
+
+def test_the_true_guarantee_is_not_always_in_the_same_place_in_the_bet(page):
+    page.goto("/book/puzzles.html")
+    places = set()
+    for name in ("a-deaf-bank", "a-file-moves-slowly", "money-in-flight", SHOP):
+        board = page.locator(f"[data-boards={name}]")
+        board.scroll_into_view_if_needed()
+        break_the_guarantee(board)
+        press(board, "bet")
+        truth = board.evaluate("place => book.levels[place.dataset.shown].guarantees[2].text")
+        expect(board.locator(".db-candidate")).to_have_count(2)
+        places.add(board.locator(".db-candidate").all_text_contents().index(truth))
+    assert places == {0, 1}
+
+
+def test_the_true_guarantee_can_be_attacked_from_a_fresh_start_before_the_model_checker_takes_over(page):
     board = open_puzzle(page, SHOP)
     break_the_false_guarantees(board)
-    press(board, "next guarantee")
+    press(board, "reset")
     expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("No order yet")
     expect(board.locator(".db-wording")).to_have_text("Mia never gets a bike without paying.")
     assert not board.locator("[data-do='round 2']").count()
@@ -61,15 +93,15 @@ def test_the_last_guarantee_can_be_attacked_from_a_fresh_start_before_the_model_
 
 def reach_the_last_guarantee(board):
     lose_the_order(board)
-    press(board, "next guarantee")
+    bet(board, rightly=False)
     deliver_after_failing(board)
-    press(board, "next guarantee")
+    press(board, "reset")
 
 
-def test_the_player_is_warned_that_the_last_guarantee_may_hold_and_its_hint_names_the_right_button(page):
+def test_the_true_guarantee_points_to_the_model_checker_and_its_hint_names_the_right_button(page):
     board = open_puzzle(page, SHOP)
     reach_the_last_guarantee(board)
-    expect(board.locator(".db-remark")).to_contain_text("This one may be true.")
+    expect(board.locator(".db-remark")).to_contain_text("The model checker can then try")
     press(board, "hint")
     expect(board.locator(".db-message")).to_contain_text("Press Hint again")
     expect(board.locator("[data-do=hint]")).to_have_text("Hint")
@@ -84,13 +116,24 @@ def test_the_bonus_challenges_wait_until_the_last_guarantee_is_settled(page):
     expect(board.locator("[data-do=hunt]")).to_be_visible()
 
 
-def test_a_guarantee_stays_broken_after_an_undo_and_cannot_be_broken_twice(page):
+def test_an_undo_before_the_bet_brings_back_the_first_guarantee_instead_of_giving_the_bet_away(page):
     board = open_puzzle(page, SHOP)
     lose_the_order(board)
-    press(board, "undo", "deliver customer")
+    press(board, "undo")
+    expect(board.locator(".db-verdict")).to_have_count(0)
+    expect(board.locator(".db-wording")).to_have_text("The shop never forgets to tell the warehouse.")
+    press(board, "deliver customer")
+    expect(board.locator("[data-do=bet]")).to_be_visible()
+
+
+def test_once_the_bet_is_placed_the_first_guarantee_cannot_be_broken_again(page):
+    board = open_puzzle(page, SHOP)
+    lose_the_order(board)
+    bet(board, rightly=False)
+    lose_the_order(board)
     board.locator("[aria-busy=false]").wait_for()
     expect(board.locator(".db-wording")).to_have_text("“Failed” means that no bike will come.")
-    assert not board.locator(".db-verdict, [data-do=declare]").count()
+    assert not board.locator(".db-verdict").count()
 
 
 def test_a_guarantee_cannot_be_broken_before_the_engineer_has_made_it(page):
@@ -109,22 +152,21 @@ def test_the_board_says_when_a_run_can_no_longer_break_the_guarantee(page):
     expect(board.get_by_role("group", name="Shop", exact=True)).to_contain_text("No order yet")
 
 
-def test_the_gold_ring_forfeits_the_star_until_both_guarantees_are_broken_again_without_it(page):
+def test_the_gold_ring_forfeits_the_star_until_a_guarantee_is_broken_without_it(page):
     board = open_puzzle(page, SHOP)
     break_the_false_guarantees(board)
     press(board, "reset", "declare")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 0 of 3")
     press(board, "reset")
     lose_the_order(board)
-    press(board, "next guarantee")
-    deliver_after_failing(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
 
 
 def test_the_deaf_banks_recovery_restarts_the_coordinator_and_has_the_bank_ask(page):
     board = open_puzzle(page, "a-deaf-bank")
     abort_too_early = ("timer coordinator", "deliver coordinator>p1 Decision", "deliver coordinator>p1 Prepare")
-    press(board, *abort_too_early, "next guarantee")
+    press(board, *abort_too_early)
+    bet(board, rightly=False)
     block_both = ("deliver coordinator>p1 Prepare", "crash coordinator", "timer p2", "deliver p2>p1")
     press(board, *block_both, "declare")
     expect(board.locator(".db-stamp .db-held")).to_have_text("Not a penny lost")
@@ -146,11 +188,17 @@ def test_the_guarantees_and_their_endings_fit_a_phone_and_are_accessible(page, t
         assert board.locator("dialog").evaluate("screen => screen.scrollHeight <= screen.clientHeight")
         assert not barriers(page)
 
-    for attack, onward in ((lose_the_order, "next guarantee"), (deliver_after_failing, "declare")):
-        attack(board)
-        check()
-        press(board, onward)
-        check()
+    lose_the_order(board)
+    check()
+    press(board, "bet")
+    check()
+    board.get_by_role("button", name="Mia never gets a bike without paying.").click()
+    board.locator(".db-held").wait_for()
+    check()
+    press(board, "next guarantee")
+    check()
+    deliver_after_failing(board)
+    check()
 
 
 def test_the_model_checker_can_be_called_before_any_attack_on_the_last_guarantee(page):
@@ -159,7 +207,7 @@ def test_the_model_checker_can_be_called_before_any_attack_on_the_last_guarantee
     board = page.locator(".board-place")
     board.locator(".db-guarantee").wait_for()
     break_the_false_guarantees(board)
-    press(board, "next guarantee")
+    press(board, "reset")
     page.emulate_media(reduced_motion="no-preference")  # so that the recovery is drawn step by step
     press(board, "declare")
     expect(board.locator(".db-stamp .db-held")).to_be_visible(timeout=60_000)
@@ -181,7 +229,7 @@ def test_each_guarantee_highlights_the_rule_that_it_rests_on(page):
     board = open_puzzle(page, SHOP)
     lose_the_order(board)
     expect(board.locator(".db-rule")).to_contain_text("tells the warehouse")
-    press(board, "next guarantee")
+    bet(board, rightly=False)
     expect(board.locator(".db-rule")).to_contain_text("if it times out")
 
 

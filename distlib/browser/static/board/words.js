@@ -95,7 +95,7 @@ dsBoard.WORDS = {
   beginWithoutMail: "Nothing is in flight yet. Use the buttons on the cards.",
   keyLose: "Tap {symbol} to lose a message.",
   keyCrash: "Tap {symbol} to cause a crash.",
-  keyButtons: "Try the yellow buttons too.",
+  keyButtons: "The yellow buttons are moves too.",
   keyResend: "Resend duplicates a message that has arrived.",
   quietOrResend: "Nothing is in flight. You can use the buttons on the cards, or *resend* an earlier message.",
   quiet: "Nothing is in flight. You can use the buttons on the cards, or undo a move.",
