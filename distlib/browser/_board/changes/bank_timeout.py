@@ -102,15 +102,15 @@ def _is_counting_ready(node: Any) -> bool:
 
 class _ThreePhases(Payment):
     goal = "Abort the payment, but charge Alice anyway."
-    bank_timer = "Time out: abort"
-    verdict = "{moved} guessed “Commit”, but the coordinator aborted."
+    bank_timer = "Lunchtime: cancel"
+    verdict = "{moved} paid, but the coordinator aborted."
 
     def harm(self, world: World) -> str:
         is_charged = state_of("p1", world) == tpc.COMMITTED
         return "Charged for a failed payment" if is_charged and state_of("coordinator", world) == tpc.ABORTED else ""
 
     def message(self, message: Any) -> Label:
-        labels = {_PreCommit: Label("Get ready"), _Ready: Label("Ready", detail="I will commit")}
+        labels = {_PreCommit: Label("Get ready"), _Ready: Label("Ready")}
         return labels.get(type(message)) or super().message(message)
 
     def status(self, name: str, world: World) -> Label:
@@ -125,20 +125,20 @@ class _ThreePhases(Payment):
         return super().memory(name, node, changing)
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        return "Time out: commit" if _is_ready(name, world) else super().action(name, timer, world)
+        return "Lunchtime: pay" if _is_ready(name, world) else super().action(name, timer, world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.subject:
             case _ if step.kind is Kind.TIMER and step.name not in OWNERS:
-                return "An answer is overdue, so it decides to abort."
+                return "It’s still missing an answer, so it aborts the payment."
             case _ if step.kind is Kind.TIMER and after == tpc.COMMITTED:
-                return "It was told to get ready, so it takes the silence for a “Commit” and goes to lunch."
+                return "It’s ready, so it pays without waiting for the decision, and goes to lunch."
             case _ if step.kind is Kind.TIMER:
-                return "It hasn’t been told to get ready, so it cancels its half and goes to lunch."
+                return "It isn’t ready, so it cancels its half and goes to lunch."
             case _PreCommit() if before == tpc.ABORTED:
                 return "It has cancelled, so it won’t answer, and the coordinator can’t commit. Your old trick fails."
             case _PreCommit() if before == tpc.IN_DOUBT:
-                return "It answers “Ready”. From now on, it will commit if it times out."
+                return "It answers “Ready”. If lunchtime comes now, it will pay."
             case _Ready() if not step.is_ignored:
                 return "Both banks are ready, so it commits." if after else "It still needs the other bank’s “Ready”."
             case tpc.Vote() if not step.is_ignored and getattr(step.after.nodes[step.name], "has_warned", False):
@@ -195,17 +195,17 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the banks first",
         rule=(
-            "After “Yes” (I can commit), a bank now sends “Ready” (I will commit, even if I time out). Until then, a "
-            "timeout makes it cancel."
+            "The coordinator now waits for both banks to say “Ready”. At lunchtime, a ready bank pays instead of "
+            "cancelling."
         ),
-        so_far="Both banks have voted yes. Alice’s bank wants lunch, but Bob’s has sandwiches and won’t time out.",
+        so_far="Both banks have voted yes. Alice’s bank wants lunch, but Bob’s has sandwiches and will wait.",
         why=(
-            "Alice’s bank was ready, so its timeout meant “Commit”, but the coordinator’s timeout meant “Abort”. This "
-            "protocol is called three-phase commit, and is safe only if every message arrives on time."
+            "Alice’s bank was ready, so it paid at lunchtime, but the coordinator timed out and aborted. Neither knew "
+            "what the other would do. This protocol, three-phase commit, is safe only if messages arrive on time."
         ),
-        hint="Suppose Alice’s bank is ready, but its “Ready” never arrives. Who can time out, and what will each do?",
-        boast="Fixed it in the lift. A bank that’s at lunch can’t say “Ready”, so no commit.",
-        last_word="Now they guess “Commit” too soon. I’ve only moved the problem, and I’m late.",
+        hint="Suppose Alice’s bank is ready, but its “Ready” never arrives. What will it do? And the coordinator?",
+        boast="Fixed it in the lift. A bank that has cancelled can’t say “Ready”, so no commit.",
+        last_word="First they cancel too soon, and now they pay too soon. I blame lunch.",
         star=0,
         display=_ThreePhases(),
         arguments={

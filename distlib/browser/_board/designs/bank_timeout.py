@@ -91,7 +91,7 @@ class _Withdrawals(Request):
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         will_commit = getattr(world.nodes[name], "will_commit", False)
-        return "Time out: commit" if will_commit else super().action(name, timer, world)
+        return "Lunchtime: pay" if will_commit else super().action(name, timer, world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         is_too_late = step.subject == tpc.Decision(TRANSFER, tpc.COMMITTED) and before == tpc.ABORTED

@@ -182,7 +182,7 @@ class _TellThenWrite(PaymentWithApp):
 class _ImpatientBank(Payment):
     title = "A bank times out"
     plays_on = True
-    story = SETTING + "A bank that hears no decision times out, and assumes that the payment is off."
+    story = SETTING + "A bank that has heard no decision by lunchtime cancels its half of the payment."
     verdict = "{idle} cancelled, but its yes made {moved} commit."
     boast = "My desert banks shut for lunch at high noon. No news by then means no payment."
     last_word = "So a yes is still a promise, even at lunchtime. Can we wrap this up?"
@@ -190,7 +190,7 @@ class _ImpatientBank(Payment):
     without_plug = ("coordinator", *OWNERS)
     prelude = (REQUEST, _BOB_VOTES)
     opening = "It’s nearly noon in the desert. Bob’s bank has voted yes, and Alice’s bank has yet to vote."
-    bank_timer = "Time out: abort"
+    bank_timer = "Lunchtime: cancel"
     experiments = (
         Experiment(
             "Cold feet",
@@ -219,10 +219,10 @@ class _ImpatientBank(Payment):
             ),
         ),
     )
-    hint = "A yes can still be in flight after its sender has timed out. What will the coordinator do with it?"
+    hint = "A yes can still be in flight after its sender has cancelled. What will the coordinator do with it?"
     why = (
         "A bank voted yes and then cancelled, but the coordinator counted that yes and committed. A yes is a promise, "
-        "and no timeout releases a bank from it, because “Commit” can be delayed for any length of time."
+        "so the bank must wait for the decision, however long that takes. This wait is called blocking."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
