@@ -5,11 +5,12 @@ from distlib.browser._board.changes.short_log import CHANGES
 from tests.browser.moves import note_and_win
 
 NAME = "a short log"
-RETRYING, ONE_LINE = CHANGES[NAME]
+RETRYING, OPTIMISTIC = CHANGES[NAME]
 YES_1, YES_2 = (f"deliver p2>coordinator Vote(transfer t{number}" for number in (1, 2))
 DECISION_1, DECISION_2 = (f"deliver coordinator>p2 Decision(transfer t{number}" for number in (1, 2))
 RETRY = "deliver coordinator>p2 Prepare"
 ASK = ("timer p2", "deliver p2>coordinator Ask")
+NO, CRASH = "deliver p1>coordinator Vote", ("crash coordinator", "start coordinator")
 
 
 def play(change, *keys):
@@ -18,7 +19,7 @@ def play(change, *keys):
 
 def test_the_hotel_refuses_a_retry_while_a_room_is_on_hold():
     note, _ = play(RETRYING, "timer coordinator", YES_1, RETRY)
-    assert "votes no" in note
+    assert "says no" in note
 
 
 def test_a_retry_that_arrives_after_the_commit_books_a_second_room():
@@ -27,15 +28,20 @@ def test_a_retry_that_arrives_after_the_commit_books_a_second_room():
 
 
 def test_the_agent_does_not_answer_before_the_vote():
-    note, _ = play(ONE_LINE, *ASK)
+    note, _ = play(OPTIMISTIC, *ASK)
     assert "won’t answer yet" in note
 
 
-def test_alice_keeps_her_room_if_her_commit_is_the_latest():
-    _, won = play(ONE_LINE, YES_2, YES_1, *ASK, DECISION_1)
-    assert not won
+def test_a_crash_after_the_timeout_no_longer_erases_the_abort():
+    note, _ = play(OPTIMISTIC, "timer coordinator", *CRASH, *ASK)
+    assert "answers “Cancel”" in note
 
 
-def test_alice_loses_her_room_if_bobs_commit_overwrites_hers():
-    _, won = play(ONE_LINE, YES_1, YES_2, *ASK, f"{DECISION_1}, state aborted")
-    assert won["harm"] == "A $900 staycation"
+def test_a_no_that_arrives_after_the_crash_still_aborts_the_trip():
+    note, _ = play(OPTIMISTIC, *CRASH, NO, *ASK)
+    assert "answers “Cancel”" in note
+
+
+def test_a_crash_before_the_decision_books_a_room_without_a_flight():
+    _, won = play(OPTIMISTIC, *CRASH, *ASK, f"{DECISION_1}, state committed")
+    assert won["harm"] == "A bed, but no flight"

@@ -8,11 +8,22 @@ from functools import partial
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label
-from distlib.browser._board.displays.banks import tpc
-from distlib.browser._board.displays.trip import AGENT, AIRLINE, APP, HOTEL, Trip, bookings, paid_for
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.banks import state_of, tpc
+from distlib.browser._board.displays.trip import (
+    AGENT,
+    AIRLINE,
+    APP,
+    HOTEL,
+    OUTCOMES,
+    Trip,
+    bookings,
+    has_only_a_bed,
+    paid_for,
+)
 from distlib.node import CancelTimer, Map, Message, Save, Send, SetTimer, Step, World
 from distlib.puzzles import tpc as chapter
+from distlib.runtimes.trace import Kind
 
 FIRST, SECOND = "t1", "t2"
 _AMOUNTS = {AIRLINE: -1, HOTEL: 1}
@@ -32,12 +43,12 @@ class _Agent(tpc.Coordinator):  # type: ignore[misc]
     """A coordinator that saves no aborts, and uses at most two booking numbers for Alice's trip.
 
     After a timeout it retries under the "same" number, under a "new" one, or under a new one while the old booking
-    stays "open". It answers a question with an abort if its "disk" has no commit, if the vote is also "closed", or
-    only if the abort is in its "memory".
+    stays "open". If it is asked about a booking of which it has no record, its `answer` is "commit", "abort" or
+    "unknown".
     """
 
     retry: str = "new"
-    answer: str = "closed"
+    answer: str = "abort"
     log: Map = Map()  # only the commits are on disk
     missing: Map = Map()  # in memory: the votes that each open booking lacks
     used: int = 0  # on disk, as a stand-in for a source of unique IDs
@@ -55,13 +66,12 @@ class _Agent(tpc.Coordinator):  # type: ignore[misc]
         return node, (*aborts, *requests)
 
     def on_ask(self, company: str, booking: str) -> Step[Self]:
-        if self.answer == "disk" and self.log.get(booking) != tpc.COMMITTED:
-            return self, self._announcements(booking, tpc.ABORTED)
         if booking in self.missing:
             return self, ()
-        if self.answer == "memory" and booking not in self.log:
+        if self.answer == "unknown" and booking not in self.log:
             return self, (Send(company, NoRecord(booking)),)
-        return self, (Send(company, tpc.Decision(booking, self.log.get(booking, tpc.ABORTED))),)
+        presumed = tpc.COMMITTED if self.answer == "commit" else tpc.ABORTED
+        return self, (Send(company, tpc.Decision(booking, self.log.get(booking, presumed))),)
 
     def decide(self, booking: str, state: str) -> Step[Self]:
         node = replace(self, log=self.log | {booking: state}, missing=self.missing - {booking})
@@ -123,11 +133,26 @@ class _OneHoldHotel(_Company):
         return super().on_prepare(agent, booking, amount)
 
 
-class _OneLineAgent(_Agent):
-    """A coordinator whose log has room for one decision, so that each commit overwrites the previous one."""
+class _OptimisticAgent(tpc.Coordinator):  # type: ignore[misc]
+    """A coordinator that saves only aborts, and presumes that a booking of which it has no record was committed."""
 
-    def decide(self, booking: str, state: str) -> Step[Self]:
-        return _Agent.decide(replace(self, log=Map()), booking, state)
+    def on_start(self, saved: Map | None) -> Any:
+        node, _ = super().on_start(saved or Map())
+        return node, ()
+
+    def on_vote(self, company: str, booking: str, answer: str) -> Any:
+        if answer == "no" and booking not in self.log:
+            return self.decide(booking, tpc.ABORTED)
+        return super().on_vote(company, booking, answer)
+
+    def on_ask(self, company: str, booking: str) -> Any:
+        if booking in self.missing or booking in self.log:
+            return super().on_ask(company, booking)
+        return self, (Send(company, tpc.Decision(booking, tpc.COMMITTED)),)
+
+    def decide(self, booking: str, state: str) -> Any:
+        node, effects = super().decide(booking, state)
+        return node, tuple(effect for effect in effects if state == tpc.ABORTED or not isinstance(effect, Save))
 
 
 def agency(**rules: Any) -> dict[str, Any]:
@@ -144,15 +169,20 @@ def _with_a_slow_vote() -> dict[str, Any]:
     return {"nodes": nodes, "start": start, "crashes": 0}
 
 
-def _with_two_guests() -> dict[str, Any]:
-    """Return a game without the airline, with a yes in flight for each guest. The hotel asks only about Alice."""
-    nodes = {APP: agency()[APP], AGENT: _OneLineAgent((HOTEL,)), HOTEL: _Company()}
-    agent, _ = nodes[AGENT]._call_a_vote()
-    agent, (save, *_) = agent._call_a_vote()
-    hotel, (_, first_yes, timer) = nodes[HOTEL].on_prepare(AGENT, FIRST, 0)
-    hotel, (holds, second_yes, _) = hotel.on_prepare(AGENT, SECOND, 0)
-    start = {APP: (nodes[APP], ()), HOTEL: (hotel, (holds, first_yes, second_yes, timer)), AGENT: (agent, (save,))}
-    return {"nodes": nodes, "start": start, "crashes": 0}
+def _with_a_full_flight() -> dict[str, Any]:
+    """Return a game in which the agent has counted the hotel's yes, and the airline's no is in flight."""
+    nodes = {**agency(), AGENT: _OptimisticAgent((AIRLINE, HOTEL))}
+    agent, (*_, timer) = nodes[AGENT].on_begin(APP, FIRST, _AMOUNTS)
+    agent, _ = agent.on_vote(HOTEL, FIRST, "yes")
+    hotel, (hold, _, reminder) = nodes[HOTEL].on_prepare(AGENT, FIRST, 0)
+    refusal = Map({FIRST: tpc.Entry(tpc.ABORTED, 0)})
+    start = {
+        APP: (nodes[APP], ()),
+        AGENT: (agent, (Save(Map()), timer)),
+        AIRLINE: (replace(nodes[AIRLINE], log=refusal), (Save(refusal), Send(AGENT, tpc.Vote(FIRST, "no")))),
+        HOTEL: (hotel, (hold, reminder)),
+    }
+    return {"nodes": nodes, "start": start}
 
 
 def _booked(company: str, world: World) -> int:
@@ -163,17 +193,6 @@ def _booked(company: str, world: World) -> int:
 def _at_most_one_room(world: World) -> bool:
     """Check that the hotel books at most one room for Alice."""
     return _booked(HOTEL, world) <= 1
-
-
-def _has_paid(world: World) -> bool:
-    """Return whether `_OneLineAgent` has charged Alice. In this game, voting can only end in a commit."""
-    (agent,) = world.of(_OneLineAgent)
-    return FIRST not in agent.missing
-
-
-def _keeps_her_room(world: World) -> bool:
-    """Check that the hotel never cancels a room for which Alice has paid."""
-    return not (_has_paid(world) and bookings(HOTEL, world)[FIRST] == tpc.ABORTED)
 
 
 class Numbered(Trip):
@@ -197,26 +216,27 @@ class Numbered(Trip):
         """Return the agent's count of the votes for each booking, or its decision."""
         if name != AGENT:
             return None
-        votes = {booking: f"has {2 - len(missing)} of 2 votes" for booking, missing in node.missing.items()}
-        return [("", f"{self.tag(booking)} {state}") for booking, state in sorted({**node.log, **votes}.items())]
+        votes = {booking: f"has {2 - len(missing)} of 2 yeses" for booking, missing in node.missing.items()}
+        decisions = {booking: OUTCOMES[state] for booking, state in node.log.items()}
+        return [("", f"{self.tag(booking)} {state}") for booking, state in sorted((decisions | votes).items())]
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the bookings that the agent has committed."""
         if name != AGENT:
             return ""
         numbers = [self.tag(booking) for booking in (FIRST, SECOND) if booking in (saved or {})]
-        return f"{', '.join(numbers)} committed" if numbers else "no commits"
+        return f"{', '.join(numbers)} booked" if numbers else "nothing booked"
 
     def message(self, message: Any) -> Label:
         """Return a message's name with its booking number."""
-        label = Label("No record", symbol="question") if isinstance(message, NoRecord) else super().message(message)
+        label = Label("No idea", symbol="question") if isinstance(message, NoRecord) else super().message(message)
         if isinstance(message, tpc.Begin):
             return label
         return label._replace(text=f"{self.tag(message.transfer)}: {label.text}")
 
     def timer(self, name: str, timer: Hashable) -> str:
         """Return the label of a timeout."""
-        return "Time out: try again" if name == AGENT else "Ask for news"
+        return "Time out: retry" if name == AGENT else "Ask for news"
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Show every message."""
@@ -230,26 +250,26 @@ class Numbered(Trip):
         number, thing = self.tag(booking), "seat" if step.name == AIRLINE else "room"
         match step.subject:
             case tpc.Vote() if step.is_ignored and booking not in getattr(step.before.nodes[AGENT], "missing", ()):
-                return f"Voting on booking {number} is over, so this vote comes too late to count."
+                return f"It has already settled {number}, so it ignores this answer."
             case _ if step.is_ignored:
-                return f"It has already dealt with this message about booking {number}."
+                return f"It has already dealt with this message about {number}."
             case tpc.Prepare() if booking not in bookings(step.name, step.before):
-                return f"Booking {number} looks like a separate trip, so it holds another {thing} and votes yes."
+                return f"Request {number} looks like a separate trip, so it holds another {thing} and says yes."
             case tpc.Vote() if booking not in paid_for(step.after):
-                return f"It counts this yes for booking {number}, and needs one more."
+                return f"It counts this yes for {number}, and needs one more."
             case tpc.Vote() if paid_for(step.before):
-                return f"Booking {number} was still open, so it commits that one too!"
+                return f"Request {number} was still open, so it books that one too!"
             case tpc.Vote():
-                return f"That’s the yes it was waiting for, so it commits booking {number}."
+                return f"That’s the yes it was waiting for, so it books {number}."
             case tpc.Decision(state=tpc.COMMITTED) if _booked(step.name, step.after) > 1:
                 return f"It books a second {thing}. Alice’s suitcase can have that one."
             case str() if step.name == AGENT:
-                return "It’s tired of waiting, so it sends the same request again as booking #2."
+                return "It’s tired of waiting, so it sends the same request again as #2."
         return super().explain(step)
 
     def warning(self, world: World) -> str:
         """Return how many times the agent has committed."""
-        notes = "She wants one holiday.", "The agent has committed.", "The agent has committed twice!"
+        notes = "She wants one holiday.", "The agent has booked one holiday.", "The agent has booked two holidays!"
         return notes[len(paid_for(world))]
 
 
@@ -267,119 +287,93 @@ class _Retrying(Numbered):
     def explain(self, step: Happening) -> str:
         match step.subject:
             case tpc.Prepare(transfer=booking) if booking not in bookings(HOTEL, step.after):
-                return "“We’re already holding a room for Alice.” The hotel spots the retry, and votes no."
+                return "“We’re already holding a room for Alice.” The hotel spots the retry, and says no."
             case tpc.Prepare(transfer=booking) if booking not in bookings(HOTEL, step.before):
                 return "Alice’s first room is booked, so it’s no longer on hold. The hotel happily offers her another."
             case tpc.Vote(answer="no") if not step.is_ignored:
-                return "The hotel has said no, so the agent drops booking #2."
+                return "The hotel has said no, so the agent drops #2."
             case tpc.Decision(state=tpc.ABORTED) if step.is_ignored:
-                return "The hotel isn’t holding a room for booking #2, so it has nothing to cancel."
+                return "The hotel isn’t holding a room for #2, so it has nothing to cancel."
         return super().explain(step)
 
     def charges(self, world: World) -> int:
         return _booked(HOTEL, world)
 
 
-class _TwoGuests(Numbered):
-    """Shows Alice's booking beside Bob's, and whose commit is in the log."""
+class _FullFlight(Trip):
+    """Shows a trip for which the airline has no seat."""
 
-    goal = "Make Alice pay for a cancelled room."
-
-    def tag(self, booking: str) -> str:
-        return "Alice" if booking == FIRST else "Bob"
+    goal = "Book Alice a room that she can’t fly to."
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        pictures = super().entries(name, world)
-        if name != HOTEL or not pictures:
-            return pictures
-        return [picture._replace(text=picture.text.replace(" ", "’s room ", 1)) for picture in pictures]
-
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        if name != AGENT:
-            return None
-        return [("", ("voting is over", "awaits 1 vote", "awaits 2 votes")[len(node.missing)])]
-
-    def disk(self, name: str, saved: Any) -> str:
-        return super().disk(name, saved).replace(" committed", "’s commit")
-
-    def message(self, message: Any) -> Label:
-        label = Trip.message(self, message)
-        if isinstance(message, tpc.Ask):
-            return label._replace(text="Is Alice booked?")
-        is_about_a_guest = isinstance(message, tpc.Vote | tpc.Decision)
-        return label._replace(text=f"{label.text} for {self.tag(message.transfer)}") if is_about_a_guest else label
+        if name == AIRLINE:
+            return [Entry("Sold out", shade=1, is_firm=False, symbol="ban")]
+        return super().entries(name, world)
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return "Ask about Alice"
+        return "Ask for news" if name == HOTEL else super().timer(name, timer)
 
-    def explain(self, step: Happening) -> str:
-        logged = paid_for(step.before)
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return isinstance(message, tpc.Decision) and target == AIRLINE
+
+    def twist(self, step: Happening, before: str, after: str) -> str:
         match step.subject:
-            case str():
-                return "The hotel is still holding Alice’s room, so it asks what the agent has decided."
-            case tpc.Ask() if not _has_paid(step.before):
-                return "The agent is still waiting for the vote on Alice’s room, so it won’t answer yet."
-            case tpc.Ask() if FIRST in logged:
-                return "The agent finds Alice’s commit in its log, so it answers “Commit”."
+            case _ if step.kind is Kind.TIMER and step.name == HOTEL:
+                return "It’s still holding the room, so it asks what the agent has decided."
+            case _ if step.name == AGENT and (before, after) == ("", tpc.ABORTED):
+                return "It cancels the trip, and this time it saves that on disk."
+            case _ if step.kind is Kind.CRASH and before:
+                return "The cancellation is safe on disk, so your old trick fails."
+            case tpc.Ask() if before:
+                return "It has a record of cancelling this trip, so it answers “Cancel”."
+            case tpc.Ask() if step.is_ignored:
+                return "It remembers that it’s waiting for the airline, so it won’t answer yet."
             case tpc.Ask():
-                return "“Alice who?” The log only mentions Bob, so the agent answers “Abort”."
-            case _ if step.is_ignored:
-                return "That booking has already been settled, so nothing changes."
-            case tpc.Vote(transfer=booking):
-                action = f"overwrites {self.tag(logged[0])}’s commit" if logged else "logs the commit"
-                return f"The agent charges {self.tag(booking)} and {action}."
-            case tpc.Decision(transfer=booking) if booking == SECOND:
-                return "Bob gets a room with a view of the bins."
-        return super().explain(step)
+                return "“No record? Then I must have booked it.” It answers “Book it”."
+        return ""
 
-    def has_holiday(self, world: World) -> bool:
-        return bool(bookings(HOTEL, world)[FIRST] == tpc.COMMITTED)
-
-    def charges(self, world: World) -> int:
-        return int(_has_paid(world))
-
-    def warning(self, world: World) -> str:
-        if not _has_paid(world):
-            return "Alice needs a room."
-        return "Alice has paid, and it’s in the log." if FIRST in paid_for(world) else "Alice has paid. Or has she?"
-
-    def verdict(self, world: World) -> str:
-        return "She has paid, and strangers have her room."
-
-    def harm(self, world: World) -> str:
-        return "" if _keeps_her_room(world) else self.no_holiday
+    def stake(self, world: World) -> Stake:
+        if has_only_a_bed(world):
+            return Stake("Her room is 2,000 miles away.", "bad")
+        if state_of(AGENT, world):
+            return Stake("No seat, so the trip is cancelled.", "good")
+        if (AGENT, HOTEL, tpc.Decision(FIRST, tpc.COMMITTED)) in world.in_flight:
+            return Stake("The agent thinks the trip is booked!", "wait")
+        return Stake("The flight is sold out.", "wait")
 
 
 _SHORT_LOG = (
     Change(
         title="Just try again",
-        rule="If a vote is slow, the agent retries with a new booking number. Each guest can have one room on hold.",
-        so_far="Alice is driving this time, so only the hotel votes. It’s holding a room, and has said yes.",
+        rule="The agent now retries a slow request under a new number. The hotel holds only one room per guest.",
+        so_far="Alice is driving this time, so she only needs a room. The hotel is holding one, and has said yes.",
         hint="The hotel refuses a retry while Alice has a room on hold. When does a room stop being on hold?",
         why=(
-            "The hotel only looked for duplicates among its holds, and your retry arrived after the first hold had "
-            "become a booking. The agent had left both attempts open, so it committed both of them."
+            "You delayed request #2 until room #1 was booked, and so no longer on hold. The hotel took it for a new "
+            "trip, and the agent booked both. A request that is safe to repeat is called idempotent, and this one "
+            "wasn’t."
         ),
-        boast="We never give up on a slow vote now, so I have no aborts to forget.",
+        boast="I never give up on a slow answer now, so I have no cancellations to forget.",
         last_word="She did say that she needed to get away more.",
         star=1,
         display=_Retrying(),
         arguments={**_with_a_slow_vote(), "always": {"one room": _at_most_one_room}},
     ),
     Change(
-        title="The shortest log yet",
-        rule="The log holds one commit. Once voting ends, the agent answers “Abort” for any booking not in the log.",
-        so_far="The agent has a second customer, Bob. The hotel is holding one room for Alice and one for Bob.",
-        hint="The agent logs every commit, but how long does Alice’s stay in the log? Has the hotel heard it by then?",
+        title="Save the cancellations",
+        rule="The agent now saves only cancelled trips. If it has no record of a trip, it answers “Book it”.",
+        so_far="The hotel has said yes, and is holding a room. The airline is sold out, so it has said no.",
+        hint="The agent knows about this trip, but only in memory. What if it forgot before it could cancel?",
         why=(
-            "Bob’s commit overwrote Alice’s before the hotel had heard it, so the agent mistook her trip for an "
-            "aborted one. A commit must stay in the log until every participant has acknowledged it."
+            "You crashed the agent before it had decided, so there was no cancellation on its disk. It mistook “never "
+            "decided” for “booked”. That guess is called presumed commit, and is safe only if unfinished trips are "
+            "saved too."
         ),
-        boast="No more retries, and every commit goes straight to disk. A very small disk.",
-        last_word="The room is paid for, and somebody is enjoying it.",
+        boast="If it isn’t cancelled, it must be booked. What else could it be?",
+        last_word="It’s a lovely room. How well does she swim?",
         star=0,
-        display=_TwoGuests(),
-        arguments={**_with_two_guests(), "always": {"keeps her room": _keeps_her_room}},
+        display=_FullFlight(),
+        arguments=_with_a_full_flight(),
     ),
 )
 

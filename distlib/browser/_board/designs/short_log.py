@@ -33,18 +33,18 @@ class _Design(Numbered):
 
     def explain(self, step: Happening) -> str:
         if step.kind is Kind.START:
-            return "It finds no record of booking #1."
+            return "It finds no record of #1."
         if step.kind is Kind.TIMER and step.name == HOTEL:
             return "It promised the room, so it can’t let go until the agent says so."
         if isinstance(step.subject, tpc.Ask):
-            return "It remembers no abort, so it can’t say “Abort”, however often the hotel asks."
+            return "It has no record of #1, so it says “No idea”, however often the hotel asks."
         return super().explain(step)
 
     def harm(self, world: World) -> str:
         return "An empty room, held forever" if _is_stranded(world) else super().harm(world)
 
     def verdict(self, world: World) -> str:
-        return "Booking #1 will never be committed or aborted." if _is_stranded(world) else super().verdict(world)
+        return "Room #1 will never be booked or cancelled." if _is_stranded(world) else super().verdict(world)
 
 
 def _down(company: str, kind: str, number: int, note: str = "") -> Move:
@@ -63,7 +63,7 @@ _ONE_VOTE_SHORT = (
     _up(AIRLINE, "Vote", 1),
 )
 _TIMEOUT, _QUESTION = Move(f"timer {AGENT}"), Move(f"timer {HOTEL} t1")
-_SO_FAR = "The airline has said yes to booking #1. The hotel’s yes is still in flight."
+_SO_FAR = "The airline has said yes to request #1. The hotel’s yes is still in flight."
 
 
 def _draft(retry: str, answer: str) -> Draft:
@@ -74,111 +74,103 @@ def _draft(retry: str, answer: str) -> Draft:
         "repair": True,
     }
     draft = partial(Draft, display=_Design(), arguments=arguments, so_far=_SO_FAR)
-    if answer == "disk":
-        return draft(
-            script=(
-                *_ONE_VOTE_SHORT,
-                _QUESTION._replace(note="The engineer makes the hotel ask while its vote is in flight."),
-                _up(HOTEL, "Ask", 1, "Its log has no commit yet, so it says “Abort” while it’s still counting votes."),
-                *(_down(name, "Decision", 1) for name in COMPANIES),
-                _up(HOTEL, "Vote", 1, "That makes two yes votes, so it commits and charges Alice."),
-            ),
-            why="The log was empty because the agent hadn’t decided yet. It said “Abort”, and then committed anyway.",
-            last_word="I only asked a question. You cancelled a holiday.",
-        )
     if retry == "same":
         return draft(
             script=(
                 *_ONE_VOTE_SHORT,
-                _TIMEOUT._replace(note="It aborts booking #1, and calls a second vote, also as #1."),
+                _TIMEOUT._replace(note="It cancels #1, and asks both companies again, also as #1."),
                 _down(HOTEL, "Decision", 1),
-                _down(AIRLINE, "Prepare", 1, "It hasn’t heard “Abort”, so it votes yes again."),
+                _down(AIRLINE, "Prepare", 1, "It hasn’t heard “Cancel”, so it says yes again."),
                 _up(AIRLINE, "Vote", 1),
-                _up(HOTEL, "Vote", 1, "This yes is stale, but its number matches, so the agent commits."),
+                _up(HOTEL, "Vote", 1, "This yes is from before the cancellation, but it says #1, so the agent books."),
             ),
-            why="Both attempts were called #1, so a stale yes from the aborted attempt counted in the new one.",
+            why="The retry was also called #1, so the same request got both “Cancel” and “Book it”, as in round 1.",
             last_word="Same number, same yes, same bench.",
         )
     second_vote = (*(_down(name, "Prepare", 2) for name in COMPANIES), _up(AIRLINE, "Vote", 2))
     if retry == "open":
         return draft(
-            so_far="The hotel’s yes to #1 was slow, so the agent tried again. Both have now voted yes to #2.",
+            so_far="The hotel’s yes to #1 was slow, so the agent tried again. Both have now said yes to #2.",
             script=(
                 *_ONE_VOTE_SHORT,
                 _TIMEOUT,
                 *second_vote,
-                _up(HOTEL, "Vote", 2, "Booking #2 has both yes votes, so it commits and charges Alice."),
+                _up(HOTEL, "Vote", 2, "Request #2 has both yeses, so it books the trip and charges Alice."),
                 *(_down(name, "Decision", 2) for name in COMPANIES),
                 _up(HOTEL, "Vote", 1),
             ),
-            why="The hotel’s yes was slow, not lost. Booking #1 was still open when it arrived, so both committed.",
+            why="The hotel’s yes was slow, not lost. Request #1 was still open when it arrived, so both were booked.",
             last_word="One holiday for Alice, and one for me. Thank you.",
         )
-    if answer == "memory":
+    if answer == "unknown":
         return draft(
-            script=(*_ONE_VOTE_SHORT, Move(f"crash {AGENT}", "The crash erases booking #1, which was only in memory.")),
+            script=(*_ONE_VOTE_SHORT, Move(f"crash {AGENT}", "The crash erases #1, which was only in memory.")),
             why=(
-                "The crash erased the booking, so the agent had no abort to remember. The hotel has voted yes, so it "
-                "must hold the room until it gets an answer, and none will ever come."
+                "The hotel has promised the room, so it must hold it until it hears “Book it” or “Cancel”. After the "
+                "crash, the agent will never say either. What does a trip’s absence from the disk prove?"
             ),
             last_word="You can check in any time you like, but room #1 can never leave.",
         )
+    cancelled = (*_ONE_VOTE_SHORT, _TIMEOUT, _down(AIRLINE, "Decision", 1), Move(f"lose {AGENT}>{HOTEL} Decision"))
+    forgotten = (
+        Move(f"crash {AGENT}", "The crash makes it forget that it cancelled #1."),
+        Move(f"start {AGENT}"),
+        _QUESTION._replace(note="It’s still holding a room for #1, so it asks."),
+    )
+    so_far = "The agent timed out, cancelled #1 and started #2. Its “Cancel” to the hotel was lost."
+    if answer == "commit":
+        return draft(
+            so_far=so_far,
+            script=(
+                *cancelled,
+                *forgotten,
+                _up(HOTEL, "Ask", 1, "It has no record of #1, so it answers “Book it”."),
+                Move(f"deliver {AGENT}>{HOTEL} Decision(transfer t1, state committed", "It books the room."),
+            ),
+            why="The agent told the airline “Cancel”, forgot, and told the hotel “Book it”. Which trips can it forget?",
+            last_word="I tried optimism in round 3. Alice is still swimming.",
+        )
     return draft(
-        so_far="The agent timed out, aborted #1 and started #2. Its “Abort” to the hotel was lost.",
+        so_far=so_far,
         script=(
-            *_ONE_VOTE_SHORT,
-            _TIMEOUT,
-            _down(AIRLINE, "Decision", 1),
-            Move(f"lose {AGENT}>{HOTEL} Decision"),
+            *cancelled,
             *second_vote,
-            _up(HOTEL, "Vote", 1, "The engineer tries the stale yes. Booking #1 is closed, so it doesn’t count."),
+            _up(HOTEL, "Vote", 1, "The engineer tries the old yes. Request #1 is cancelled, so it doesn’t count."),
             _up(HOTEL, "Vote", 2),
             *(_down(name, "Decision", 2) for name in COMPANIES),
-            Move(f"crash {AGENT}", "Now your crash, which erases the abort of #1."),
-            Move(f"start {AGENT}", "Its log has only the commit of #2."),
-            _QUESTION._replace(note="It is still holding a room for #1, so it asks."),
-            _up(HOTEL, "Ask", 1, "Voting on #1 has ended, and the log has no commit for it, so the answer is “Abort”."),
+            *forgotten,
+            _up(HOTEL, "Ask", 1, "Request #1 isn’t on disk, so it was never booked. The answer is “Cancel”."),
             _down(HOTEL, "Decision", 1, "It resells the spare room, and Alice has exactly one holiday."),
         ),
         why=(
-            "In round 1, forgetting did harm because the retry reused its number, which reopened the vote. "
-            "Your retry gets a new number, so nothing can reopen #1, and “Abort” is a safe guess. That guess is called "
-            "presumed abort."
+            "A request that the agent has forgotten was never booked, and never will be, because a retry gets a new "
+            "number. So no record means “Cancel”. Databases call this rule presumed abort."
         ),
-        last_word="So I can forget aborts, as long as I never reuse a number. I need a holiday.",
+        last_word="So I can forget cancellations if I never reuse a number. I need a holiday.",
     )
 
 
 BLUEPRINTS = {
     "a short log": Blueprint(
         goal="Book Alice one whole holiday, and leave no room on hold.",
-        premise="Saving aborts would work, but the log only has room for commits. A crash erases uncommitted bookings.",
+        premise="As in round 1, the agent saves only booked trips on disk. A crash makes it forget all the others.",
         decisions=(
             Decision(
                 "retry",
-                "A vote times out. How does the agent retry?",
+                "Request #1 times out. How does the agent retry?",
                 (
-                    Option(
-                        "same", "Abort, and reuse the number", "It’s the same trip, so it stays booking #1.", "undo"
-                    ),
-                    Option(
-                        "new",
-                        "Abort, and use a new number",
-                        "The retry is #2, even after a crash.",
-                        "ticket",
-                    ),
-                    Option("open", "Keep #1 open, and start #2", "A slow yes never goes to waste.", "timer"),
+                    Option("same", "Cancel #1, and retry as #1", "It’s the same trip, so it keeps its number.", "undo"),
+                    Option("new", "Cancel #1, and retry as #2", "No number is reused, even after a crash.", "ticket"),
+                    Option("open", "Keep #1 open, and add #2", "A slow yes never goes to waste.", "timer"),
                 ),
             ),
             Decision(
                 "answer",
-                "The hotel asks about a booking that isn’t in the log. What now?",
+                "The hotel asks about a trip that the agent has forgotten. What’s the answer?",
                 (
-                    Option(
-                        "memory", "Never guess “Abort”", "The agent says it only if it remembers aborting.", "memory"
-                    ),
-                    Option("disk", "Say “Abort” immediately", "The hotel never has to wait for an answer.", "bolt"),
-                    Option("closed", "Say “Abort” once voting is over", "Until then, the hotel has to wait.", "pause"),
+                    Option("unknown", "No record? Say “No idea”", "An honest agent never guesses.", "question"),
+                    Option("commit", "No record? Say “Book it”", "Alice never loses her room.", "check"),
+                    Option("abort", "No record? Say “Cancel”", "The hotel can sell the room again.", "ban"),
                 ),
             ),
         ),

@@ -16,6 +16,8 @@ COMPANIES = {AIRLINE: "airline", HOTEL: "hotel"}
 PRICE = 900
 
 _NO_BED, _NO_FLIGHT, _TWICE = "A flight, but no bed", "A bed, but no flight", "Two holidays, one Alice"
+OUTCOMES = {tpc.COMMITTED: "booked", tpc.ABORTED: "cancelled"}
+"""The story's words for the two decisions."""
 _PICTURES = {
     AIRLINE: {
         "": Entry("Seat for sale", shade=1, is_firm=False, symbol="plane"),
@@ -55,6 +57,11 @@ def is_booked(world: World) -> bool:
     return bool(paid) and all(tpc.all_committed(world, booking) for booking in paid)
 
 
+def has_only_a_bed(world: World) -> bool:
+    """Return whether the hotel has committed the first booking although the airline has aborted it."""
+    return [bookings(name, world).get(TRANSFER) for name in (HOTEL, AIRLINE)] == [tpc.COMMITTED, tpc.ABORTED]
+
+
 def _companies_that_have(state: str, world: World, booking: str = TRANSFER) -> list[str]:
     return [company for name, company in COMPANIES.items() if bookings(name, world).get(booking) == state]
 
@@ -73,8 +80,6 @@ class Trip(Story):
     without_plug = (APP, *COMPANIES)
     scenery = "resort"
     triumph = "A flight and a bed"
-    no_holiday = f"A ${PRICE} staycation"
-    """The headline for a trip that the agent has committed and every company has cancelled."""
 
     def status(self, name: str, world: World) -> Label:
         """Return Alice's remark. The other cards already show their state as a picture or in their memory."""
@@ -82,7 +87,9 @@ class Trip(Story):
             return Label("")
         if self.harm(world):
             return Label("“Wait, what?”", "bad")
-        return Label("“Bliss!”", "good") if self.has_holiday(world) else Label("“Is it booked?”", "wait")
+        if self.has_holiday(world):
+            return Label("“Bliss!”", "good")
+        return Label("“Oh, come on”" if has_announced_an_abort(world) else "“I can’t wait!”", "wait")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Return a picture of the seat, the room or Alice's holiday."""
@@ -100,12 +107,12 @@ class Trip(Story):
         if name != AGENT:
             return None
         if missing := _missing_votes(node):
-            return [("", f"{len(COMPANIES) - len(missing)} of {len(COMPANIES)} votes")]
+            return [("", f"{len(COMPANIES) - len(missing)} of {len(COMPANIES)} yeses")]
         return [("", self.disk(name, node.log))] if node.log else []
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the agent's decision. A company's picture already shows what it has saved."""
-        return str((saved or {}).get(TRANSFER, "")) if name == AGENT else ""
+        return OUTCOMES.get((saved or {}).get(TRANSFER), "") if name == AGENT else ""
 
     def message(self, message: Any) -> Label:
         """Return a message's name on one line, because up to six envelopes share the stage."""
@@ -121,9 +128,9 @@ class Trip(Story):
             case tpc.Vote():
                 return Label("No", "bad", symbol="ban")
             case tpc.Decision(state=tpc.COMMITTED):
-                return Label("Commit", "good", symbol="check")
+                return Label("Book it", "good", symbol="check")
             case tpc.Decision():
-                return Label("Abort", "bad", symbol="ban")
+                return Label("Cancel", "bad", symbol="ban")
             case tpc.Ask():
                 return Label("Any news?", symbol="question")
             case tpc.Recover():
@@ -132,7 +139,7 @@ class Trip(Story):
 
     def timer(self, name: str, timer: Hashable) -> str:
         """Return the label of the agent's timeout. A company's timeout only sends a hidden question."""
-        return "Time out: abort" if name == AGENT else ""
+        return "Time out: cancel" if name == AGENT else ""
 
     def offer(self, source: str, target: str, message: Any) -> str:
         """Put Alice's request on a button."""
@@ -181,23 +188,23 @@ class Trip(Story):
         """Return how things stand in a state in which the trip is neither booked nor spoilt."""
         decision, cancelled = state_of(AGENT, world), _companies_that_have(tpc.ABORTED, world)
         if decision == tpc.ABORTED:
-            return "The agent has called the trip off."
+            return "The agent has cancelled the trip."
         if decision == tpc.COMMITTED and cancelled:
-            return "A cancelled trip is now committed!"
+            return "The agent has booked a cancelled trip!"
         if decision == tpc.COMMITTED:
             is_torn = has_announced_an_abort(world)
-            return "First “Abort”, and now “Commit”!" if is_torn else "The agent has committed."
+            return "First “Cancel”, and now “Book it”!" if is_torn else "The agent has booked the trip."
         if len(cancelled) == 1:
             return f"The {cancelled[0]} has cancelled, and the agent has no idea!"
         return "Both have cancelled, and the agent has no idea!" if cancelled else "Alice needs a seat and a room."
 
     def verdict(self, world: World) -> str:
         """Return what has gone wrong in a state that shows harm."""
-        booking, *others = paid_for(world)
-        if others:
+        paid = paid_for(world)
+        if len(paid) > 1:
             return "She has paid twice, and there are no refunds."
-        if _companies_that_have(tpc.COMMITTED, world, booking):
-            return "One got “Abort”, the other “Commit”."
+        if has_only_a_bed(world) or _companies_that_have(tpc.COMMITTED, world, paid[0]):
+            return "One got “Cancel”, the other “Book it”."
         return "Strangers have her seat and her room."
 
     def harm(self, world: World) -> str:
@@ -205,12 +212,14 @@ class Trip(Story):
         paid = paid_for(world)
         if len(paid) > 1:
             return _TWICE if is_booked(world) else ""
+        if has_only_a_bed(world):
+            return _NO_FLIGHT
         states = [bookings(name, world).get(booking) for booking in paid for name in COMPANIES if name in world.nodes]
         if not paid or not {*states} <= {tpc.COMMITTED, tpc.ABORTED}:
             return ""
         if len({*states}) > 1:
             return _NO_BED if state_of(AIRLINE, world) == tpc.COMMITTED else _NO_FLIGHT
-        return self.no_holiday if tpc.ABORTED in states else ""
+        return "A holiday on paper" if tpc.ABORTED in states else ""
 
     def damage(self, world: World) -> float:
         """Rate half a holiday as worse than none."""
@@ -221,11 +230,11 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
     missing = _missing_votes(step.after.nodes[AGENT])
     match step.subject:
         case tpc.Begin() if step.is_ignored:
-            return "This trip is still in its memory, so it ignores the retry."
+            return f"It remembers that this trip is {OUTCOMES.get(before, 'in progress')}, so it ignores the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or _companies_that_have(tpc.ABORTED, step.before):
-            return "It treats this as a new trip, so it asks both companies again."
+            return "“A new customer!” It has forgotten cancelling, so it starts collecting yeses again."
         case tpc.Begin():
-            return "It asks the airline and the hotel to vote."
+            return "It asks the airline for a seat and the hotel for a room."
         case tpc.Vote() if step.is_ignored:
             return _why_a_vote_is_ignored(str(step.source), before, missing)
         case tpc.Vote(answer="yes") if missing and state_of(str(step.source), step.before) == tpc.ABORTED:
@@ -233,39 +242,35 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Vote(answer="yes") if missing:
             return f"It counts this yes, and still needs one from the {missing[0]}."
     if step.kind is Kind.START:
-        return (
-            "It finds its decision in the log."
-            if after
-            else "Its log has no record of Alice’s trip, so a retry would look new."
-        )
+        return f"Its disk says that the trip is {OUTCOMES[after]}." if after else "It has never heard of Alice’s trip."
     if step.kind is Kind.CRASH:
         if not before:
             return "It hadn’t decided anything yet, so it had no decision to forget."
-        return "The commit is safe in its log." if after else "The abort was only in memory, so it’s gone."
+        return "Its decision is safe on disk." if after else "That was its only record of cancelling the trip."
     if not is_decision(step):
         return ""
-    return "That makes two yes votes, so it commits the trip." if after == tpc.COMMITTED else "It aborts the trip."
+    return "That makes two yeses, so it books the trip." if after == tpc.COMMITTED else "It cancels the trip."
 
 
 def _why_a_vote_is_ignored(voter: str, decision: str, missing: Sequence[str]) -> str:
     if missing:
         return f"It already has the {COMPANIES[voter]}’s yes, and needs one from the {missing[0]}."
     if decision:
-        return f"It has already {decision} the trip, so this vote comes too late to count."
-    return "The crash made it forget this trip. It won’t count any votes until Alice’s retry arrives."
+        return f"It has already {OUTCOMES[decision]} the trip, so it ignores this answer."
+    return "It ignores answers until Alice asks for a trip. You can use Resend to deliver this one again later."
 
 
 def _explain_company(step: Happening, before: str, after: str) -> str:
     is_airline = step.name == AIRLINE
     match step.subject:
         case tpc.Prepare() if after == tpc.ABORTED:
-            return "It has already cancelled, so it votes no."
+            return "It has already cancelled, so this time it says no."
         case tpc.Prepare() if after == tpc.COMMITTED:
             return "It has already booked this trip, so it repeats its yes."
         case tpc.Prepare() if before:
-            return "The booking is still on hold here, so it votes yes again."
+            return "The booking is still on hold here, so it says yes again."
         case tpc.Prepare():
-            return "It holds a seat and votes yes." if is_airline else "It holds a room and votes yes."
+            return "It holds a seat and says yes." if is_airline else "It holds a room and says yes."
         case tpc.Decision() if before == after:
             return "It has already settled this booking, and never changes its mind."
         case tpc.Decision(state=tpc.COMMITTED):
@@ -291,73 +296,75 @@ def _has_forgotten_an_abort(world: World) -> bool:
 class _ShortLog(Trip):
     title = "A short log"
     story = (
-        "Alice’s online travel agent needs a yes from both an airline and a hotel. With both votes it commits (books "
-        "the trip), but if they’re slow it aborts (cancels), and Alice may retry. "
-        "The agent writes commits to its log, a diary on disk, but keeps aborts in memory."
+        "Alice’s online travel agent needs a yes from both an airline and a hotel. With two yeses it books the trip "
+        "(a commit), but if they’re slow it cancels (an abort), and Alice may retry. Its log is a file on disk. "
+        "The agent saves booked trips on disk, but keeps cancelled trips only in memory."
     )
-    normal = "When nothing fails, the airline and the hotel vote yes and commit, and Alice is off to the beach."
+    normal = "When nothing fails, both companies say yes, the agent books the trip, and Alice is off to the beach."
     goal = "Book Alice only half a holiday."
-    no_holiday = "A holiday on paper"
     boast = "Why keep records of holidays that nobody takes?"
     last_word = "Half a holiday, yes. But look how light my log travels."
     prelude = ("deliver customer", *(f"deliver coordinator>{name} Prepare" for name in COMPANIES))
-    opening = "Both companies said yes. The agent commits (books) on two yeses, and aborts (cancels) on a timeout."
+    opening = (
+        "Both companies have said yes. The agent books the trip if it gets both yeses, or cancels if it times out."
+    )
     experiments = (
         Experiment(
             "Mental note",
             "Get the agent to announce a decision without writing it down.",
-            "The abort never reaches the disk, which saves the agent a write.",
+            "The cancellation never reaches the disk, which saves the agent a write.",
             lambda step: step.name == AGENT and has_announced_an_abort(step.after),
         ),
         Experiment(
             "Clean slate",
-            "Get the agent to forget an abort that it has announced.",
+            "Get the agent to forget that it has cancelled the trip.",
             "The agent has no record that this trip ever existed.",
             lambda step: step.kind is Kind.START and step.name == AGENT and _has_forgotten_an_abort(step.after),
         ),
         Experiment(
             "Groundhog Day",
-            "Get the agent to call a second vote on the same trip.",
-            "It is counting votes for a trip that it has already aborted.",
+            "Get the agent to start again on a trip that it has cancelled.",
+            "To the agent, Alice’s retry looks like a new trip.",
             lambda step: (
                 isinstance(step.subject, tpc.Begin) and not step.is_ignored and _has_forgotten_an_abort(step.before)
             ),
         ),
     )
-    hint = "You need an “Abort” and a “Commit” for the same trip. What would make the agent decide twice?"
+    hint = (
+        "The agent must cancel the trip, and later book it. What would make it fall for Alice’s retry? If you’ve "
+        "used up a “Yes”, Resend brings it back."
+    )
     why = (
-        "The agent aborted, crashed and forgot, so Alice’s retry reopened the vote. Nothing on a “Yes” says which "
-        "attempt it’s for, so even an old one could count towards a commit. Each company obeyed whichever decision "
-        "reached it first."
+        "Your crash made the agent forget that it had cancelled, so it took Alice’s retry for a new trip and booked "
+        "it. Each company obeyed whichever came first, “Cancel” or “Book it”. A trip should be all or nothing, which "
+        "is called atomicity."
     )
 
     def status(self, name: str, world: World) -> Label:
-        agent = world.nodes[AGENT]
-        if name == APP and agent and not _missing_votes(agent) and _has_forgotten_an_abort(world):
-            return Label("“Try again?”", "wait")
+        is_off = has_announced_an_abort(world) and not paid_for(world) and not _missing_votes(world.nodes[AGENT])
+        if name == APP and is_off:
+            return Label("“I’ll try again”", "wait")
         return super().status(name, world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if not is_decision(step):
             return ""
         if after == tpc.ABORTED:
-            return "It calls the trip off. To keep its log short, it writes nothing to disk."
+            return "It cancels the trip, and saves nothing on disk."
         if state_of(str(step.source), step.before) == tpc.ABORTED:
-            return f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent commits!"
+            return f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent books!"
         is_reversal = _has_forgotten_an_abort(step.before)
-        return "That makes two yes votes, so it commits a trip that it has already aborted!" if is_reversal else ""
+        return "That makes two yeses, so it books the very trip that it cancelled!" if is_reversal else ""
 
     def stake(self, world: World) -> Stake:
         return super().stake(world)._replace(figures=())  # this round's goal isn't about the bill
 
     def warning(self, world: World) -> str:
-        if state_of(AGENT, world) == tpc.ABORTED:
-            return "The agent remembers its abort, for now."
         if not _has_forgotten_an_abort(world):
             return super().warning(world)
         if _missing_votes(world.nodes[AGENT]):
-            return "An aborted trip is up for a vote!"
-        return "The agent has forgotten its abort!"
+            return "Alice’s retry has reopened the trip!"
+        return "The agent forgot that it cancelled!"
 
 
 DISPLAYS: dict[str, Display] = {"a short log": _ShortLog()}
