@@ -345,7 +345,7 @@ class _FullFlight(Trip):
 _SHORT_LOG = (
     Change(
         title="Just try again",
-        rule="The agent now retries a slow request under a new number. The hotel holds only one room per guest.",
+        rule="The agent now retries a slow request under a new number. A guest can have only one room on hold.",
         so_far="Alice is driving this time, so she only needs a room. The hotel is holding one, and has said yes.",
         hint="The hotel refuses a retry while Alice has a room on hold. When does a room stop being on hold?",
         why=(

@@ -335,9 +335,9 @@ class _ShortLog(Trip):
         "used up a “Yes”, Resend brings it back."
     )
     why = (
-        "Your crash made the agent forget that it had cancelled, so it took Alice’s retry for a new trip and booked "
-        "it. Each company obeyed whichever came first, “Cancel” or “Book it”. A trip should be all or nothing, which "
-        "is called atomicity."
+        "Your crash made the agent forget that it had cancelled, so Alice’s retry looked like a new trip. It sent "
+        "“Cancel” and then “Book it”, and each company obeyed the first to arrive. That breaks atomicity: all or "
+        "nothing."
     )
 
     def status(self, name: str, world: World) -> Label:
