@@ -33,7 +33,6 @@ CARTOONS = {
     "A holiday on paper": "-airplane receipt -bed",
     "A flight and a bed": "airplane desert-island tropical-drink",
     "Two holidays, one Alice": "desert-island luggage desert-island",
-    "A $900 staycation": "money-with-wings couch-and-lamp tropical-drink",
     "An empty room, held forever": "chocolate-bar bed spider-web",
     # The wedding
     "Ann is married. Bob isn’t.": "bouquet ring broken-heart",

@@ -118,10 +118,6 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Alice", "Lovely. I’ll send myself a postcard."),
         ("Alice", "I did ask for extra legroom, but this is silly."),
     ],
-    "A $900 staycation": [
-        ("Alice", "For that money, my sofa should come with breakfast."),
-        ("Alice", "I’ve put a towel on my own chair."),
-    ],
     "An empty room, held forever": [("Alice", "Somewhere, a chocolate is ageing on my pillow.")],
     "One crown too many": [("Auditor", "Two crowns? Then one is a fake. Come along, Your Majesty.")],
     "The crown is missing": [("Auditor", "Empty your handbag, please, Your Majesty.")],

@@ -84,9 +84,9 @@ TAKEAWAYS = {
     ),
     "a short log": Takeaway(
         "Presumed abort",
-        "Like the travel agent, many real coordinators save a disk write by not logging aborts. That is safe only if "
-        "messages from a forgotten attempt can’t count in a new one, so each attempt needs a fresh transaction ID or "
-        "epoch number.",
+        "Like the travel agent, many real coordinators save a disk write by not logging aborts (cancellations). That "
+        "is safe only if messages from a forgotten attempt can’t count in a new one, so each attempt needs a fresh "
+        "transaction ID.",
     ),
     "a lock with fencing tokens": Takeaway(
         "Fencing tokens",
