@@ -7,7 +7,7 @@ import pytest
 from distlib.browser._board import games
 from distlib.browser._board.changes.branches import CHANGES
 from distlib.browser._board.designs.branches import BLUEPRINTS
-from tests.browser.moves import last_frame
+from tests.browser.moves import guarantees_broken, last_frame
 
 NAME = "money in flight"
 TALLIES, STAMPS = CHANGES[NAME]
@@ -46,3 +46,9 @@ def test_a_payment_loses_its_stamp_if_a_friend_passes_it_on_before_counting():
 def test_only_counting_first_and_tallying_unstamped_payments_holds():
     designs = BLUEPRINTS[NAME].level(games.arguments(NAME))["designs"]
     assert [design["keys"] for design in designs if design["verdict"] == "holds"] == [("before", "unstamped")]
+
+
+def test_the_first_guarantee_breaks_only_once_cat_has_recorded_the_money_in_flight():
+    hidden = ("timer b", CAT_COUNTS, BOB_COUNTS)
+    assert guarantees_broken(NAME, *hidden) == set()
+    assert guarantees_broken(NAME, *hidden, "deliver b>c Money") == {0}

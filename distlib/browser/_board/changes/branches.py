@@ -237,7 +237,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "reported as received. Ann saw one sent and one received, but they weren’t the same payment."
             ),
             hint="One payment can be reported as sent but not received. Could the other do the opposite?",
-            boast="Who needs markers? Hide a payment or count it twice, and Ann will know.",
+            boast="New system! Hide a payment or count it twice, and Ann will know.",
             last_word="Puppy, guppy. I was only out by one letter.",
             display=_Tallied(),
             arguments={

@@ -127,8 +127,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver b>a Payment", "The engineer has only the unstamped $20 left to deliver. That makes $300."),
         ),
         "why": (
-            "Nothing was counted twice: Bob’s stamp made Cat count, so she stamped the $20 when she passed it on. "
-            "Nothing was missed: Bob reported one unstamped payment, and Ann waited until it arrived."
+            "Count before you accept stamped money, and no dollar is counted twice. Wait for every unstamped payment, "
+            "and no dollar is missed. A snapshot needs both the balances and the money in flight."
         ),
         "last_word": "My tallies and my stamp. All you did was make them work.",
     },

@@ -16,7 +16,7 @@ TOTAL = 300
 OPENING = 100
 PAYERS = {"b": "a", "c": "b"}
 """Each payee's only payer. Only that payer's marker stops the payee from recording in-flight payments."""
-RULE = "Cat adds late money, but stops when Bob’s “Count!” arrives."
+RULE = "On “Count!”, friends count and pass it on. Cat then adds late money until Bob’s “Count!” arrives."
 
 
 def uncounted(world: World) -> list[str]:
@@ -27,11 +27,6 @@ def uncounted(world: World) -> list[str]:
 def _has_counted_payment(payer: Any) -> bool:
     """Return whether a branch recorded its balance before it paid. Paying always takes it below its opening balance."""
     return payer.recorded is not None and payer.recorded >= OPENING
-
-
-def _delivers_counted_payment(step: Happening) -> bool:
-    """Return whether a step delivers money that its sender's recorded balance includes."""
-    return isinstance(step.subject, snapshot.Money) and _has_counted_payment(step.before.nodes[str(step.source)])
 
 
 def _is_open(name: str, world: World) -> bool:
@@ -66,6 +61,11 @@ def _missed(world: World) -> dict[str, int]:
     """Return the in-flight payments that no recorded balance includes, once every branch has one."""
     mail = {} if uncounted(world) else _payments(world)
     return {payee: each for payee, each in mail.items() if not _has_counted_payment(world.nodes[PAYERS[payee]])}
+
+
+def _caught(world: World) -> int:
+    """Return the money that was recorded as in flight, once every branch has recorded its balance."""
+    return 0 if uncounted(world) else sum(each.in_flight for each in world.of(snapshot.Branch))
 
 
 def _doubled(world: World) -> int:
@@ -106,7 +106,9 @@ class Friends(Story):
         """Return Ann's reaction to the total."""
         if error := self.error(world):
             return Label(f"spends ${error} too much" if error > 0 else f"thinks they’re ${-error} short", "bad")
-        return Label("choosing a name", "good") if self.is_settled(world) else Label("adding up the counts")
+        if self.is_settled(world):
+            return Label("choosing a name", "good")
+        return Label("waiting for the others to count" if uncounted(world) else "adding up the counts")
 
     def total(self, world: World, note: str, tone: str) -> Stake:
         """Return a stake that shows how much of the money the snapshot has found."""
@@ -121,7 +123,8 @@ class Friends(Story):
             money = Entry(f"Has {self.savings(node)}", shade=shade, is_firm=False, symbol="piggy")
         else:
             late = f" +\xa0${added}\xa0late" if (added := self.late_money(name, world)) else ""
-            money = Entry(f"Counted ${node.recorded}{late}", shade=shade, symbol="piggy")
+            caption = "Her share:" if name == "a" else "Counted"
+            money = Entry(f"{caption} ${node.recorded}{late}", shade=shade, symbol="piggy")
         return [money, self._pet(world)] if name == "a" else [money]
 
     def _pet(self, world: World) -> Entry:
@@ -157,8 +160,28 @@ class _Markers(Friends):
         return Label(f"has only ${bob.balance} now" if bob.balance < (bob.recorded or 0) else "has counted")
 
     def cats_status(self, world: World) -> Label:
-        """Return what Cat knows, which is the same under every guarantee."""
-        return Label("has counted" if _is_open("c", world) else "knows Bob has counted")
+        """Return whether Cat is still recording the channel from Bob."""
+        return Label("adding late money", "wait") if _is_open("c", world) else Label("stopped adding")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Give Cat's late money a box of its own, which is locked once Bob's marker has arrived."""
+        if name != "c":
+            return super().entries(name, world)
+        cat: Any = world.nodes[name]
+        late, has_counted = self.late_money(name, world), cat.recorded is not None
+        savings = f"Counted ${cat.recorded}" if has_counted else f"Has ${cat.balance}"
+        is_locked = has_counted and not _is_open(name, world) and not late
+        return [
+            Entry(savings, shade=2, is_firm=has_counted, symbol="piggy"),
+            Entry(f"Late ${late}", shade=2, is_firm=bool(late), symbol="lock" if is_locked else "parcel"),
+        ]
+
+    def total(self, world: World, note: str, tone: str) -> Stake:
+        """Return a stake that shows the recorded balances apart from the late money."""
+        counts = ["?" if each.recorded is None else f"${each.recorded}" for each in world.of(snapshot.Branch)]
+        banks = " + ".join(counts) if uncounted(world) else f"${sum(_balances(world))}"
+        late = sum(self.late_money(name, world) for name in self.names)
+        return Stake(note, tone, [("Piggy banks", banks), ("Late", f"${late}")])
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the markers that return to Ann, because nobody pays her."""
@@ -171,10 +194,18 @@ class _Markers(Friends):
         match step.subject:
             case snapshot.Money(amount=amount) if node.recorded is None:
                 return f"The ${amount} arrives in time for {friend}’s count."
+            case snapshot.Money(amount=amount) if _is_open(step.name, step.before):
+                payer = self.name(PAYERS[step.name])
+                return f"The ${amount} is late, but it’s ahead of {payer}’s “Count!”, so {friend} adds it."
             case snapshot.Money(amount=amount):
-                return f"{friend} has stopped adding, so the ${amount} is left out."
+                return f"This ${amount} came after its sender’s “Count!”, so it has already been counted."
+            case snapshot.Marker() if node.recorded is None and step.name == "c" and _is_open("c", step.after):
+                return f"Cat counts ${node.balance}. Any money that reaches her from now on is “late”."
             case snapshot.Marker() | "look" if node.recorded is None:
-                return f"{friend} counts ${node.balance} and passes the word on."
+                return f"{friend} counts ${node.balance} and sends “Count!” to the others."
+            case snapshot.Marker() if _is_open(step.name, step.before) and not _is_open(step.name, step.after):
+                payer = self.name(PAYERS[step.name])
+                return f"{payer} has counted, so this letter tells {friend} to stop adding late money."
             case snapshot.Marker():
                 return f"{friend} has already counted, so this letter changes nothing."
             case (_, amount) if node.recorded is None:
@@ -198,36 +229,36 @@ class _Markers(Friends):
             return "No puppy until all three have counted."
         if _payments(world):
             return "Some money is still in the mail."
-        return "One last letter is on its way." if _paid_to_cat(world) else "Bob still owes Cat $20."
+        return "One last letter is in the mail." if _paid_to_cat(world) else "Bob still owes Cat $20."
 
 
 class _Shortcut(_Markers):
-    """Shows the wrong total that the friends get if Cat adds no late money, or all of it."""
+    """Shows the wrong total that the friends get if Ann ignores late money, or if Cat adds all of it."""
 
     def error(self, world: World) -> int:
         """Return the amount by which the failed shortcut overcounts (negative if it undercounts)."""
-        return _doubled(world) or -sum(_missed(world).values())
+        return _doubled(world) or -_caught(world)
 
     def late_money(self, name: str, world: World) -> int:
         """Include the money that the second shortcut adds by mistake."""
         return super().late_money(name, world) + (_doubled(world) if name == "c" else 0)
 
     def cats_status(self, world: World) -> Label:
-        """Return Cat's status, which says whether she missed the money or counted it twice."""
+        """Return Cat's status, which says whether she caught the money or counted it twice."""
         if doubled := _doubled(world):
             return Label(f"added the ${doubled} again", "bad")
-        return Label(f"missed the ${missed}", "bad") if (missed := _missed(world).get("c")) else Label("has counted")
+        return Label("found the rest", "good")
 
     def mistake(self, world: World) -> str:
         """Say how the shortcut has failed."""
         error = self.error(world)
         if error > 0:
             return f"Adding all late money counts the ${error} twice."
-        return f"The missing ${-error} is in the mail."
+        return f"The piggy banks alone come up ${-error} short."
 
 
 class _Savings(_Markers):
-    """Round 1 builds up the rule for late money: adding none is too little, and adding all of it is too much.
+    """Round 1 shows the rule for late money at work: adding none is too little, and adding all of it is too much.
 
     Each false guarantee is a simpler rule, whose total the cards show when it breaks. The protocol never changes.
     """
@@ -236,11 +267,11 @@ class _Savings(_Markers):
     story = (
         "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but Bob is "
         "about to mail Cat $20. Letters from one friend to another arrive in order. When a “Count!” letter arrives, "
-        "a friend counts their piggy bank and passes the word on."
+        "a friend counts their piggy bank and passes it on. Cat then adds late money until Bob’s “Count!” arrives."
     )
     goal = "Get a final total that isn’t $300."
     prelude = ("timer a b", "deliver a>b Money", "timer a look")
-    opening = "Together they have exactly $300. To check, Ann has counted her $90 and written to the others."
+    opening = "Three friends have saved $300 for a puppy. Ann has counted her share, and written to the others."
     normal = "The money keeps moving, and the friends still count all $300."
     experiments = (
         Experiment(
@@ -264,36 +295,37 @@ class _Savings(_Markers):
     )
     guarantees = (
         Guarantee(
-            "The count never comes up short of $300.",
-            lambda step: _missed(step.after) and uncounted(step.before),
-            hint="The friends count only what’s in their piggy banks. Where else could some money be?",
+            "The piggy bank counts always add up to $300.",
+            lambda step: _caught(step.after) and not _caught(step.before),
+            hint="Where could some money be, if it isn’t in anybody’s piggy bank?",
             headline="Ann settles for a guppy",
             why=(
-                "The $20 was in the mail, or “in flight”, so it wasn’t in anybody’s piggy bank. "
-                "All three counts were right, but the total was still wrong."
+                "The $20 was “in flight” between piggy banks, so all three counts missed it. Cat caught it as late "
+                "money, because Bob’s “Count!” can’t overtake his payment."
             ),
-            last_word="Fine. Cat can add it when it turns up. What could go wrong?",
+            last_word="Ann should have asked Cat about the late money. Does the guppy fetch?",
+            rule=RULE,
             display=_Shortcut(),
         ),
         Guarantee(
-            "With late money added, the total is $300.",
+            "Adding all late money would always give $300.",
             lambda step: _doubled(step.after) > _doubled(step.before),
-            hint="This time, make the total too high. Could Bob and Cat both count the same $20?",
+            hint="Could Cat receive $20 that Bob has already counted?",
             headline="Ann orders a pony",
             why=(
-                "Bob counted the $20, and then Cat added it again. His “Count!” arrived first, which showed that he "
-                "had counted before paying. From now on, that letter tells Cat to stop adding."
+                "Bob counted the $20 before he mailed it, so adding it would count it twice. That’s why Cat stops at "
+                "his “Count!”: any money behind that letter is already in his count."
             ),
             last_word="Think of it as a very tall puppy.",
-            rule="Money that reaches Cat after she has counted is “late”. She now adds all late money to her count.",
+            rule="Cat stops adding late money at Bob’s “Count!”. The engineer says she could safely carry on.",
             display=_Shortcut(),
         ),
-        Guarantee("Every dollar is counted exactly once.", rule=RULE),
+        Guarantee("Stopping at Bob’s “Count!” always gives $300.", rule=RULE),
     )
     hint = "Can the $20 overtake Bob’s “Count!”, or the other way round?"
     why = (
-        "Bob’s mail stays in order. If he pays first, the $20 arrives first, and Cat includes it. If he counts first, "
-        "his “Count!” arrives first and stops her. That letter is called a marker, and the whole count is a snapshot."
+        "Money ahead of Bob’s “Count!” isn’t in his count, so Cat includes it. Money behind that letter is in his "
+        "count, so she leaves it out. The letter is called a marker, and the whole count is a snapshot."
     )
     triumph = "They get the puppy"
     boast = "It’s three piggy banks. How hard can counting be?"
@@ -307,26 +339,15 @@ class _Savings(_Markers):
         "deliver b>c Marker",
     )
 
-    def explain(self, step: Happening) -> str:
-        """Explain a step without the rule for markers, which only the last guarantee introduces."""
-        friend = self.name(step.name)
-        if step.name == "c" and _delivers_counted_payment(step):
-            return "This $20 is already in Bob’s count."
-        if not _is_open(step.name, step.before):
-            return super().explain(step)
-        if isinstance(step.subject, snapshot.Money):
-            return f"{friend} has already counted, but there’s still time to add the ${step.subject.amount}."
-        if not _is_open(step.name, step.after):
-            return f"Now {friend} knows that {self.name(PAYERS[step.name])} has counted."
-        return super().explain(step)
-
     def mistake(self, world: World) -> str:
-        """Say which shortcut can no longer fail, so that every dead end has a reason."""
+        """Say where the $20 is counted, so that every dead end has a reason."""
         _, bob, _ = world.of(snapshot.Branch)
         if _has_counted_payment(bob):
             return "Bob counted first, so the $20 is in his count."
+        if missed := sum(_missed(world).values()):
+            return f"${missed} short! Deliver the money to prove it."
         if _paid_to_cat(world):
-            return "The $20 arrived in time to be counted once."
+            return "Cat has caught the late $20." if self.late_money("c", world) else "The $20 is in Cat’s piggy bank."
         return "Bob paid first, so the $20 isn’t in his count." if bob.balance < OPENING else ""
 
 
