@@ -1,4 +1,6 @@
-"""The audit's second look catches a crown that has moved, but not one that has come back."""
+"""Each later round of the audit withstands the earlier attack, and falls to a new one."""
+
+import pytest
 
 from distlib.browser._board import games
 from distlib.browser._board.changes.audit import CHANGES
@@ -8,8 +10,8 @@ NAME = "an audit without locks"
 COUNTED_TWICE = ("timer x", "deliver x>y Crown", "deliver x>y Form")
 
 
-def play(*keys):
-    return note_and_win(CHANGES[NAME][0].board(games.arguments(NAME)), *keys)
+def play(*keys, change=0):
+    return note_and_win(CHANGES[NAME][change].board(games.arguments(NAME)), *keys)
 
 
 def test_the_check_catches_a_crown_that_is_counted_before_and_after_one_move():
@@ -21,3 +23,27 @@ def test_the_check_catches_a_crown_that_is_counted_before_and_after_one_move():
 def test_the_check_misses_a_crown_that_goes_there_and_back():
     _, won = play(*COUNTED_TWICE, "timer y", "deliver y>x Crown", "deliver y>x Form")
     assert won["harm"] == "There and back again"
+
+
+WAIT, THERE, BACK = "timer x pass", ("timer x send", "deliver x>y Timed"), ("timer y send", "deliver y>x Timed")
+
+
+def test_logbooks_are_not_fooled_by_a_move_during_the_audit():
+    note, won = play(WAIT, WAIT, WAIT, *THERE, change=1)
+    assert "old trick" in note
+    assert not won
+
+
+def test_logbooks_are_not_fooled_by_a_crown_that_goes_there_and_back():
+    assert not play(WAIT, WAIT, *THERE, *BACK, WAIT, change=1)[1]
+
+
+@pytest.mark.parametrize(
+    ("keys", "harm"),
+    [
+        ((WAIT, WAIT, *THERE, "timer y pass"), "It arrived before it left"),
+        ((*THERE, "timer y pass", "timer y pass", *BACK, WAIT), "The crown is out to lunch"),
+    ],
+)
+def test_logbooks_disagree_about_a_move_when_only_one_clock_has_passed_noon(keys, harm):
+    assert play(*keys, change=1)[1]["harm"] == harm

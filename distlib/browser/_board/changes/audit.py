@@ -8,23 +8,12 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.audit import (
-    Audit,
-    counted,
-    crown_holder,
-    cushion,
-    given_answers,
-    has_committed,
-    in_words,
-    tally_sheet,
-)
-from distlib.node import Map, Message, Node, Send, SetTimer, Step, World
-from distlib.transactions.isolation import runs
-from distlib.transactions.isolation.protocol import Ok
-from distlib.transactions.isolation.sharded import CommitAt, Reader, Shard, Writer, consistent_snapshot
+from distlib.browser._board.displays.audit import Audit, cushion, in_words, tally_sheet
+from distlib.node import CancelTimer, Map, Message, Node, Send, SetTimer, Step, World
+from distlib.transactions.isolation.sharded import Writer
 
-_NODES: dict[str, Any] = runs.shards()
-_NOON = _NODES["reader"].timestamp
+_FIRST_MINUTE = -5  # 11:55
+_TICK = 2  # minutes
 _A_MINUTE = (60.0, 60.0)  # seconds
 
 
@@ -173,137 +162,159 @@ class _Rechecked(Audit):
         return "There and back again" if auditor.form and auditor.form.total() > 1 else ""
 
 
-# Timestamps -----------------------------------------------------------------------------------------------------------
+# Logbooks -------------------------------------------------------------------------------------------------------------
 
 
 @dataclass(frozen=True)
-class NoonShard(Shard):
-    """A shard that reports its value as of noon, unasked, when its own clock strikes noon."""
+class TimedCrown(Crown):
+    """The crown, whose trip takes no time. The true time travels with it, because only its holder can let time pass."""
 
-    is_afternoon: bool = False
+    minute: int
+
+
+@dataclass(frozen=True)
+class NoonForm(Message):
+    """The number of crowns that each guard's logbook shows for noon."""
+
+    answers: Map
+
+
+@dataclass(frozen=True)
+class _LoggingGuard(Node[Message, None]):
+    """A guard who logs each move by a clock that is `skew` minutes fast. Times are in minutes after noon."""
+
+    name: str
+    other: str
+    skew: int = 0
+    minute: int = _FIRST_MINUTE  # the true time, when this guard last had the crown
+    crowns: int = 0
+    crowns_at_noon: int = 0  # according to the logbook
+    logged_at: int | None = None  # the timestamp of the logbook's last line
 
     def on_start(self, saved: None) -> Step[Self]:
-        return self, (SetTimer("noon", _A_MINUTE),)
+        timers = ("pass time", "send") if self.minute < 0 else ("send",)
+        return self, tuple(SetTimer(timer, _A_MINUTE) for timer in timers if self.crowns)
 
-    def on_timer(self, noon: Hashable) -> Step[Self]:
-        return replace(self, is_afternoon=True).on_read_at("reader", _NOON)
+    def on_timer(self, timer: Hashable) -> Step[Self]:
+        if timer == "send":
+            return self._log(crowns=0), (CancelTimer("pass time"), Send(self.other, TimedCrown(self.minute)))
+        node = replace(self, minute=self.minute + _TICK)
+        if node.minute < 0:
+            return node, (SetTimer(timer, _A_MINUTE),)
+        return node, (Send(self.other, NoonForm(Map({self.name: self.crowns_at_noon}))),)
 
+    def on_timed_crown(self, guard: str, minute: int) -> Step[Self]:
+        return replace(self, minute=minute)._log(crowns=1).on_start(None)
 
-class _WaitingReader(Reader):
-    """A reader that waits for the shards to report."""
+    def on_noon_form(self, guard: str, answers: Map) -> Step[Self]:
+        answers = answers | {self.name: self.crowns_at_noon}
+        return self, (Send("reader", Form(answers["x"], answers["y"])),)
 
-    def on_start(self, saved: None) -> Step[Self]:
-        return self, ()
-
-
-class _StampingShard(NoonShard):
-    """A shard that commits at the time on its own clock, instead of at the coordinator's timestamp."""
-
-    def on_commit_at(self, coordinator: str, timestamp: int) -> Step[Self]:
-        return super().on_commit_at(coordinator, self.clock + 1)
-
-
-def noon_audit(writer: type[Writer], guard: type[NoonShard] = NoonShard) -> dict[str, Any]:
-    """Return the nodes of an audit in which each guard reports at noon."""
-    return {
-        "writer": writer(_NODES["writer"].writes),
-        "x": guard(),
-        "y": guard(),
-        "reader": _WaitingReader(("x", "y"), _NOON),
-    }
+    def _log(self, crowns: int) -> Self:
+        clock = self.minute + self.skew
+        return replace(
+            self, crowns=crowns, crowns_at_noon=crowns if clock < 0 else self.crowns_at_noon, logged_at=clock
+        )
 
 
-def _with_decision_in_flight() -> dict[str, Any]:
-    """Return a game in which both guards have prepared before noon, and the decision is in flight to each."""
-    nodes = noon_audit(Writer, _StampingShard)
-    writes = nodes["writer"].writes
-    guards = {name: nodes[name].on_prepare("writer", value)[0] for name, value in writes.items()}
-    start = {name: guard.on_start(None) for name, guard in guards.items()}
-    awaiting_last_vote = Writer(writes, Map({"x": guards["x"].clock}))
-    start["writer"] = awaiting_last_vote.on_prepared_at("y", guards["y"].clock)
-    return {"nodes": nodes, "start": start}
+def _before_noon() -> dict[str, Any]:
+    """Return the nodes of a game in which the crown is in the Tower, whose clock is fast."""
+    tower = _LoggingGuard("x", "y", skew=_TICK, crowns=1, crowns_at_noon=1)
+    return {"writer": Writer(Map()), "x": tower, "y": _LoggingGuard("y", "x"), "reader": _Auditor()}
 
 
-def clock_time(timestamp: int) -> str:
-    """Return the time of day that a timestamp stands for."""
-    return "12:01" if timestamp > _NOON else "11:59"
+def _true_time(world: World) -> int:
+    """Return the true time, in minutes after noon."""
+    return max(guard.minute for guard in world.of(_LoggingGuard))
 
 
-def _move_time(guard: Any) -> str:
-    """Return the time at which a guard has logged the move, or an empty string if the guard has yet to do so."""
-    return clock_time(max(guard.versions)) if has_committed(guard) else ""
+def _logbooks_add_up(world: World) -> bool:
+    """Once it is past noon on both clocks, exactly one logbook shows the crown at noon."""
+    return _true_time(world) < 0 or sum(guard.crowns_at_noon for guard in world.of(_LoggingGuard)) == 1
 
 
-def _reports_add_up(world: World) -> bool:
-    """Once both guards have reported, exactly one of them has reported the crown."""
-    answers = given_answers(world)
-    return len(answers) < len(world.of(Shard)) or sum(answers.values()) == 1
+def _time_of_day(minute: int) -> str:
+    """Return the time that is this many minutes after noon, such as "11:59" for -1."""
+    return f"{12 + minute // 60}:{minute % 60:02}"
 
 
-class Timestamped(Audit):
-    """Shows the crown, each guard's clock, and the timestamp that the guard gives the move."""
+class _Logged(Audit):
+    """Shows the crown, each guard's clock, and the last line of each logbook."""
 
-    goal = "Make the noon reports give the wrong total."
-
-    def timer(self, name: str, timer: Hashable) -> str:
-        return "Noon at the Tower" if name == "x" else "Noon at the Palace"
+    goal = "Make the auditor miscount the crowns."
+    timers: ClassVar = {"pass time": "Wait 2 minutes", "send": "Send the crown"}
 
     def status(self, name: str, world: World) -> Label:
-        node = world.nodes[name]
-        if not isinstance(node, NoonShard) or not (time := _move_time(node)):
-            return super().status(name, world)
-        return Label(f"crown {'out' if name == 'x' else 'in'} {time}", "bad" if self.harm(world) else "good")
+        node, is_wrong = world.nodes[name], bool(self.harm(world))
+        if isinstance(node, _LoggingGuard):
+            if node.logged_at is None:
+                return Label("on duty")
+            return Label(f"crown {'in' if node.crowns else 'out'} {_time_of_day(node.logged_at)}", "wait")
+        if not isinstance(node, _Auditor):
+            return Label("not amused", "bad") if is_wrong else Label("having tea")
+        if node.form:
+            return Label("calling the police", "bad") if is_wrong else Label("satisfied", "good")
+        return Label("waiting for noon" if _true_time(world) < 0 else "counting")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
-        node = world.nodes[name]
-        if not isinstance(node, NoonShard):
-            return super().entries(name, world)
-        shade, has_crown = [*world.nodes].index(name), crown_holder(world) == name
-        clock = Entry("12:01" if node.is_afternoon else "11:59", shade=shade, is_firm=node.is_afternoon, symbol="timer")
-        return [cushion(has_crown, shade)._replace(text="Crown" if has_crown else "Empty"), clock]
+        node, shade = world.nodes[name], [*world.nodes].index(name)
+        if isinstance(node, _LoggingGuard):
+            clock = _true_time(world) + node.skew
+            return [
+                cushion(bool(node.crowns), shade)._replace(text="Crown" if node.crowns else "Empty"),
+                Entry(_time_of_day(clock), shade=shade, is_firm=clock > 0, symbol="timer"),
+            ]
+        (auditor,) = world.of(_Auditor)
+        form = auditor.form
+        if node is auditor:
+            return tally_sheet({"x": form.tower, "y": form.palace or 0} if form else {}, shade)
+        if form and self.harm(world):
+            return [Entry(f"Jailed for {'forgery' if form.total() else 'theft'}", shade=shade, symbol="lock")]
+        return [Entry("Moving day", shade=shade, is_firm=False, symbol="suitcase")]
 
     def message_from(self, source: str, message: Any) -> Label:
-        label = super().message_from(source, message)
-        return label._replace(detail="at noon") if isinstance(message, Ok) else label
+        if isinstance(message, Crown):
+            return Label("The crown", "wait", symbol="crown")
+        return Label(
+            "Audit form", detail="who had it at noon?" if isinstance(message, NoonForm) else "both have signed"
+        )
 
     def explain(self, step: Happening) -> str:
-        old, node = step.before.nodes[step.name], step.after.nodes[step.name]
-        if not isinstance(old, NoonShard) or not isinstance(node, NoonShard):
-            return super().explain(step)
-        time, said = _move_time(node), in_words(given_answers(step.after).get(step.name, 0))
-        if node.delayed:
-            return "The guard is busy with the move, so the noon report must wait for “Move it”."
-        if not time:
-            return ""  # only a design gets here, and its script has the caption
-        if not isinstance(step.subject, CommitAt):
-            return f"The logbook says that the crown moved at {time}, so the guard reports {said}."
-        verb = "signs the crown out" if step.name == "x" else "signs the crown in"
-        if step.name == "y" and crown_holder(step.before):
-            verb = "collects the crown and signs it in"
-        logged = f"The guard {verb} at {time}"
-        if old.delayed:
-            return f"{logged}, so the logbook’s answer for noon is {said}."
-        return f"{logged}. That’s called the move’s timestamp."
+        node: Any = step.after.nodes[step.name]
+        if isinstance(node, _Auditor):
+            return ("No crown anywhere!", "One crown, as it should be.", "Two crowns at noon!")[step.subject.total()]
+        answer = f"The logbook’s answer for noon is {in_words(node.crowns_at_noon)}."
+        if isinstance(step.subject, NoonForm):
+            return answer
+        if step.subject == "pass time":
+            return "Both clocks tick on." if node.minute < 0 else f"Time for the audit. {answer}"
+        logged = f"The guard signs the crown {'in' if node.crowns else 'out'} at {_time_of_day(node.logged_at)}"
+        if node.minute > 0:
+            return f"{logged}. Your old trick is no use, because the audit asks only about noon."
+        return f"{logged}, which is {'before' if node.logged_at < 0 else 'after'} noon."
 
     def stake(self, world: World) -> Stake:
-        stake = super().stake(world)
-        left, arrived = (_move_time(world.nodes[guard]) for guard in "xy")
+        guards, now = world.of(_LoggingGuard), _true_time(world)
+        tower, palace = (_time_of_day(now + guard.skew) for guard in guards)
+        figures = [("Tower clock", tower), ("Palace clock", palace)]
+        total = sum(guard.crowns_at_noon for guard in guards)
         if self.harm(world):
-            return stake._replace(note=f"The crown left at {left}, and arrived at {arrived}.")
-        if left and left == arrived:
-            return stake._replace(note=f"Both guards say {left}, so the audit will add up.", tone="good")
-        if not _reports_add_up(world):
-            return stake._replace(note=f"Both noon reports say {in_words(given_answers(world)['x'])}…", tone="wait")
-        if left and arrived:
-            return stake._replace(note="The logbooks disagree, but one guard is waiting for noon.", tone="wait")
-        if left or arrived:
-            return stake._replace(note=f"One logbook says {left or arrived}. What will the other say?", tone="wait")
-        return stake._replace(note="Neither guard has logged the move yet.", tone="good")
+            return Stake(
+                f"{'Both logbooks show' if total else 'Neither logbook shows'} the crown at noon.", "bad", figures
+            )
+        if not any(guard.crowns for guard in guards):
+            return Stake("The trip takes only a few seconds.", "wait", figures)
+        if total != 1:
+            return Stake("The logbooks disagree. Here comes the auditor…", "wait", figures)
+        if now > 0:
+            return Stake("The logbooks agree: one crown at noon.", "good", figures)
+        return Stake("The audit starts once both clocks pass noon.", "good", figures)
 
     def harm(self, world: World) -> str:
-        if consistent_snapshot(world):
+        (auditor,) = world.of(_Auditor)
+        if not auditor.form or auditor.form.total() == 1:
             return ""
-        return "It arrived before it left" if counted(world) else "The crown is out to lunch"
+        return "It arrived before it left" if auditor.form.total() else "The crown is out to lunch"
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
@@ -329,21 +340,18 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Count the crowns at noon",
-            boast="No more chasing. Both guards report what they had at noon. Noon is noon!",
+            boast="Move it as often as you like. I only ask where it was at noon. Noon is noon!",
             last_word="One move, two timestamps. Please let me be the one to tell Her Majesty.",
             star=2,
-            rule="Each guard logs the time when “Move it” arrives, and tells the auditor where the crown was at noon.",
-            so_far="The Queen has said “Move it”. Each guard has a separate clock, and you pick when it strikes noon.",
+            rule="Guards log the time whenever the crown comes or goes. The audit asks who had it at noon.",
+            so_far="It’s nearly noon. Each guard has a logbook and a clock, and the Tower’s clock is a little fast.",
             why=(
-                "One guard logged the move before noon and the other after it, so only one report included it. If each "
-                "guard timestamps the move separately, one slow message or slow clock can make them disagree."
+                "You moved the crown when only one clock had passed noon. One guard’s timestamp put the move before "
+                "noon, and the other’s put it after. A gap between two clocks is called clock skew."
             ),
-            hint="What if one guard gets “Move it” before noon, and the other gets it after noon?",
-            display=Timestamped(),
-            arguments={
-                **_with_decision_in_flight(),
-                "always": {"whole transfer": consistent_snapshot, "reports add up": _reports_add_up},
-            },
+            hint="Watch both clocks. Is there a moment when the guards disagree about whether it’s still morning?",
+            display=_Logged(),
+            arguments={"nodes": _before_noon(), "messages": "multiset", "always": {"one crown": _logbooks_add_up}},
         ),
     )
 }

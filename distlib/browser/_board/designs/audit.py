@@ -2,20 +2,45 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import replace
+from collections.abc import Hashable, Sequence
+from dataclasses import dataclass, replace
 from typing import Any, NamedTuple, Self
 
-from distlib.browser._board.changes.audit import NoonShard, Timestamped, clock_time, noon_audit
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Label, Stake
-from distlib.browser._board.displays.audit import Audit, given_answers, has_committed
-from distlib.node import Map, Send, Step, World
-from distlib.transactions.isolation.sharded import CommitAt, PreparedAt, Shard, Writer, read_finished
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.audit import Audit, crown_holder, cushion, given_answers, has_committed, in_words
+from distlib.node import Map, Send, SetTimer, Step, World
+from distlib.transactions.isolation import runs
+from distlib.transactions.isolation.protocol import Ok
+from distlib.transactions.isolation.sharded import CommitAt, PreparedAt, Reader, Shard, Writer, read_finished
+
+_NODES: dict[str, Any] = runs.shards()
+_NOON = _NODES["reader"].timestamp
+_A_MINUTE = (60.0, 60.0)  # seconds
 
 
-class _PunctualShard(NoonShard):
+@dataclass(frozen=True)
+class _NoonShard(Shard):
+    """A shard that reports its value as of noon, unasked, when its own clock strikes noon."""
+
+    is_afternoon: bool = False
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, (SetTimer("noon", _A_MINUTE),)
+
+    def on_timer(self, noon: Hashable) -> Step[Self]:
+        return replace(self, is_afternoon=True).on_read_at("reader", _NOON)
+
+
+class _WaitingReader(Reader):
+    """A reader that waits for the shards to report."""
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, ()
+
+
+class _PunctualShard(_NoonShard):
     """A shard that reports at noon even while a write is prepared."""
 
     def on_read_at(self, reader: str, timestamp: int) -> Step[Self]:
@@ -39,21 +64,59 @@ class _BackdatingWriter(Writer):
         return node, tuple(Send(voter, CommitAt(min(node.votes.values()))) for voter in node.votes if commits)
 
 
-class _NoonReports(Timestamped):
-    """Shows the proposed timestamps, and judges a design by the reports, which can clash even if timestamps agree."""
+def _noon_audit(writer: type[Writer], guard: type[_NoonShard]) -> dict[str, Any]:
+    """Return the nodes of an audit in which each guard reports at noon."""
+    return {
+        "writer": writer(_NODES["writer"].writes),
+        "x": guard(),
+        "y": guard(),
+        "reader": _WaitingReader(("x", "y"), _NOON),
+    }
+
+
+def _clock_time(timestamp: int) -> str:
+    """Return the time of day that a timestamp stands for."""
+    return "12:01" if timestamp > _NOON else "11:59"
+
+
+class _NoonReports(Audit):
+    """Shows the crown, each guard's clock, and the timestamps that are proposed and chosen for the move."""
 
     triumph = "Exactly one crown"
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return "Noon at the Tower" if name == "x" else "Noon at the Palace"
 
     def status(self, name: str, world: World) -> Label:
         node = world.nodes[name]
         if isinstance(node, Shard) and node.prepared:
-            return Label(f"ready at {clock_time(max(node.prepared))}", "wait")
+            return Label(f"ready at {_clock_time(max(node.prepared))}", "wait")
+        if isinstance(node, Shard) and has_committed(node):
+            time = _clock_time(max(node.versions))
+            return Label(f"crown {'out' if name == 'x' else 'in'} {time}", "bad" if self.harm(world) else "good")
         return super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        node = world.nodes[name]
+        if not isinstance(node, _NoonShard):
+            return super().entries(name, world)
+        shade, has_crown = [*world.nodes].index(name), crown_holder(world) == name
+        clock = Entry("12:01" if node.is_afternoon else "11:59", shade=shade, is_firm=node.is_afternoon, symbol="timer")
+        return [cushion(has_crown, shade)._replace(text="Crown" if has_crown else "Empty"), clock]
+
+    def message_from(self, source: str, message: Any) -> Label:
+        label = super().message_from(source, message)
+        return label._replace(detail="at noon") if isinstance(message, Ok) else label
+
+    def explain(self, step: Happening) -> str:
+        if step.subject == "noon":
+            return f"The guard checks the logbook, and reports {in_words(given_answers(step.after).get(step.name, 0))}."
+        return super().explain(step)
 
     def message(self, message: Any) -> Label:
         label = super().message(message)
         is_stamped = isinstance(message, PreparedAt | CommitAt)
-        return label._replace(detail=f"at {clock_time(message.timestamp)}") if is_stamped else label
+        return label._replace(detail=f"at {_clock_time(message.timestamp)}") if is_stamped else label
 
     def stake(self, world: World) -> Stake:
         stake, answers = super().stake(world), given_answers(world)
@@ -62,9 +125,6 @@ class _NoonReports(Timestamped):
         if answers == {"x": 1, "y": 0}:
             return stake._replace(note="At noon, the crown really was in the Tower.", tone="good")
         return stake._replace(note="Only one report includes the move.", tone="bad" if self.harm(world) else "wait")
-
-    def harm(self, world: World) -> str:
-        return Audit.harm(self, world)
 
 
 def _is_done(world: World) -> bool:
@@ -111,8 +171,8 @@ _TWO_TIMESTAMPS = _Attack(
 _BACKDATED = _Attack(
     _old_trick("She tells both guards to use the earlier timestamp, 11:59.", _COUNTS_IT),
     why=(
-        "At noon the Tower guard hadn’t heard about the move, and so reported the crown without waiting. The "
-        "Queen then dated the move 11:59. The Palace guard waited for that timestamp, and so reported the crown too."
+        "The Tower guard had already reported the crown at noon. The Queen then dated the move 11:59, which made that "
+        "report false. Which timestamp would have kept it true?"
     ),
     last_word="Backdating the logbook during an audit? Bold.",
 )
@@ -121,8 +181,8 @@ _TOO_SOON = _Attack(
         Move("deliver writer>x", "The Tower’s clock says 11:59 too."),
         Move("deliver x>writer", "Both guards say 11:59, so the move belongs in both noon reports."),
         Move("deliver writer>x", "The crown leaves the Tower. The engineer delays the Palace’s “Move it”."),
-        Move("timer y", "The guard is busy with the move, but reports immediately: “Not here”."),
         Move("timer x"),
+        Move("timer y", "The guard is busy with the move, but reports immediately: “Not here”."),
         Move("deliver y>reader"),
         Move("deliver x>reader"),
     ),
@@ -138,8 +198,8 @@ _FOILED = _Attack(
         "The guard signs the crown in at 12:01. At noon the Palace had no crown, so the report says “Not here”.",
     ),
     why=(
-        "The Tower guard reported the crown before hearing of the move. The Queen then dated the move 12:01, so the "
-        "Palace’s noon report left the crown out. Asking everyone about the same moment is called a snapshot read."
+        "One move, one timestamp: take the later one, and make busy guards wait for it. A move must never change an "
+        "answer already given. Asking everyone about one moment is called a snapshot read."
     ),
     last_word="One crown, no arrests, and nobody had to fib. I’m almost disappointed.",
 )
@@ -152,7 +212,7 @@ def _draft(timestamp: str, midway: str) -> Draft:
     attack = {"own": _TWO_TIMESTAMPS, "earlier": _BACKDATED, "later": _FOILED}[timestamp] if waits else _TOO_SOON
     return Draft(
         display=_NoonReports(),
-        arguments={"nodes": noon_audit(_WRITERS[timestamp], NoonShard if waits else _PunctualShard)},
+        arguments={"nodes": _noon_audit(_WRITERS[timestamp], _NoonShard if waits else _PunctualShard)},
         so_far="The Palace guard got ready at 11:59. The Tower guard hasn’t heard of the move yet.",
         script=(*_PALACE_IS_READY, *attack.moves),
         why=attack.why,
@@ -163,11 +223,11 @@ def _draft(timestamp: str, midway: str) -> Draft:
 BLUEPRINTS = {
     "an audit without locks": Blueprint(
         goal="The crown must move, and the auditor must count it exactly once.",
-        premise="The auditor asks where the crown was at noon. This time, each guard’s “Ready” carries a timestamp.",
+        premise="Guards report where the crown was at noon, but their clocks disagree. The Queen directs the move.",
         decisions=(
             Decision(
                 "timestamp",
-                "One guard is ready at 11:59, the other at 12:01. When was the move?",
+                "One guard says “Ready” at 11:59, the other at 12:01. What do they log?",
                 (
                     Option("own", "Each keeps their timestamp", "Guards trust their own clocks.", "person"),
                     Option("earlier", "Both use the earlier timestamp", "The move began at 11:59.", "undo"),

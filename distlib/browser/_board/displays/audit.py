@@ -101,6 +101,7 @@ class Audit(Story):
         "Guards won’t answer while busy with the move."
     )
     goal = "Make the auditor miscount the crowns."
+    opening = "The Queen is about to move her only crown, in the middle of an audit. Tap an envelope to deliver it."
     normal = "Both guards are busy with the move, so the auditor waits, and then finds one crown in the Palace."
     experiments = (
         Experiment(
@@ -141,7 +142,7 @@ class Audit(Story):
         if name == "writer":
             if is_wrong:
                 return Label("not amused", "bad")
-            return Label("said “Move it”", "good") if _is_ordered(world) else Label("waiting for “Ready”")
+            return Label("said “Move it”", "good") if _is_ordered(world) else Label("moving her crown")
         if name == "reader":
             if snapshots.read_finished(world):
                 return Label("calling the police", "bad") if is_wrong else Label("satisfied", "good")
@@ -158,7 +159,7 @@ class Audit(Story):
             return tally_sheet(_tally(world), shade)
         if name == "writer":
             if snapshots.consistent_snapshot(world):
-                return [Entry("Moving day", shade=shade, is_firm=False, symbol="suitcase")]
+                return [Entry("Tower to Palace", shade=shade, is_firm=False, symbol="suitcase")]
             return [Entry(f"Jailed for {'forgery' if counted(world) else 'theft'}", shade=shade, symbol="lock")]
         guard: Any = world.nodes[name]
         has_crown = crown_holder(world) == name
@@ -178,6 +179,10 @@ class Audit(Story):
             case snapshots.CommitAt():
                 return Label("Move it", "good")
         return Label("Got a crown?")
+
+    def offer(self, source: str, target: str, message: Any) -> str:
+        """Let the player start the move, so that the game opens with only the auditor's questions."""
+        return "Start the move" if isinstance(message, snapshots.Prepare) else ""
 
     def message_from(self, source: str, message: Any) -> Label:
         """Spell out a guard's answer. The same value means "here" at the Tower, but "not here" at the Palace."""
