@@ -185,8 +185,8 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
             Move("deliver ann>disk Write(token 3", "Her rider’s name is new to the counter, so that makes 2."),
         ),
         "why": (
-            "Bob’s read fenced out Ann’s late write, so nobody was erased. She counted her rider in a new turn "
-            "instead. A rider’s name stays the same in every retry, so nobody can be counted twice."
+            "Raise the fence as soon as a newer turn reads, so that no late write can change what it saw. "
+            "Recognize a retry by the rider’s name (a request ID), which stays the same in every turn."
         ),
         "last_word": "A fence that goes all the way round. I did supply the first half.",
     }
@@ -204,9 +204,9 @@ def _draft(fence: str, repeat: str) -> Draft:
 
 
 _FENCES = (
-    Option("expiry", "Fence on expiry", "The lock sends the counter a warning when time is up.", "timer"),
-    Option("read", "Fence on reads", "Turn 1 is out once turn 2 has read the counter.", "lens"),
-    Option("write", "Fence on writes", "Turn 1 is out once turn 2 has set the counter.", "disk"),
+    Option("expiry", "Refuse once the lock warns", "When a turn runs out, the lock warns the counter.", "timer"),
+    Option("read", "Refuse once Bob has looked", "Turn 2’s “How many riders?” shuts out turn 1.", "lens"),
+    Option("write", "Refuse once Bob has set it", "Turn 2’s “Set to 1” shuts out turn 1.", "disk"),
 )
 _REPEATS = (
     Option("token", "Count each turn once", "It ignores a second write from the same turn.", "ticket"),
@@ -220,7 +220,7 @@ BLUEPRINTS = {
         goal="Count both riders: nobody stranded, and no ghosts.",
         premise="Ann and Bob read the counter and then set it, as in round 1. Anyone who is refused starts a new turn.",
         decisions=(
-            Decision("fence", "When should the counter fence out (refuse) an old turn?", _FENCES),
+            Decision("fence", "When should the counter refuse Ann’s late write?", _FENCES),
             Decision("repeat", "How does the counter recognize a retry?", _REPEATS),
         ),
         draft=_draft,

@@ -39,12 +39,16 @@ def _count(world: World) -> int:
     return int(counter.count)
 
 
+def _riders(count: int) -> str:
+    return "1 rider" if count == 1 else f"{count} riders"
+
+
 class Tickets(Story):
     """The story of a counter, a lock and two attendants, whichever rules they follow."""
 
     top = ("ann", "bob")
     scenery = "fairground"
-    names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Counter"}
+    names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Rider counter"}
 
     def timer(self, name: str, timer: Hashable) -> str:
         if isinstance(timer, int):  # a desk names this timer after the value that it read
@@ -58,7 +62,7 @@ class Tickets(Story):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "lock":
-            return Label("hands out turns")
+            return Label("one turn at a time")
         if name == "disk" and not office.nothing_lost(world):
             return Label("one rider short", "bad")
         if name == "disk":
@@ -76,7 +80,7 @@ class Tickets(Story):
         if name == "lock":
             return f"Turn {node.token}: {node.holder.title()}" if node.holder else "Free"
         if name == "disk":
-            return "1 rider" if node.count == 1 else f"{node.count} riders"
+            return _riders(node.count)
         if (value := self.value_read(name, world)) is not None:
             return f"{value} + 1 = {value + 1}" if node.asks else f"{value} so far"
         if node.done:
@@ -95,11 +99,11 @@ class Tickets(Story):
             case office.Granted():
                 return Label(f"You have {turn}")
             case office.Read():
-                return Label(f"How many? ({turn})")
+                return Label(f"How many riders? ({turn})")
             case office.Write():
-                return Label(f"Set to {message.count} ({turn})", "wait")
+                return Label(f"Set to {_riders(message.count)} ({turn})", "wait")
             case office.Count():
-                return Label(f"{message.count} so far")
+                return Label(f"{_riders(message.count)} so far")
             case office.Refused():
                 return Label("Too late!", "bad")
         return Label("Done!", "good") if isinstance(message, office.Written) else Label("Unlock")
@@ -138,11 +142,11 @@ class _LateWrite(Tickets):
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob have each let one rider onto the Ferris wheel. Each must read the rider counter and set it one "
-        "higher, while holding the lock. Turns are numbered and can expire. "
-        "The counter refuses a write if a newer turn has already written."
+        "Ann and Bob have each let one rider onto the Ferris wheel, and nobody goes home until every counted rider is "
+        "off. To count a rider, they read the counter and set it one higher. A lock gives them numbered turns, which "
+        "can run out. Ann and Bob take turns, and once turn 2 sets the counter, turn 1 can’t."
     )
-    goal = "Make the counter lose a rider."
+    goal = "Get two riders counted as one."
     normal = "The lock gives Ann a turn, and then Bob. Each reads the counter and sets it one higher."
     normal_moves = (
         *_turn("ann"),
@@ -151,7 +155,7 @@ class _LateWrite(Tickets):
         "deliver bob>disk Write",
     )
     prelude = (*_turn("ann"), "timer lock", "deliver bob>lock", "deliver lock>bob")
-    opening = "Ann and Bob each have a rider to count. Ann read 0 and sent “Set to 1”, and then her turn ran out."
+    opening = "Ann and Bob each let a rider on. Ann saw 0 and sent “Set to 1”, but her turn ran out before it arrived."
     experiments = (
         Experiment(
             "Yesterday’s key",
@@ -174,11 +178,11 @@ class _LateWrite(Tickets):
     )
     hint = "Ann can’t overwrite Bob, but Bob can overwrite Ann. What if he never sees her rider?"
     why = (
-        "Bob read 0. Then Ann’s late write counted her rider, and Bob’s “Set to 1” erased that rider: a lost update. "
-        "The counter checks turn numbers (fencing tokens) only on writes, so Bob’s read didn’t shut Ann out."
+        "You slipped Ann’s late write in after Bob had read 0, so his “Set to 1” erased her rider: a lost update. "
+        "Refusing old turns is called fencing, and their numbers are fencing tokens. This fence went up too late."
     )
-    boast = "My counter checks every write. I’ve never lost a rider."
-    last_word = "I put a guard on the writes. Who knew that reading could be dangerous?"
+    boast = "Delay Ann’s write as long as you like. She can’t erase Bob’s rider."
+    last_word = "I said that Ann couldn’t erase Bob’s rider. And she didn’t."
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Let a desk repeat a request that the lock may have turned down."""
@@ -194,25 +198,25 @@ class _LateWrite(Tickets):
         if name in _OTHER and desk.token and _wants_lock(desk):
             return Label("trying again")
         if name in _OTHER and _has_expired(name, world):
-            return Label(f"still using turn {desk.token}", "wait")
-        if name in _OTHER and (value := self.value_read(name, world)) is not None:
-            if value < _count(world) and not _has_written(name, world):
-                return Label(f"still thinks it’s {value}", "wait")
-            return Label(f"read {value} in turn {desk.token}")
+            return Label(f"turn {desk.token} ran out", "wait")
         return super().status(name, world)
 
     def figure(self, name: str, world: World) -> str:
-        return "" if name in _OTHER else super().figure(name, world)
+        return super().figure(name, world) if name == "lock" else ""
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Show a desk's rider."""
+        """Show a desk's rider and its sum, or the riders whom the counter includes."""
+        if name == "disk":
+            return [_counted(world)]
         if name not in _OTHER:
             return None
         if _is_erased(name, world):
             return [Entry("Rider stranded", shade=4, symbol="heartbreak")]
         if _has_written(name, world):
             return [Entry("Rider counted", shade=2, symbol="person")]
-        return [Entry("Rider not counted", is_firm=False, symbol="person")]
+        if (value := self.value_read(name, world)) is not None:
+            return [Entry(f"Saw {value}, plus my rider makes {value + 1}", symbol="person")]
+        return [Entry("I have a rider to count", is_firm=False, symbol="person")]
 
     def explain(self, step: Happening) -> str:
         if isinstance(step.subject, office.Granted) and not step.is_ignored:
@@ -234,7 +238,7 @@ class _LateWrite(Tickets):
     def _before_any_write(self, world: World) -> str:
         """Say what the desks believe while the counter is at 0, or return an empty string."""
         if all(_is_writing(name, world) for name in _OTHER):
-            return "Both writes say “Set to 1”. Which arrives first?"
+            return "Ann and Bob have both sent “Set to 1”."
         if all(self.value_read(name, world) == 0 for name in _OTHER):
             return "Ann and Bob both think that the count is 0."
         if all(0 in _answers(name, world) for name in _OTHER):
@@ -264,6 +268,15 @@ def head_count(world: World, note: str, tone: str = "good") -> Stake:
     """Return a stake that compares the counter with the number of riders (one per desk)."""
     riders = len(_OTHER.keys() & world.nodes.keys())
     return Stake(note, tone, [("On the wheel", str(riders)), ("Counted", str(_count(world)))])
+
+
+def _counted(world: World) -> Entry:
+    """Return a picture of the counter's value, which names the rider if there is only one."""
+    count = _count(world)
+    if count == 1:
+        shade = 2 if office.nothing_lost(world) else 4
+        return Entry(f"1 rider: {_last_writer(world).title()}’s", shade=shade, symbol="person")
+    return Entry(_riders(count), shade=2, is_firm=bool(count), symbol="person" if count else "bench")
 
 
 def _wants_lock(desk: Any) -> bool:
@@ -354,17 +367,17 @@ def _explain_counter(step: Happening) -> str:
         if counter.count:
             return f"It answers {counter.count}, so {clerk}’s write will include the rider already counted."
         if request.token > 1:
-            return "It answers 0, because no write has arrived. A read doesn’t shut out older turns."
+            return f"It answers 0. Nothing has been set yet, and {clerk} is only looking."
         return "It answers 0, because no rider has been counted yet."
     if _is_refused(step):
-        return f"Boing! Turn {request.token} is older than turn {counter.newest}, so the write is fenced out."
+        return f"Boing! Turn {counter.newest} has set the counter, so turn {request.token} can’t. The fence works."
     if request.token == counter.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= counter.count:
         return f"Turn {request.token} is the newest, so the counter obeys, although {clerk}’s count is stale."
     if _has_expired(str(step.source), step.before):
         return f"{clerk}’s turn is over, but no newer turn has written, so the write passes the check."
-    return f"{clerk}’s rider is counted. From now on, the check refuses writes from older turns."
+    return f"{clerk}’s rider is counted. Up goes the fence: older turns can’t set the counter now."
 
 
 DISPLAYS: dict[str, Display] = {"a lock with fencing tokens": _LateWrite()}
