@@ -8,7 +8,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.seat import Seat
+from distlib.browser._board.displays.seat import MEMBER, MISSED_OUT, Seat
 from distlib.consistency.paxos.mistakes import UnsavedPromiseAcceptor
 from distlib.consistency.paxos.protocol import Accept, Acceptor, Prepare, Promise, Proposal, Proposer
 from distlib.consistency.paxos.reasons import agreement
@@ -103,7 +103,7 @@ class _CarefulOffice(Acceptor):
         return super().on_accept(proposer, ballot, value)
 
 
-class _PersistentApp(Proposer):
+class PersistentApp(Proposer):
     """A proposer that retries with a higher ballot when it is refused, and stops once the seat has been sold."""
 
     def on_refusal(self, acceptor: str, ballot: int) -> Step[Self]:
@@ -120,17 +120,17 @@ def _refused(world: World) -> set[str]:
     return {target for _, target, message in world.in_flight if isinstance(message, Refusal)}
 
 
-def _no_duel(world: World) -> bool:
+def no_duel(world: World) -> bool:
     """The two fans never both have a refusal in flight."""
     return _refused(world) != {"p", "q"}
 
 
 def _both_in_the_club() -> dict[str, Any]:
     """Return a game that starts with Ann's booking and Bob's request for a slip in flight."""
-    nodes: dict[str, Any] = synod(acceptors=1, acceptor=_CarefulOffice, proposer=_PersistentApp)
+    nodes: dict[str, Any] = synod(acceptors=1, acceptor=_CarefulOffice, proposer=PersistentApp)
     office, (save, _) = nodes["a1"].on_prepare("p", 1)
     start = {"p": nodes["p"].on_promise("a1", 1, FREE), "a1": (office, (save,))}
-    return {"nodes": nodes, "start": start, "always": {"agreement": agreement, "no duel": _no_duel}}
+    return {"nodes": nodes, "start": start, "always": {"agreement": agreement, "no duel": no_duel}}
 
 
 class CheckingSeat(Seat):
@@ -198,7 +198,7 @@ def _holder(ballot: int) -> str:
     return "Ann" if ballot % 2 else "Bob"
 
 
-class _DuellingSeat(Seat):
+class DuellingSeat(Seat):
     """Shows the number on each slip, and which slip is the newest."""
 
     goal = "Get both fans’ bookings refused."
@@ -207,7 +207,7 @@ class _DuellingSeat(Seat):
         office: Any = world.saved["a1"]
         buyer = _holder(office.accepted[0]) if office.accepted != FREE else ""
         if name == "a1":
-            return Label("has a booking") if buyer else Label(f"holding it for {_holder(office.promised)}", "wait")
+            return Label("sold out") if buyer else Label(f"holding it for {_holder(office.promised)}", "wait")
         if self.harm(world):
             return Label("booking refused", "bad")
         if buyer:
@@ -215,19 +215,23 @@ class _DuellingSeat(Seat):
         fan: Any = world.nodes[name]
         return Label("trying to book", "wait") if fan.promises else Label("wants a slip")
 
-    def figure(self, name: str, world: World) -> str:
+    def seat(self, world: World) -> Sequence[Entry]:
         office: Any = world.nodes["a1"]
-        return "Seat is empty" if name == "a1" and office and office.accepted == FREE else super().figure(name, world)
+        if office and office.accepted == FREE:
+            return [Entry("Still empty", shade=4 if self.harm(world) else 3, symbol="bench")]
+        return super().seat(world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         fan: Any = world.nodes[name]
         office: Any = world.saved["a1"]
         if name == "a1":
-            return None
+            return self.seat(world)
         if office.accepted[0] == fan.ballot:
-            return [Entry("In the seat", shade=2, symbol="ticket")]
+            return [Entry("Has a ticket", shade=2, symbol="ticket")]
+        if office.accepted != FREE:
+            return [MISSED_OUT]
         if not fan.promises:
-            return [Entry("No slip", is_firm=False, symbol="ban")]
+            return [MEMBER]
         if fan.ballot < office.promised:
             return [Entry(f"Slip {fan.ballot} is void", is_firm=False, symbol="heartbreak")]
         return [Entry(f"Slip {fan.ballot}", symbol="page")]
@@ -285,7 +289,7 @@ class _DuellingSeat(Seat):
         return Stake("One seat left, and two fans.")
 
     def harm(self, world: World) -> str:
-        return "" if _no_duel(world) else "The seat stays empty"
+        return "" if no_duel(world) else "The seat stays empty"
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
@@ -315,10 +319,9 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="Bob’s slip can cancel Ann’s. What does Ann do when she hears “no”?",
             why=(
                 "Each fan’s new slip cancelled the other’s before the booking arrived. This can repeat forever, and is "
-                "called livelock. Real systems escape it by waiting a random time before they retry, so that one fan "
-                "gets a clear run."
+                "called livelock: everybody is busy, and nothing gets done."
             ),
-            display=_DuellingSeat(),
+            display=DuellingSeat(),
             arguments=_both_in_the_club(),
         ),
     ),

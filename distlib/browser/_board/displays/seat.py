@@ -16,6 +16,8 @@ _OWNERS = {"x": "Ann", "y": "Bob"}
 ASKERS = {1: "Ann", 2: "Bob"}
 """The person who uses each ballot number. The story has no numbers: the higher ballot is Bob's hold slip."""
 _VALUES = {1: "x", 2: "y"}
+MEMBER = Entry("Fan club member", shade=1, symbol="star")
+MISSED_OUT = Entry("Humming at home", is_firm=False, symbol="heartbreak")
 
 
 def _keeps_ann_out(step: Happening) -> bool:
@@ -69,8 +71,8 @@ class Seat(Story):
     )
     hint = "Suppose that Bob has his hold slip. What keeps Ann’s booking out, and for how long?"
     why = (
-        "The crash erased the box office’s promise to refuse Ann. It then accepted her booking, "
-        "although Bob’s slip was still good. A server must save what it has promised, as well as what it has done."
+        "Your crash erased the promise to keep Ann out, so the box office sold her the seat while Bob’s slip was "
+        "still good. A server must save what it has promised, as well as what it has done."
     )
     top = ("p", "q")
     boast = "I’ve learned my lesson: every sale is saved first. A crash can’t lose one."
@@ -84,8 +86,8 @@ class Seat(Story):
         node: Any = world.nodes[name]
         if name == "a1":
             if node.accepted[0]:
-                return Label("has a booking")
-            return Label("holding it for Bob", "wait") if node.promised > 1 else Label("open to both")
+                return Label("sold out")
+            return Label("keeping Ann out", "wait") if node.promised > 1 else Label("open to both")
         if self.harm(world):
             return Label("sharing a seat", "bad")
         if node.value != _VALUES[node.ballot]:
@@ -98,27 +100,32 @@ class Seat(Story):
             return Label("too late, for now", "wait")
         return Label("trying to book", "wait") if node.promises else Label("wants the seat")
 
-    def figure(self, name: str, world: World) -> str:
-        node: Any = world.nodes[name]
-        if name != "a1" or node is None:  # the Restart button takes over the row, so the card keeps its height
-            return ""
-        if not agreement(world):
-            return "Sold twice"
-        if node.accepted[0]:
-            return f"{_OWNERS[node.accepted[1]]}’s seat"
-        return "Seat on hold" if node.promised > 1 else "Seat is free"
-
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a picture of what a fan is holding."""
+        """Return a picture of the seat, or of what a fan is holding."""
         fan: Any = world.nodes[name]
         if name == "a1":
-            return None
+            return self.seat(world)
         if _has_ticket(fan, world):
             is_on_lap = name == "q" and not agreement(world)
-            return [Entry("On Ann’s lap" if is_on_lap else "In the seat", shade=2, symbol="ticket")]
+            return [Entry("On Ann’s lap" if is_on_lap else "Has a ticket", shade=2, symbol="ticket")]
         if name == "q" and fan.promises and fan.value == "y":
             return [Entry("Hold slip", symbol="page")]
-        return [Entry("No ticket", is_firm=False, symbol="ban")]
+        if fan.value != _VALUES[fan.ballot] or (name == "p" and "y" in _booked(world)):
+            return [MISSED_OUT]
+        return [MEMBER if name == "q" else Entry("Lifelong fan", shade=4, symbol="heart")]
+
+    def seat(self, world: World) -> Sequence[Entry]:
+        """Return a picture of the seat, as the box office sees it."""
+        office: Any = world.nodes["a1"]
+        if not agreement(world):
+            return [Entry(f"Sold to {owner}", shade=4, symbol="person") for owner in _OWNERS.values()]
+        if office is None:
+            return [Entry("Lights out", is_firm=False, symbol="reset")]
+        if office.accepted[0]:
+            return [Entry(f"Sold to {_OWNERS[office.accepted[1]]}", shade=2, symbol="person")]
+        if office.promised > 1:
+            return [Entry("Seat held for Bob", shade=1, symbol="lock")]
+        return [Entry("The last seat", shade=3, symbol="bench")]
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":
@@ -220,7 +227,7 @@ def _warning(world: World) -> str:
     if owners == {"x"} and paxos.Promise(2, (0, "")) in sent and paxos.Accept(2, "x") not in sent:
         return "Ann has the seat, but Bob’s slip is still valid."
     if _is_forgotten(world) and not owners:
-        return "The box office has forgotten its promise to Bob."
+        return "The promise to Bob is forgotten."
     return ""
 
 
