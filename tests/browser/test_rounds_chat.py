@@ -1,25 +1,28 @@
-"""The group chat's third round resists the earlier attacks, and falls to two replies with the same words."""
+"""The group chat's numbered texts resist the earlier attacks, and fall to a restart that reuses a number."""
 
 from distlib import explore
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
-from distlib.consistency.broadcast.protocol import total_order
+from tests.browser.moves import last_frame
 
 NAME = "everyone has acknowledged"
-TIDYING = CHANGES[NAME][1]
+NUMBERING = CHANGES[NAME][1]
 
 
-def harm_after(*links):
-    board = TIDYING.board(games.arguments(NAME))
-    won = board.scene("".join(step.letters for step in board._steps_of([f"deliver {link}" for link in links])))["won"]
-    return won and won["harm"]
+def test_neither_overtaking_nor_duplicates_beat_numbered_texts_without_a_restart():
+    def has_kept_count(world):
+        bob = world.nodes["bob"]
+        return bob.last_sent == len(bob.held) + len(bob.delivered)
+
+    assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments}, within=has_kept_count).violations
 
 
-def test_no_order_of_deliveries_splits_the_friends_once_the_chat_is_tidy():
-    assert not explore(**{**TIDYING.arguments, "always": {"total order": total_order}}).violations
+def test_a_restart_splits_the_friends_only_if_it_comes_before_bobs_reply():
+    board = NUMBERING.board(games.arguments(NAME))
 
+    def win_after(*keys):
+        return board.scene(last_frame(board, "deliver cat>ann", "deliver ann>bob", *keys)["run"])["won"]
 
-def test_bob_stays_at_home_only_if_both_of_anns_replies_arrive_before_cats_idea():
-    first_reply = ("bob>ann", "cat>ann", "ann>bob")
-    assert harm_after(*first_reply, "ann>bob", "cat>bob") == "Bob misses his own dinner"
-    assert not harm_after(*first_reply, "cat>bob", "ann>bob")
+    reply = "deliver bob>ann Numbered(number {}, content Ack"
+    assert win_after("timer bob", "deliver cat>bob", reply.format(1))["harm"] == "Off and on again"
+    assert not win_after("deliver cat>bob", "timer bob", reply.format(2))

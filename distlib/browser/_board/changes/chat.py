@@ -1,7 +1,8 @@
-"""Two hotfixes for the group chat. The first counts a duplicate, and the second deletes a text that isn't one."""
+"""Two hotfixes for the group chat. The first counts a duplicate, and the second reuses a number."""
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
@@ -9,9 +10,12 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.chat import WithoutCat, dinner_of, has_seen
 from distlib.consistency.broadcast.ordering import Ack, LamportMember
-from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
-from distlib.node import Effects, Map, Message, Send, Step, World
+from distlib.node import Effects, Map, Message, Send, SetTimer, Step, World
+from distlib.runtimes.trace import Kind
+
+RESTART = "restart"
+"""The timer that restarts Bob's phone."""
 
 
 class _Friend(LamportMember):
@@ -64,8 +68,11 @@ def _is_one_short(phone: Any, sender: str = "bob") -> bool:
     return sender in phone.senders and sender not in phone.heard
 
 
-class _Counted(WithoutCat):
-    """Shows the count on each acknowledgement, and any count that falls short."""
+class _Counting(WithoutCat):
+    """Shows the count on each acknowledgement, and follows Ann as she counts Bob's texts."""
+
+    goal = "Split Ann and Bob up again."
+    headline = "One text, counted twice"
 
     def text_from(self, sender: str, phone: Any) -> Entry:
         if _is_one_short(phone, sender):
@@ -77,13 +84,6 @@ class _Counted(WithoutCat):
         if isinstance(message, _CountedAck):
             return label._replace(detail=f"texts sent: {message.texts}")
         return label
-
-
-class _Counting(_Counted):
-    """Follows Ann as she counts Bob's texts."""
-
-    goal = "Split Ann and Bob up again."
-    headline = "One text, counted twice"
 
     def explain(self, step: Happening) -> str:
         old, new = step.before.nodes[step.name], step.after.nodes[step.name]
@@ -103,64 +103,117 @@ class _Counting(_Counted):
 
 
 @dataclass(frozen=True)
-class _TidyFriend(_CountingFriend):
-    """A member that recognizes duplicates by their words. It discards them, but still reads the sender's count."""
+class Numbered(Message):
+    """A message with its sender's sequence number."""
 
-    chat: frozenset[tuple[str, str]] = frozenset()  # the sender and the words of each message that it has kept
+    number: int
+    content: Any
+
+
+@dataclass(frozen=True)
+class NumberingFriend(_Friend):
+    """A member that numbers its messages, and reads each sender's in order. Bob's can restart, and forget its count."""
+
+    last_sent: int = 0
+    last_read: Map = Map()  # for each sender
+    on_hold: frozenset[tuple[str, Numbered]] = frozenset()
+
+    def to_others(self, message: Message) -> Effects:
+        return super().to_others(Numbered(self.last_sent + 1, message))
+
+    def counting(self, effects: Effects) -> Self:
+        """Return this member with one more number used up, if the effects send a message."""
+        return replace(self, last_sent=self.last_sent + any(isinstance(effect, Send) for effect in effects))
+
+    def expected(self, sender: str) -> int:
+        """Return the number of the next message to read from a sender."""
+        return int(self.last_read.get(sender, 0)) + 1
+
+    def on_start(self, saved: tuple[str, ...] | None) -> Step[Self]:
+        node, effects = super().on_start(saved)
+        return node.counting(effects), (*effects, SetTimer(RESTART, (1, 1))) if self.name == "bob" else effects
+
+    def on_timer(self, timer: Hashable) -> Step[Self]:
+        return replace(self, last_sent=0), ()
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        line = source, message.text if isinstance(message, Post) else "Got it"
-        if line not in self.chat:
-            return super(_TidyFriend, replace(self, chat=self.chat | {line})).on_message(source, message)
-        if not self.delivered and isinstance(message, _CountedAck) and self.senders.count(source) < message.texts:
-            return replace(self, heard=Map({name: time for name, time in self.heard.items() if name != source})), ()
+        if message.number < self.expected(source):
+            return self, ()  # a duplicate
+        return replace(self, on_hold=self.on_hold | {(source, message)}).read_on()
+
+    def read_on(self) -> Step[Self]:
+        """Read the messages on hold, as far as the first gap in each sender's numbers."""
+        for sender, message in sorted(self.on_hold, key=repr):
+            if message.number == self.expected(sender):
+                last_read = self.last_read | {sender: message.number}
+                node = replace(self, last_read=last_read, on_hold=self.on_hold - {(sender, message)})
+                node, effects = super(NumberingFriend, node).on_message(sender, message.content)
+                node, more = node.counting(effects).read_on()
+                return node, (*effects, *more)
         return self, ()
 
 
-def _bob_gets_dinner(world: World) -> bool:
-    """Bob is never left waiting for a text that his phone has deleted."""
-    bob = world.nodes["bob"]
-    return not (has_seen(bob, "cat") and _is_one_short(bob, "ann"))
-
-
-class _Tidying(_Counted):
-    """Shows both of Ann's replies, and what Bob's phone does with the second."""
-
-    goal = "Make Bob wait at home forever."
+class Numbers(WithoutCat):
+    """Shows each text's number, the next number on Bob's phone, and any text that Ann has put on hold."""
 
     def status(self, name: str, world: World) -> Label:
-        return Label("starving", "bad") if name == "bob" and self.harm(world) else super().status(name, world)
+        phone: Any = world.nodes[name]
+        if name == "bob" and not dinner_of(phone):
+            return Label(f"next text: #{phone.last_sent + 1}", "wait")
+        return super().status(name, world)
+
+    def text_from(self, sender: str, phone: Any) -> Entry:
+        for source, message in phone.on_hold:
+            if source == sender:
+                return Entry(f"{sender.title()}: #{message.number} on hold", is_firm=False, symbol="pause")
+        return super().text_from(sender, phone)
+
+    def message(self, message: Any) -> Label:
+        label = super().message(message.content)
+        return label._replace(text=f"#{message.number} {label.text}")
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return "Restart phone"
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        return target == self.offline
+        return super().is_redundant(target, message.content if isinstance(message, Numbered) else message)
 
     def explain(self, step: Happening) -> str:
-        old, new = step.before.nodes[step.name], step.after.nodes[step.name]
-        if self.harm(step.after):
-            return "Bob puts on his coat. He’ll leave just as soon as he has Ann’s second text."
-        if step.source == "ann" and step.subject.texts > 1:
-            if dinner_of(old):
-                return "Same words, so Bob’s phone deletes the text. But Bob has already left, and never misses it."
-            return "Same words, so Bob’s phone deletes the text. Now Ann has sent two, and Bob has only one."
-        if (step.source, step.name) == ("cat", "bob") and not has_seen(step.after.nodes["ann"], "bob"):
-            ending = "He leaves for pizza." if dinner_of(new) else "He still needs to hear from Ann."
-            return f"Your old trick fails: Bob’s “Got it” has to queue behind his “Pizza”. {ending}"
-        if step.name == "ann" and isinstance(step.subject, Post) and dinner_of(new):
-            return "She replies to this idea too, and leaves for pizza."
+        return super().explain(step._replace(subject=step.subject.content)) if type(step.subject) is Numbered else ""
+
+    def stake(self, world: World) -> Stake:
+        stake, ann = super().stake(world), world.nodes["ann"]
+        if gap := _gap(ann):
+            return stake._replace(note=f"Ann won’t leave without Bob’s #{gap}.")
+        return stake
+
+
+def _gap(phone: Any) -> int:
+    """Return the number of Bob's for which a phone is holding back a later text, or 0."""
+    return phone.expected("bob") if phone.on_hold else 0
+
+
+class _Restarting(Numbers):
+    """Explains why the earlier attacks fail, and what a restart does to Bob's numbers."""
+
+    goal = "Split Ann and Bob up one last time."
+    headline = "Off and on again"
+
+    def explain(self, step: Happening) -> str:
+        old: Any = step.before.nodes[step.name]
+        if step.kind is Kind.TIMER:
+            if has_seen(old, "cat"):
+                return "The phone starts again from #1, but Bob has already sent both of his texts."
+            return "Bob turns his phone off and on again. It feels as good as new."
+        if step.subject.number < old.expected(step.source):
+            return f"{step.name.title()} has already read a #{step.subject.number} from that phone, and skips this one."
+        if step.source == "bob" and _gap(step.after.nodes["ann"]):
+            return "Your old trick fails. This is Bob’s #2, so Ann puts it on hold until she has read his #1."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
-        stake, bob = super().stake(world), world.nodes["bob"]
-        if self.harm(world):
-            return stake._replace(note="Bob is waiting for a text that his phone deleted.", tone="bad")
-        if _is_one_short(bob, "ann"):
-            return stake._replace(note="Bob needs one more text from Ann.", tone="wait")
-        if dinner_of(bob):
-            return stake._replace(note="Bob has left for dinner. Try “Undo”.")
-        return stake._replace(note="Bob leaves once he hears from Ann and Cat.")
-
-    def harm(self, world: World) -> str:
-        return "" if _bob_gets_dinner(world) else "Bob misses his own dinner"
+        stake = super().stake(world)
+        return stake._replace(note="Bob sent two #1s, and Ann read the wrong one.") if self.harm(world) else stake
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
@@ -179,26 +232,22 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=2,
             display=_Counting(),
             arguments={**_once_both_have_sushi(_CountingFriend), "messages": "set"},
-            so_far="Ann and Bob have both replied to “Sushi”. Bob has sent two texts, and Ann has sent one.",
+            so_far="Ann and Bob have both answered “Sushi” with “Got it”. Counting “Pizza”, Bob has sent two texts.",
         ),
         Change(
-            title="Tidy up the chat",
-            rule="Texts now arrive in order, and phones delete repeats. A phone compares only the words.",
-            hint="Can two different texts have the same words? What if Bob is still counting when they arrive?",
+            title="Number the texts",
+            rule="A phone numbers its texts from #1 when it starts. Friends read them once, in order.",
+            hint="Ann will read Bob’s “Got it” first only if it is a #1. When does it get its number?",
             why=(
-                "Ann said “Got it” to each idea. Bob’s phone compared only the words and deleted her second reply, "
-                "so Bob will always be one text short. Two messages with the same words aren’t always duplicates."
+                "The restart wiped Bob’s counter, so “Pizza” and “Got it” were both #1, and Ann saw nothing missing. "
+                "These are sequence numbers, and they work only if a sender never reuses one."
             ),
-            boast="No overtaking, and nothing counts twice. You’re out of tricks.",
-            last_word="If Ann had a larger vocabulary, none of this would have happened.",
+            boast="Nothing jumps the queue, and nothing counts twice. You’re out of tricks.",
+            last_word="But turning it off and on again is supposed to fix things.",
             star=0,
-            display=_Tidying(),
-            arguments={
-                "nodes": group(_TidyFriend, RACE),
-                "messages": "fifo",
-                "always": {"Bob gets dinner": _bob_gets_dinner},
-            },
-            so_far="A new evening. Friends still reply “Got it” to each idea, and still wait if a text is missing.",
+            display=_Restarting(),
+            arguments={"nodes": group(NumberingFriend, RACE), "messages": "set"},
+            so_far="A new evening. Bob has texted “Pizza”, and he’ll answer “Sushi” with “Got it” as usual.",
         ),
     )
 }

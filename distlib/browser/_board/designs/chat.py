@@ -1,238 +1,194 @@
-"""The group chat's blueprint: how texts are numbered, what a phone does at a gap, and which texts get a number."""
+"""The group chat's blueprint: which number a phone uses after a restart, and how long it waits at a gap."""
 
 from __future__ import annotations
 
+from collections.abc import Hashable
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
+from distlib.browser._board.changes.chat import RESTART, Numbered, NumberingFriend, Numbers
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Entry, Label, Stake
-from distlib.browser._board.displays.chat import Chat, dinner_of, has_seen
-from distlib.consistency.broadcast.ordering import LamportMember
-from distlib.consistency.broadcast.protocol import Post
+from distlib.browser._board.display import Label, Stake
+from distlib.browser._board.displays.chat import dinner_of
 from distlib.consistency.broadcast.runs import RACE, group
-from distlib.node import Effects, Message, Step, World
+from distlib.node import Message, Send, SetTimer, Step, World
+
+_BACKUP, _GAP = "backup", "gap"
 
 
 @dataclass(frozen=True)
-class _Numbered(Message):
-    """A message with its sequence number, or 0 if it has none."""
+class _WhereWasI(Message):
+    """A restarted member's request for the last of its numbers that the receiver has read."""
+
+
+@dataclass(frozen=True)
+class _LastRead(Message):
+    """The reply to `_WhereWasI`."""
 
     number: int
-    content: Any
 
 
 @dataclass(frozen=True)
-class _Phone(LamportMember):
-    """A group member that adds sequence numbers to its messages, and keeps the posts it has read sorted."""
+class _Phone(NumberingFriend):
+    """A member that recovers its counter as `resume` says, and may time out at a gap in the numbers."""
 
-    shares_count: bool = False
-    holds_back: bool = True
-    numbers_replies: bool = True
-    seen: frozenset[tuple[str, int]] = frozenset()  # the counter and sequence number of each message read or sent
-    early: frozenset[tuple[str, _Numbered]] = frozenset()
+    resume: str = "history"
+    skips_gaps: bool = False
+    is_asking: bool = False
+    backed_up: int = 0  # the value of `last_sent` at the latest backup
 
-    def count_of(self, sender: str) -> str:
-        """Return the name of the counter that numbers a sender's messages."""
-        return "chat" if self.shares_count else sender
+    def on_start(self, saved: tuple[str, ...] | None) -> Step[Self]:
+        node, effects = super().on_start(saved)
+        backs_up = self.name == "bob" and self.resume == "backup"
+        return node, (*effects, SetTimer(_BACKUP, (1, 1))) if backs_up else effects
 
-    def next_number(self, sender: str) -> int:
-        """Return the next sequence number expected from a sender's counter."""
-        return 1 + max((number for count, number in self.seen if count == self.count_of(sender)), default=0)
-
-    def noting(self, sender: str, number: int) -> Self:
-        return replace(self, seen=self.seen | {(self.count_of(sender), number)})
-
-    def to_others(self, message: Message) -> Effects:
-        is_numbered = self.numbers_replies or isinstance(message, Post)
-        return super().to_others(_Numbered(self.next_number(self.name) if is_numbered else 0, message))
-
-    def broadcast(self, post: Post) -> Step[Self]:
-        node, effects = super().broadcast(post)
-        return node.noting(self.name, self.next_number(self.name)), effects
+    def on_timer(self, timer: Hashable) -> Step[Self]:
+        if timer == _BACKUP:
+            return replace(self, backed_up=self.last_sent), (SetTimer(_BACKUP, (1, 1)),)
+        if timer == _GAP:
+            skipped = {sender: message.number - 1 for sender, message in self.on_hold}
+            return replace(self, last_read=self.last_read | skipped).read_on()
+        if self.resume == "ask":
+            return replace(self, last_sent=0, is_asking=True), (Send("ann", _WhereWasI()),)
+        in_history = len(self.held) + len(self.delivered)  # it has sent or acknowledged each post in the chat
+        return replace(self, last_sent=self.backed_up if self.resume == "backup" else in_history), ()
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        if self.holds_back and message.number > self.next_number(source):
-            return replace(self, early=self.early | {(source, message)}), ()
-        node, effects = self.read(source, message)
-        for sender, waiting in node.early:
-            if waiting.number <= node.next_number(sender):
-                node, more = replace(node, early=node.early - {(sender, waiting)}).on_message(sender, waiting)
-                return node, (*effects, *more)
+        if isinstance(message, _WhereWasI):
+            return self, (Send(source, _LastRead(self.expected(source) - 1)),)
+        if isinstance(message, _LastRead):
+            return replace(self, last_sent=message.number, is_asking=False).read_on() if self.is_asking else (self, ())
+        node, effects = super().on_message(source, message)
+        if self.skips_gaps and message.number > node.expected(source):
+            return node, (*effects, SetTimer(_GAP, (300, 300)))
         return node, effects
 
-    def read(self, source: str, message: _Numbered) -> Step[Self]:
-        """Handle a message, and acknowledge it if it is a new post."""
-        if message.content in (*self.held, *self.delivered):
-            return self, ()
-        node, effects = super(_Phone, self.noting(source, message.number)).on_message(source, message.content)
-        node = replace(node, heard=node.heard | {source: 1})  # every post has time 1, so later times add nothing
-        if isinstance(message.content, Post) and self.numbers_replies:
-            node = node.noting(self.name, node.next_number(self.name))
-        return node, effects
+    def read_on(self) -> Step[Self]:
+        return (self, ()) if self.is_asking else super().read_on()
 
 
-class _Numbers(Chat):
-    """Shows each text's number, and what each phone is waiting for."""
+class _Designs(Numbers):
+    """Shows any of the designs."""
 
     headline = "Ann eats alone"
     triumph = "Nobody eats alone"
 
-    def text_from(self, sender: str, phone: Any) -> Entry:
-        if any(source == sender for source, _ in phone.early):
-            return Entry(f"{sender.title()}: #2 on hold", is_firm=False, symbol="pause")
-        entry = super().text_from(sender, phone)
-        return entry._replace(text=entry.text.replace(": ", ": #1 ")) if has_seen(phone, sender) else entry
+    def status(self, name: str, world: World) -> Label:
+        if name == "bob" and getattr(world.nodes[name], "is_asking", False):
+            return Label("next text: #?", "wait")
+        return super().status(name, world)
 
     def message(self, message: Any) -> Label:
-        label = super().message(message.content)
-        return label._replace(text=f"#{message.number} {label.text}") if message.number else label
+        if isinstance(message, Numbered):
+            return super().message(message)
+        if isinstance(message, _LastRead):
+            return Label(f"You sent {message.number}", symbol="phone")
+        return Label("Where was I?", symbol="question")
 
-    def is_redundant(self, target: str, message: Any) -> bool:
-        """Also hide the acknowledgements to Cat, whose part is over before an attack is shown."""
-        content = message.content
-        return super().is_redundant(target, content) or (target == "cat" and not isinstance(content, Post))
+    def message_from(self, source: str, message: Any) -> Label:
+        return super().message_from(source, message) if isinstance(message, Numbered) else self.message(message)
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return super().timer(name, timer) if timer == RESTART else "Back up" if timer == _BACKUP else "Stop waiting"
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        ann: Any = world.nodes["ann"]
-        if ann.early:
-            return stake._replace(note="Ann knows that one of Bob’s texts is missing.")
+        if all(dinner_of(world.nodes[name]) == "Pizza" for name in ("ann", "bob")):
+            return stake._replace(note="Pizza for two.")
         return stake
 
 
-_OPENING = (
-    Move("deliver cat>ann"),
-    Move("deliver bob>cat"),
-    Move("deliver ann>cat"),
-    Move("deliver cat>ann"),
-)
-_OVERTAKE = "deliver bob>ann _Numbered(number 2"
+_ANN_HAS_SUSHI = (Move("deliver cat>ann"), Move("deliver ann>bob"))
+_BOB_RESTARTS, _BOB_REPLIES = "timer bob restart", "deliver cat>bob"
+_PIZZA = "deliver bob>ann Numbered(number 1, content Post"
+_REPLY = "deliver bob>ann Numbered(number {}, content Ack"
 
-
-def _attack(reply: str, *ending: Move) -> dict[str, Any]:
-    """Return the start of the first round's attack, with a note on how Bob numbers his reply, and then `ending`."""
-    return {
-        "so_far": "Cat has seen both ideas and left for pizza. Ann has only “#1 Sushi”, and needs to hear from Bob.",
-        "script": (*_OPENING, Move("deliver cat>bob _Numbered(number 1", reply), *ending),
-    }
-
-
-def _story(numbers: str, gap: str, which: str) -> dict[str, Any]:
-    """Return the engineer's attack on a design, and its explanation."""
-    bob_leaves = Move("deliver ann>bob", "Bob has heard from both friends, and leaves for pizza.")
-    if which == "idea":
-        fooled = Move(
-            "deliver bob>ann _Numbered(number 0", "“Got it” overtakes “Pizza”. Ann sees no gap, and leaves for sushi."
-        )
-        return {
-            **_attack("Bob replies “Got it”. That isn’t an idea, so it gets no number.", bob_leaves, fooled),
-            "why": (
-                "Bob’s “Got it” overtook his “Pizza”, just as in round 1. It had no number, so Ann’s phone couldn’t "
-                "tell that another text should have come first."
-            ),
-            "last_word": "I didn’t even need a new trick. I borrowed yours.",
-        }
-    reply = "Bob’s “Pizza” was his #1, so his “Got it” is #2."
-    if numbers == "shared":
-        reply = "The highest number that Bob has seen is 1, so his “Got it” is #2."
-    if gap == "sort":
-        fooled = Move(_OVERTAKE, "“Got it” overtakes “Pizza”. Ann reads it immediately, and leaves for sushi.")
-        return {
-            **_attack(reply, bob_leaves, fooled),
-            "why": (
-                "Ann read Bob’s “Got it” as soon as it arrived, and left. Her phone will sort “Pizza” neatly into "
-                "place when it comes, but by then she’ll be at the sushi bar."
-            ),
-            "last_word": "Her chat history will be in perfect order. She can admire it over dinner.",
-        }
-    if numbers == "shared":
-        fooled = Move(_OVERTAKE, "Ann already has a #1, so she sees no gap before #2. She leaves for sushi.")
-        return {
-            **_attack(reply, bob_leaves, fooled),
-            "why": (
-                "Bob and Cat texted simultaneously, so “Pizza” and “Sushi” were both #1. Ann had a #1 and a #2, and "
-                "couldn’t tell that anything was missing."
-            ),
-            "last_word": "Two texts, both number one. I love a chat where everyone’s a winner.",
-        }
-    return {
-        **_attack(
-            reply,
-            bob_leaves,
-            Move(_OVERTAKE, "Your old trick: “Got it” overtakes “Pizza”. But where’s Bob’s #1? Ann stays put."),
-            Move("deliver bob>ann", "Here’s #1 at last. Ann reads “Pizza”, then “Got it”. A table for three, please!"),
+_STORIES: dict[str, dict[str, Any]] = {
+    "ask": {
+        "script": (
+            Move(_BOB_RESTARTS, "Bob’s phone restarts, and asks Ann’s phone how far it had got."),
+            Move("deliver bob>ann _WhereWasI", "“Pizza” is still in flight, so Ann has had nothing from Bob."),
+            Move("deliver ann>bob _LastRead", "Nothing? Then his next text must be #1."),
+            Move(_BOB_REPLIES, "Bob answers “Sushi” with a second #1, and leaves for pizza."),
+            Move(_REPLY.format(1), "Ann sees nothing missing, and leaves for sushi."),
+        ),
+        "why": "Ann knows what has arrived, but not what is still in flight. Her answer made Bob reuse #1.",
+        "last_word": "Ann told the truth. I merely chose when to ask her.",
+    },
+    "backup": {
+        "script": (
+            Move(_BOB_RESTARTS, "Bob’s phone restarts just after he texts “Pizza”. The latest backup is from before."),
+            Move(_BOB_REPLIES, "Bob answers “Sushi” with a second #1, and leaves for pizza."),
+            Move(_REPLY.format(1), "Ann sees nothing missing, and leaves for sushi."),
+        ),
+        "why": "The phone restarted between a text and the next backup. It forgot that text, so Bob reused #1.",
+        "last_word": "A whole second between backups? I needed only half.",
+    },
+    "history": {
+        "script": (
+            Move(_BOB_RESTARTS, "Your trick: Bob’s phone restarts. It finds one sent text, so the next is #2."),
+            Move(_BOB_REPLIES, "Bob answers “Sushi”, and leaves for pizza."),
+            Move(_REPLY.format(2), "“Got it” overtakes “Pizza”. But where’s Bob’s #1? Ann stays put."),
+            Move(_PIZZA, "Here’s #1 at last. Ann reads both texts in order, and joins Bob."),
         ),
         "why": (
-            "Bob’s “Got it” was his #2, so Ann’s phone held it back until his #1 arrived. Sequence numbers keep each "
-            "friend’s texts in order: first in, first out (FIFO). Now a reply can’t hide an earlier idea."
+            "Never reuse a sequence number, and never skip a missing one. Then each friend’s texts are read "
+            "in the order they were sent: first in, first out (FIFO)."
         ),
         "last_word": "Counting to two. I was about to suggest that myself.",
-    }
+    },
+    "timeout": {
+        "script": (
+            Move(_BOB_REPLIES, "Bob answers “Sushi”, and leaves for pizza."),
+            Move(_REPLY.format(2), "“Got it” overtakes “Pizza”, so Ann puts it on hold."),
+            Move("timer ann", "The engineer delays “Pizza” for six minutes. Ann gives up on it, and leaves for sushi."),
+        ),
+        "why": "Ann knew that a text was missing, but not what it said. A text can be later than any timeout.",
+        "last_word": "Make it ten minutes if you like. I’m free all evening.",
+    },
+}
+"""The engineer's attacks, keyed by the option that each exploits. The attack on "history" fails."""
 
 
-def _draft(numbers: str, gap: str, which: str) -> Draft:
-    rules: dict[str, Any] = {
-        "shares_count": numbers == "shared",
-        "holds_back": gap == "wait",
-        "numbers_replies": which == "text",
-    }
+def _draft(resume: str, gap: str) -> Draft:
+    rules: dict[str, Any] = {"resume": resume, "skips_gaps": gap == "timeout"}
     nodes = {name: replace(phone, **rules) for name, phone in group(_Phone, RACE).items()}
-    return Draft(display=_Numbers(), arguments={"nodes": nodes}, **_story(numbers, gap, which))
+    story = _STORIES[resume if gap == "wait" else gap]
+    return Draft(
+        display=_Designs(),
+        arguments={"nodes": nodes},
+        so_far="Ann has seen only “Sushi”, and needs to hear from Bob. His “#1 Pizza” is in flight.",
+        **{**story, "script": (*_ANN_HAS_SUSHI, *story["script"])},
+    )
 
 
 BLUEPRINTS = {
     "everyone has acknowledged": Blueprint(
-        goal="Get all three friends to the same restaurant.",
-        premise="In round 1, “Got it” overtook “Pizza”. Cat’s phone now works. Can numbering the texts help?",
+        goal="Get Ann and Bob to the same restaurant.",
+        premise="Friends read numbered texts in order. Any text may be late, and Bob’s phone may restart.",
         decisions=(
             Decision(
-                "numbers",
-                "How are the texts numbered?",
+                "resume",
+                "How does a restarted phone pick its next number?",
                 (
-                    Option(
-                        "shared",
-                        "One counter for the whole chat",
-                        "A phone adds 1 to the highest number it has seen.",
-                        "hub",
-                    ),
-                    Option(
-                        "own",
-                        "One counter for each friend",
-                        "Bob’s texts go 1, 2, 3. So do Ann’s, and so do Cat’s.",
-                        "phone",
-                    ),
+                    Option("ask", "Ask Ann where it was", "Carry on from the last number that she has read.", "person"),
+                    Option("history", "Count its sent texts", "The phone stores each text, then sends it.", "phone"),
+                    Option("backup", "Restore a backup", "The counter is backed up every second.", "disk"),
                 ),
             ),
             Decision(
                 "gap",
-                "What if a text arrives out of order?",
+                "What if a number is missing?",
                 (
+                    Option("timeout", "Wait five minutes at most", "One slow text shouldn’t ruin dinner.", "timer"),
                     Option(
-                        "wait",
-                        "Hold back early texts",
-                        "The phone hides #2 until #1 has arrived.",
-                        "pause",
+                        "wait", "Wait as long as it takes", "Later texts stay on hold, however hungry you get.", "pause"
                     ),
-                    Option(
-                        "sort",
-                        "Sort texts as they come",
-                        "The phone shows it immediately, in its proper place.",
-                        "page",
-                    ),
-                ),
-            ),
-            Decision(
-                "which",
-                "Which texts need a number?",
-                (
-                    Option("idea", "Number only the ideas", "Only “Pizza” and “Sushi” say where to eat.", "pizza"),
-                    Option("text", "Number every text", "Even a plain “Got it” gets a number.", "check"),
                 ),
             ),
         ),
         draft=_draft,
-        is_done=lambda world: all(dinner_of(phone) for phone in world.nodes.values()),
+        is_done=lambda world: all(dinner_of(world.nodes[name]) for name in ("ann", "bob")),
     )
 }

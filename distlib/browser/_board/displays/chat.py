@@ -50,14 +50,12 @@ class Chat(Story):
 
     title = "Everyone has acknowledged"
     story = (
-        "Three friends are choosing dinner, and pizza always beats sushi. Bob texts “Pizza”. Cat texts “Sushi”, then "
-        "her phone dies. Friends reply “Got it” to each idea. Nobody sets off until they’ve heard from everyone in "
-        "the group chat."
+        "Bob texts the group “Pizza”. Cat texts “Sushi”, then her phone dies. Friends answer each idea with “Got it”, "
+        "so even Ann, who has no ideas, sends a text. Friends set off once they’ve heard from everyone, and pizza "
+        "always beats sushi."
     )
     goal = "Send Ann and Bob to different restaurants."
-    opening = (
-        "In this group chat, pizza always beats sushi. Cat’s phone died after she texted. Tap a text to deliver it."
-    )
+    opening = "Friends answer each idea with “Got it”, so that nobody stays silent. Tap a text to deliver it."
     normal = "Ann gets “Pizza” before leaving, so she meets Bob at the pizzeria."
     normal_moves = (
         f"deliver bob>ann {_PIZZA}",
@@ -87,8 +85,8 @@ class Chat(Story):
     )
     hint = "Can Ann hear from Bob without hearing about pizza?"
     why = (
-        "Bob’s “Got it” overtook his “Pizza”, so Ann thought he hadn’t suggested anything. Waiting to hear from "
-        "everyone is safe only if each friend’s texts arrive in order."
+        "Bob’s “Got it” (an acknowledgement) overtook his “Pizza”, so Ann thought he had nothing to suggest. "
+        "Waiting to hear from everyone is safe only if each friend’s texts arrive in order."
     )
     boast = "Once you’ve heard from everyone, you’ve heard everything. Dinner is solved."
     last_word = "But Bob sent “Pizza” first. Does the network have no manners?"
@@ -135,8 +133,13 @@ class Chat(Story):
     def message(self, message: Any) -> Label:
         if isinstance(message, Post):
             dish = DISHES[message.sender]
-            return Label(dish, TONES[message.sender], symbol=dish.lower())
+            return Label(dish, TONES[message.sender], "beats sushi" if dish == "Pizza" else "", dish.lower())
         return Label("Got it", symbol="check")
+
+    def message_from(self, source: str, message: Any) -> Label:
+        """Say what Bob's acknowledgement answers. Ann's can answer either idea."""
+        label = self.message(message)
+        return label._replace(detail="reply to “Sushi”") if source == "bob" and not label.detail else label
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the texts to a dead phone, and Ann's second acknowledgement, which adds nothing to her first."""
@@ -155,15 +158,16 @@ class Chat(Story):
             return f"{news} {friend} grabs her coat and waits for any idea."
         waiting = f"There’s still no word from {_awaited(new)[0]}."
         if isinstance(step.subject, Post):
-            reaction = "sticks with pizza, but" if _favourite(new) != step.source else "likes the sound of that, and"
-            return f"{_PRONOUNS[step.name]} {reaction} replies “Got it”. {waiting}"
+            reaction = "prefers pizza, but" if _favourite(new) != step.source else "likes that, and"
+            idea = DISHES[step.subject.sender]
+            return f"{_PRONOUNS[step.name]} {reaction} answers “{idea}” with “Got it”. {waiting}"
         if step.source in old.heard:
             return f"That’s nothing new. {waiting}"
         if step.source not in new.heard:
             return "An earlier text is still missing, so this one doesn’t count yet."
         if news := _overtaking(step):
             return f"{news} {waiting}"
-        return f"Hardly poetry, but it counts as hearing from {sender}. {waiting}"
+        return f"Now {friend} has heard from {sender}, and stops waiting for her. {waiting}"
 
     def stake(self, world: World) -> Stake:
         tables = [(_RESTAURANTS[author], ", ".join(_diners(world, dish)) or "empty") for author, dish in DISHES.items()]
@@ -195,11 +199,10 @@ def _outlook(world: World) -> tuple[str, str]:
 
 
 def _overtaking(step: Happening) -> str:
-    """Return a sentence if an acknowledgement has overtaken its sender's own suggestion, or an empty string."""
-    if step.source not in DISHES or has_seen(step.after.nodes[step.name], str(step.source)):
+    """Return a sentence if Bob's acknowledgement has overtaken his suggestion, or an empty string."""
+    if step.source != "bob" or has_seen(step.after.nodes[step.name], "bob"):
         return ""
-    sender = str(step.source)
-    return f"“{DISHES[sender]}” is still in flight, but any text counts as hearing from {sender.title()}."
+    return "Bob says only “Got it”, so it seems that he has nothing to suggest."
 
 
 def _explain_leaving(step: Happening) -> str:
