@@ -9,7 +9,7 @@ NAME = "one yes"
 ROLL_CALL = CHANGES[NAME][1]
 
 
-def test_neither_nagging_nor_duplicates_beat_the_roll_call_without_a_timeout():
+def test_no_duplicate_beats_the_roll_call_without_a_timeout():
     def has_not_timed_out(world):
         ringmaster = world.nodes["coordinator"]
         return not (ringmaster.log and ringmaster.missing)

@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import AMOUNTS, adds_up, is_yes, voting
-from distlib.browser._board.display import Happening, Label
+from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.circus import ACROBATS, LOLA, RINGMASTER, Circus, acrobats_who_are
 from distlib.browser._board.displays.payments import has_sent_yes
-from distlib.node import Map, Save, Send, World
+from distlib.node import Map, Save, Send, SetTimer, World
 from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
 
@@ -68,7 +68,7 @@ class _CountingCoordinator(tpc.Coordinator):  # type: ignore[misc]
 
 class _Counting(Circus):
     goal = "It’s Hugo’s turn for the custard."
-    can_nag = False
+    can_hurry = False
 
     def tally(self, ringmaster: Any) -> str:
         return f"has counted {len(ringmaster.counted)} of 2"
@@ -142,21 +142,43 @@ def _acrobats_agree(world: World) -> bool:
     return not (acrobats_who_are(tpc.COMMITTED, world) and acrobats_who_are(tpc.ABORTED, world))
 
 
+class _PatientAcrobat(tpc.Bank):  # type: ignore[misc]
+    """A participant that waits for the coordinator's decision, and never asks for it."""
+
+    def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
+        node, effects = super().on_prepare(coordinator, transfer, amount)
+        return node, tuple(effect for effect in effects if not isinstance(effect, SetTimer))
+
+
 class _SecondThoughts(RollCall):
     """Shows a ringmaster who keeps his list open after he has called off the act."""
 
     goal = "Land either acrobat in the custard."
+    can_hurry = False
 
     def victim(self, world: World) -> str:
         return "" if _acrobats_agree(world) else super().victim(world)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        if name == RINGMASTER and node.missing and state_of(name, world):
-            return Label(f"“It’s off.” {self.tally(node)}", "wait")
+        if name == RINGMASTER and node.missing:
+            return Label("called it off, still listening", "wait") if node.log else Label("two ticks mean “Go!”")
+        if name in acrobats_who_are(tpc.IN_DOUBT, world):
+            return Label("obeys first order", "good")
         if name in acrobats_who_are(tpc.ABORTED, world) and has_sent_yes(name, world):
             return Label("was sent home")
         return super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Show the ringmaster's list for as long as he is ticking names."""
+        node: Any = world.nodes[name]
+        if name != RINGMASTER or not (node.missing or state_of(name, world) == tpc.COMMITTED):
+            return super().entries(name, world)
+        ticked = node.voters if node.missing else ACROBATS
+        return [
+            Entry(f"{acrobat} ✓", shade=2) if each in ticked else Entry(f"{acrobat} ?", is_firm=False)
+            for each, acrobat in ACROBATS.items()
+        ]
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name != RINGMASTER:
@@ -167,7 +189,7 @@ class _SecondThoughts(RollCall):
             return f"“It’s off” releases {ACROBATS[step.name]} from the promise. Home time!"
         ringmaster: Any = step.before.nodes[RINGMASTER]
         if step.kind is Kind.TIMER:
-            return "The ringmaster is tired of waiting, and calls off the act."
+            return "He’s tired of waiting, and shouts “It’s off”. His list is still in his hand."
         if not is_yes(step) or not ringmaster.missing:
             return ""
         name = ACROBATS[str(step.source)]
@@ -207,7 +229,7 @@ _ONE_YES = (
     Change(
         title="Count to two",
         rule="The ringmaster waits for two calls of “Ready!” Calls are numbered, and each number counts once.",
-        so_far="Lola has quit to wash her hair, so there’s nobody to nag. Hugo has yet to answer.",
+        so_far="Lola has quit to wash her hair. Hugo has yet to answer.",
         hint="A duplicate “Ready!” doesn’t count. What else could you resend, to get a new one?",
         needs_resend=True,
         why=(
@@ -226,19 +248,19 @@ _ONE_YES = (
     ),
     Change(
         title="Take a roll call",
-        rule="The ringmaster needs a “Ready!” from each acrobat, by name. If he times out, he shouts “It’s off”.",
-        so_far="Lola has called “Ready!” Hugo is still sipping his tea.",
-        hint="Both must call “Ready!”, so nagging is no use. What else sends an acrobat home, and is it final?",
+        rule="Whenever both names are ticked, the ringmaster shouts “Go!” If he times out, he shouts “It’s off”.",
+        so_far="Lola has called “Ready!”, which will tick her name. Acrobats obey the first order that reaches them.",
+        hint="Only “It’s off” sends an acrobat home now. Can you make the ringmaster give both orders?",
         why=(
-            "The ringmaster timed out but kept counting, so a late “Ready!” changed his mind after “It’s off” had "
-            "gone out. A coordinator may decide only once, because it can’t take a message back."
+            "A late “Ready!” made the ringmaster shout “Go!” after “It’s off”, and each acrobat obeyed a different "
+            "order. He can’t take a message back, so his first decision must be final."
         ),
         boast="No “Go!” until both have promised, and they never break a promise.",
         last_word="Both orders were correct at the time of shouting.",
         star=2,
         display=_SecondThoughts(),
         arguments={
-            **voting(partial(Ringmaster, silence="reopen"), tpc.Bank, voted=[LOLA]),
+            **voting(partial(Ringmaster, silence="reopen"), _PatientAcrobat, voted=[LOLA]),
             "always": {"all or nothing": _acrobats_agree},
             "crashes": 0,
         },

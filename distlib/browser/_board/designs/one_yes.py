@@ -53,19 +53,19 @@ _TIMEOUT = "timer coordinator"
 _HUGO_QUITS = (
     Move(_LOLA_VOTES),
     Move("timer p1"),
-    Move("deliver p1>p2 Ask", "The engineer copies your trick. Hugo is nagged before he has promised, and quits."),
+    Move("deliver p1>p2 Ask", "The engineer copies your trick. Hugo hears “Hurry up!” before he’s ready, and quits."),
 )
-_NAGGED = "Lola has called “Ready!”, and is nagging Hugo."
+_HURRIED = "Lola has called “Ready!”, and has told Hugo to hurry up."
 
 _STORIES: dict[str, dict[str, Any]] = {
     "star": {
-        "so_far": _NAGGED,
+        "so_far": _HURRIED,
         "script": (*_HUGO_QUITS, Move(_LOLAS_YES, "The star is ready, so he shouts “Go!”")),
         "why": "Lola was ready, but she can’t promise for Hugo. The catch takes two, whoever is on the poster.",
         "last_word": "She’s certainly the star now. Nobody is looking at anything else.",
     },
     "two": {
-        "so_far": _NAGGED,
+        "so_far": _HURRIED,
         "script": (
             *_HUGO_QUITS,
             Move(_LOLAS_YES, "That’s one “Ready!”"),
@@ -78,7 +78,7 @@ _STORIES: dict[str, dict[str, Any]] = {
         "last_word": "One acrobat, one “Ready!”, and a lovely echo in this tent.",
     },
     "commit": {
-        "so_far": _NAGGED,
+        "so_far": _HURRIED,
         "script": (
             *_HUGO_QUITS,
             Move(_LOLAS_YES, "He ticks off Lola, and waits for Hugo."),
@@ -102,7 +102,7 @@ _STORIES: dict[str, dict[str, Any]] = {
         "last_word": "Better late than never, I always say. Lola doesn’t.",
     },
     "abort": {
-        "so_far": _NAGGED,
+        "so_far": _HURRIED,
         "script": (
             *_HUGO_QUITS,
             Move(_LOLAS_YES, "One “Ready!” used to be enough. Now it only ticks off Lola."),

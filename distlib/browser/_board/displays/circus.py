@@ -49,7 +49,7 @@ class Circus(Story):
     without_plug: Sequence[str] = (RINGMASTER, *ACROBATS)
     names: ClassVar = {**ACROBATS, RINGMASTER: "Ringmaster", "customer": "The crowd"}
     symbols: ClassVar = dict.fromkeys(names, "person")
-    can_nag = True
+    can_hurry = True
     """Whether an acrobat who is in doubt has a button that asks the other one for the decision."""
 
     def victim(self, world: World) -> str:
@@ -71,7 +71,7 @@ class Circus(Story):
             if state == state_of(RINGMASTER, world) == tpc.ABORTED:
                 return Label("has the night off")
             if not state:
-                return Label("quits if nagged", "wait") if self.can_nag else Label("free to quit")
+                return Label("not ready")
             return Label("caught", "good") if is_caught(world) else _CARDS[state][0]
         if state:
             return Label("has shouted “Go!”", "good") if state == tpc.COMMITTED else Label("has called it off")
@@ -85,7 +85,10 @@ class Circus(Story):
             return [Entry("SPLAT!", shade=3, symbol="custard")]
         if is_caught(world):
             return [Entry("Ta-da!", shade=2, symbol="star")]
-        return [_CARDS[state][1] if (state := state_of(name, world)) else _BACKSTAGE[name]]
+        if state := state_of(name, world):
+            return [_CARDS[state][1]]
+        picture = _BACKSTAGE[name]
+        return [picture._replace(text=f"Quits if {_PARTNER[name]} says “Hurry up!”") if self.can_hurry else picture]
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # the pictures show what is on the disks
@@ -107,14 +110,14 @@ class Circus(Story):
         return Label("Start the show" if isinstance(message, tpc.Begin) else "I’m back")
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return f"Nag {_PARTNER[name]}" if name in ACROBATS and self.can_nag else ""
+        return "Say “Hurry up!”" if name in ACROBATS and self.can_hurry else ""
 
     def pauses(self, step: Happening) -> bool:
         return False
 
     def is_redundant(self, target: str, message: Any) -> bool:
         if isinstance(message, tpc.Ask):
-            return target == RINGMASTER or not self.can_nag
+            return target == RINGMASTER or not self.can_hurry
         return isinstance(message, tpc.Begin | tpc.Recover)
 
     def explain(self, step: Happening) -> str:
@@ -172,7 +175,7 @@ def _explain_acrobat(step: Happening, before: str, after: str) -> str:
     if step.kind is Kind.TIMER:
         if not acrobats_who_are("", step.after):
             return f"It’s cold up there, and {ACROBATS[step.name]} is tired of waiting."
-        return f"{partner} hasn’t promised anything, and will quit if this arrives now."
+        return f"{ACROBATS[step.name]} is tired of waiting. {partner} isn’t ready, and hates being hurried."
     match step.subject:
         case tpc.Prepare() if after == tpc.ABORTED:
             return f"{person} is busy packing, and answers “I quit!”"
@@ -181,7 +184,7 @@ def _explain_acrobat(step: Happening, before: str, after: str) -> str:
         case tpc.Prepare():
             return f"{person} calls “Ready!” again."
         case tpc.Ask() if not before:
-            return f"“Nobody rushes an artist!” {person} hasn’t promised anything, and quits."
+            return f"“Nobody hurries an artist!” {person} hasn’t promised anything, and quits."
         case tpc.Ask() if before == tpc.IN_DOUBT:
             return f"{person} would love to quit, but “Ready!” was a promise."
         case tpc.Ask():
@@ -226,7 +229,7 @@ class _OneYes(Circus):
     plays_on = True
     story = (
         "Lola and Hugo catch each other on the trapeze, high above a tub of custard. An acrobat who calls “Ready!” "
-        "promises to stay, and can then nag the other. Nagging makes anyone who isn’t ready quit. The ringmaster is a "
+        "promises to stay. If one says “Hurry up!” before the other is ready, the other quits. The ringmaster is a "
         "careful man, who waits for “Ready!” before he shouts “Go!”"
     )
     normal = "Both call “Ready!”, the ringmaster shouts “Go!”, and they catch each other."
@@ -239,7 +242,9 @@ class _OneYes(Circus):
     boast = "I designed this act myself. The custard is purely decorative."
     last_word = "One “Ready!” sounded like plenty. Has anybody got a spoon?"
     prelude = (REQUEST,)
-    opening = "Neither acrobat is ready yet. “Go!” makes them swing out, and one falls only if the other has quit."
+    opening = (
+        "An acrobat who is ready can hurry the other. On “Go!” they swing out, and one falls if the other has quit."
+    )
     experiments = (
         Experiment(
             "Beginner’s luck",
@@ -252,7 +257,7 @@ class _OneYes(Circus):
         ),
         Experiment(
             "Gritted teeth",
-            "Nag an acrobat who has already called “Ready!”",
+            "Hurry an acrobat who has already called “Ready!”",
             "A yes vote is a promise: an acrobat who has given one must wait for the decision.",
             lambda step: isinstance(step.subject, tpc.Ask) and change_in(step) == (tpc.IN_DOUBT, tpc.IN_DOUBT),
         ),
@@ -266,8 +271,8 @@ class _OneYes(Circus):
     on_loss = "An acrobat can wait all night, and falls only if the other has quit."
     hint = "Lola falls only if Hugo quits. What might annoy him before he has promised anything?"
     why = (
-        "One acrobat’s “Ready!” promised nothing about the other, who was still free to quit. Databases get this "
-        "right with two-phase commit: ask every participant, and say “Go!” (commit) only if they all vote yes."
+        "The ringmaster shouted “Go!” after one “Ready!”, although the other acrobat had promised nothing. "
+        "Databases use two-phase commit: ask everyone, and go ahead (commit) only if they all say yes."
     )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
@@ -278,7 +283,7 @@ class _OneYes(Circus):
     def warning(self, world: World) -> str:
         idle = acrobats_who_are("", world)
         if idle and state_of(RINGMASTER, world) == tpc.COMMITTED and acrobats_who_are(tpc.IN_DOUBT, world):
-            return f"{ACROBATS[idle[0]]} can still obey “Go!”, or be nagged into quitting."
+            return f"“Go!” is in flight, but {ACROBATS[idle[0]]} never said “Ready!”"
         return super().warning(world)
 
 
