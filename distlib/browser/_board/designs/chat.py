@@ -172,7 +172,7 @@ BLUEPRINTS = {
                 "resume",
                 "How does a restarted phone pick its next number?",
                 (
-                    Option("ask", "Ask Ann where it was", "Carry on from the last number that she has read.", "person"),
+                    Option("ask", "Ask Ann’s phone", "Carry on from the last number that she has read.", "person"),
                     Option("history", "Count its sent texts", "The phone stores each text, then sends it.", "phone"),
                     Option("backup", "Restore a backup", "The counter is backed up every second.", "disk"),
                 ),
