@@ -316,7 +316,7 @@ def test_a_retry_runs_without_a_to_do_list(page: Page) -> None:
     board = page.locator("[data-boards=one-yes]")
     board.scroll_into_view_if_needed()
     press(board, "deliver coordinator>p1", "timer p1")
-    board.locator(".db-said", has_text="Nag Hugo").wait_for()
+    board.locator(".db-said", has_text="Say “Hurry up!”").wait_for()
     assert not board.locator(".db-todo").is_visible()
 
 

@@ -72,7 +72,7 @@ def test_a_move_can_still_finish_if_a_receipt_is_lost():
 
 
 def test_numbered_texts_stay_in_order_even_if_the_network_duplicates_them():
-    assert not explore_the_design("everyone has acknowledged", ("own", "wait", "text"), messages="set").violations
+    assert not explore_the_design("everyone has acknowledged", ("history", "wait"), messages="set").violations
 
 
 @every_blueprint

@@ -96,7 +96,7 @@ CARTOONS = {
     "Nobody eats alone": "ann/happy clinking-glasses bob/happy",
     "Two tables for one": "pizza broken-heart sushi",
     "One text, counted twice": "speech-balloon parrot speech-balloon",
-    "Bob misses his own dinner": "mobile-phone spider-web -pizza",
+    "Off and on again": "mobile-phone broken-heart sushi",
     # The fairground
     "Stranded on the Ferris wheel": "crescent-moon ferris-wheel owl",
     "A ghost on the Ferris wheel": "crescent-moon ghost ferris-wheel",
