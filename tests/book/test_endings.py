@@ -8,13 +8,13 @@ import pytest
 from playwright.sync_api import expect
 
 from distlib.browser._board.displays.cartoons import CARTOONS, props
-from tests.book.playing import board_of, press, win_by_keyboard
+from tests.book.playing import bet, board_of, press, win_by_keyboard
 
 pytestmark = pytest.mark.browser
 
 PHONE = {"width": 390, "height": 844}
 COUNT_TWICE = ("deliver a>b Marker", "deliver a>c Marker", "timer b", "deliver b>c Marker", "deliver b>c Money")
-MISS_THE_PAYMENT = ("timer b", "deliver a>b Marker", "deliver a>c Marker")
+MISS_THE_PAYMENT = ("timer b", "deliver a>b Marker", "deliver a>c Marker", "deliver b>c Money")
 
 
 def win_the_holiday(page):
@@ -56,7 +56,8 @@ def test_the_pony_appears_only_when_its_own_guarantee_breaks(page):
     expect(ann).to_contain_text("Puppy")
     press(board, "reset", *MISS_THE_PAYMENT)
     expect(ann).to_contain_text("guppy")
-    press(board, "next guarantee", *COUNT_TWICE)
+    bet(board, rightly=False)
+    press(board, *COUNT_TWICE)
     expect(ann).to_contain_text("Pony: $320")
     press(board, "declare")
     expect(ann).to_contain_text("Puppy")
