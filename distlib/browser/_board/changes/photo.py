@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, Self
+from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.photo import Photo
 from distlib.file_systems.gossip import deletion
 from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
-from distlib.file_systems.gossip.protocol import Replica, stays_deleted
-from distlib.node import Map, Message, Send, Step, World
+from distlib.file_systems.gossip.protocol import UPDATE_INTERVAL, Replica
+from distlib.node import Map, SetTimer, Step, World
 
-_NAME, _SPARE_NAME = "party.jpg", "party (1).jpg"
+_TAKEN = 130
+"""The photo's timestamp in round 3. A time of day is written as its digits, so this is 1:30."""
+_READINGS = (135, 155, 115, 135, 155)
+"""What the phone's clock shows at intervals of 20 minutes, on the night when it goes back from 2:00 to 1:00."""
 
 
 def is_tombstone(data: Any) -> bool:
@@ -33,45 +36,39 @@ class _AcknowledgedReplica(Replica):
 
 
 @dataclass(frozen=True)
-class _Spare(Message):
-    """The photo under a second name, which has no tombstone."""
+class _WallClockReplica(Replica):
+    """A replica that never discards its tombstone, and takes the tombstone's timestamp from the local time of day."""
+
+    ticks: int = 0
+
+    @property
+    def clock(self) -> int:
+        """The local time of day."""
+        return _READINGS[self.ticks]
+
+    def on_start(self, saved: Any) -> Step[Self]:
+        node, effects = super().on_start(saved)
+        return node, (*effects, SetTimer("wait", UPDATE_INTERVAL))
+
+    def on_timer(self, name: str) -> Step[Self]:
+        if name == "update":
+            return self.store(LwwRegister(None, self.clock, self.name), self.seen | {self.name: 2})
+        if name != "wait":
+            return super().on_timer(name)
+        if self.is_too_late_to_wait:
+            return self, ()
+        return replace(self, ticks=self.ticks + 1), (SetTimer("wait", UPDATE_INTERVAL),)
+
+    @property
+    def is_too_late_to_wait(self) -> bool:
+        """Whether the game has stopped the clock, because the night is over or the tombstone has its timestamp."""
+        return is_tombstone(self.data) or self.ticks == len(_READINGS) - 1
 
 
-@dataclass(frozen=True)
-class _NamingReplica(Replica):
-    """A replica that never discards its tombstone, which covers only the photo's original name."""
-
-    has_spare: bool = False
-
-    def on_message(self, source: str, message: Message) -> Step[Self]:
-        if isinstance(message, _Spare):
-            return replace(self, has_spare=is_tombstone(self.data)), ()  # until then, it recognizes the picture
-        return super().on_message(source, message)
-
-
-class _HoardingReplica(_NamingReplica):
-    """A replica that saves a duplicate of the photo under a second name, and syncs both files."""
-
-    def on_state(self, peer: str, data: Any, seen: Map) -> Step[Self]:
-        if data.value and data == self.data:
-            return replace(self, has_spare=True), ()
-        return super().on_state(peer, data, seen)
-
-    def on_choice(self, name: str, peer: str) -> Step[Self]:
-        node, effects = super().on_choice(name, peer)
-        return node, (*effects, Send(peer, _Spare())) if self.has_spare else effects
-
-
-def _stays_deleted_by_any_name(world: World) -> bool:
-    """Once Ann has deleted the photo, her phone never holds it again, under any name."""
-    phone: Any = world.nodes["a"]
-    return stays_deleted(world) and not phone.has_spare
-
-
-def _photo_on_both(phone: type[Replica], laptop: type[Replica] = Replica) -> dict[str, Replica]:
-    """Return a phone and a laptop of the given classes, both of which already have the photo."""
-    nodes = {"a": deletion(phone)["a"], "b": deletion(laptop)["b"]}
-    return {name: replace(node, data=LwwRegister("x", 1, "a"), seen=Map(a=1)) for name, node in nodes.items()}
+def _photo_on_both(phone: type[Replica], time: int = 1) -> dict[str, Replica]:
+    """Return a phone of the given class and a laptop, both of which already have the photo."""
+    nodes = {"a": deletion(phone)["a"], "b": deletion()["b"]}
+    return {name: replace(node, data=LwwRegister("x", time, "a"), seen=Map(a=1)) for name, node in nodes.items()}
 
 
 # Their displays -------------------------------------------------------------------------------------------------------
@@ -117,64 +114,70 @@ class _Acknowledgement(SharedTombstone):
         return "The laptop has the tombstone too, so the phone drops its own. What could go wrong?"
 
 
-class _FileNames(SharedTombstone):
-    """Shows each file under its own name."""
+def _time_of_day(digits: int) -> str:
+    return f"{digits // 100}:{digits % 100:02}"
 
-    cause = "The same photo got in under a new name."
-    hides_empty_syncs = False  # no sync is ever empty
 
-    def has_copy(self, device: Any) -> bool:
-        return super().has_copy(device) or device.has_spare
+class _Timestamps(SharedTombstone):
+    """Shows the phone's clock, and the timestamp of every photo and tombstone."""
+
+    cause = "The clocks went back, and the photo came back."
+    timers: ClassVar = {**SharedTombstone.timers, "wait": "Wait 20 min"}
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        node: Any = world.nodes[name]
+        if timer == "wait" and node.is_too_late_to_wait:
+            return ""
+        return super().action(name, timer, world)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        if not node.data.value:
-            return Label(f"blocks “{_NAME}”", "good")
-        return Label("has the photo twice", "wait") if node.has_spare else super().status(name, world)
+        if name == "a" and not node.covers(Map(a=2)):
+            return Label(f"{_time_of_day(node.clock)} am")
+        return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
-        if not node.has_spare:
-            return super().entries(name, world)
-        original = super().entries(name, world) if node.data.value else ()
-        return [*original, Entry(_SPARE_NAME, shade=2, symbol="photo")]
+        (picture,) = super().entries(name, world)
+        return [picture._replace(text=f"{'Taken' if node.data.value else 'Deleted'} {_time_of_day(node.data.time)}")]
 
     def message(self, message: Any) -> Label:
-        if isinstance(message, _Spare):
-            return Label(_SPARE_NAME, "wait")
-        return Label(_NAME, "wait") if message.data.value else super().message(message)
+        return super().message(message)._replace(detail=_time_of_day(message.data.time))
+
+    def stake(self, world: World) -> Stake:
+        phone: Any = world.nodes["a"]
+        stake = super().stake(world)
+        return stake._replace(figures=[*stake.figures, ("Phone’s clock", _time_of_day(phone.clock))])
 
     def outlook(self, world: World) -> tuple[str, str]:
         phone: Any = world.nodes["a"]
-        laptop: Any = world.nodes["b"]
-        if laptop.has_spare:
-            return "One photo now has two names.", "wait"
         if phone.data.value:
-            return "Ann wants the photo gone.", "good"
-        if laptop.data.value and any(target == "b" and each.data.value for _, target, each in world.in_flight):
-            return "The tombstone is standing guard.", "good"
-        return f"Every copy is called “{_NAME}”. Try “Undo”.", "good"
+            is_past = phone.ticks > _READINGS.index(min(_READINGS))
+            return "It’s getting late. Try “Undo”." if is_past else "Ann wants the photo gone.", "good"
+        if phone.data.time > _TAKEN:
+            return "This tombstone will always win. Try “Undo”.", "good"
+        return "The tombstone is standing guard.", "wait"
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         new: Any = step.after.nodes[step.name]
         match step.subject:
+            case "wait" if new.clock < old.clock:
+                return f"At 2:00 the clocks go back, so it’s now {_time_of_day(new.clock)}. An extra hour of party!"
+            case "wait":
+                return f"Ann dances on. It’s now {_time_of_day(new.clock)}."
             case "update":
-                return f"A tombstone takes its place. It says “No {_NAME}, ever again”."
-            case "gossip" if old.has_spare:
-                return "It sends both files." if old.data.value else f"It sends the tombstone, and “{_SPARE_NAME}” too."
-            case _Spare() if new.has_spare:
-                return f"The tombstone says nothing about “{_SPARE_NAME}”. Come on in!"
-            case _Spare():
-                return "It still has the original, so it spots the duplicate and skips it."
-            case _ if new.has_spare and not old.has_spare:
-                return f"That name is taken, so it saves the same photo again as “{_SPARE_NAME}”."
-            case _ if new.has_spare and old.data != new.data:
-                return f"It deletes “{_NAME}”, exactly as it was told."
-        return super().explain(step)
+                return f"The phone checks its clock, and writes “Deleted {_time_of_day(new.clock)}” on the tombstone."
+            case str():
+                return super().explain(step)
+        if step.subject.data == old.data:
+            return super().explain(step)
+        earlier, later = sorted((old.data, step.subject.data), key=lambda data: data.time)
+        winner = "photo" if later.value else "tombstone"
+        return f"{_time_of_day(later.time)} is later than {_time_of_day(earlier.time)}, so the {winner} wins."
 
     def harm(self, world: World) -> str:
-        return "" if _stays_deleted_by_any_name(world) else "Back under a false name"
+        return super().harm(world) and "Deleted before it was taken"
 
 
 # The changes ----------------------------------------------------------------------------------------------------------
@@ -182,14 +185,14 @@ class _FileNames(SharedTombstone):
 _HOTFIXES = (
     Change(
         title="Wait for the laptop",
-        boast="Fixed. The tombstone stays until the laptop’s copy is gone. No copy, no zombie.",
+        boast="Fixed. Once both copies are gone, where could a zombie come from?",
         last_word="I checked both devices. Nobody said to look between them.",
         star=2,
-        rule="The phone now syncs its tombstone to the laptop, and tidies it away only when the laptop syncs it back.",
+        rule="The phone now keeps its tombstone until the laptop has deleted the photo and synced the tombstone back.",
         so_far="Ann has taken the photo and synced it, so her phone and her laptop each have a copy.",
         why=(
-            "A stale sync was still in flight after both devices had seen the tombstone, and it brought the photo "
-            "back. The network holds copies too, and it never acknowledges anything."
+            "You held back an old sync until the phone had dropped its tombstone. Both devices had deleted the photo, "
+            "but the network still had a copy. Engineers call that a stale message."
         ),
         hint="The laptop will have to delete its copy. Where else could you keep one until later?",
         display=_Acknowledgement(),
@@ -197,21 +200,18 @@ _HOTFIXES = (
     ),
     Change(
         title="Keep the tombstone forever",
-        boast="No more tidying. You will never see party.jpg on that phone again.",
-        last_word="Technically, that isn’t party.jpg.",
+        boast="No more tidying. Send all the old copies you like.",
+        last_word="It works perfectly on 364 nights of the year.",
         star=1,
-        rule="A tombstone now blocks the photo’s name forever. To be safe, the laptop never overwrites a file.",
-        so_far="Ann’s phone and her laptop each have a copy of the photo.",
+        rule="Tombstones now stay forever. When a tombstone meets a photo, the one with the later time wins.",
+        so_far="Both devices have the photo. Ann is still at the party, on the night when the clocks go back.",
         why=(
-            "The laptop saved a duplicate under a new name, and the tombstone blocked only the old name. Receiving "
-            "a message twice should have the same effect as receiving it once. Engineers call that idempotence."
+            "You deleted the photo just after the clocks went back, so the tombstone looked older than the photo. "
+            "Letting the later time win is called “last writer wins”, and it’s only as reliable as the clock."
         ),
-        hint="The laptop already has the photo. What will it do if the phone sends it again?",
-        display=_FileNames(),
-        arguments={
-            "nodes": _photo_on_both(_NamingReplica, _HoardingReplica),
-            "always": {"stays deleted": _stays_deleted_by_any_name},
-        },
+        hint="The photo says 1:30. Will the phone’s clock ever show an earlier time than that?",
+        display=_Timestamps(),
+        arguments={"nodes": _photo_on_both(_WallClockReplica, _TAKEN)},
     ),
 )
 

@@ -148,7 +148,9 @@ _GUARDED: dict[str, Any] = {
     "script": (
         *_HELD_FROM_PHONE,
         *_PHONE_TIDIES,
-        Move(_OLD_SYNC, "The tombstone blocks the old sync. The phone has no guard, but no photo is ever sent there."),
+        Move(
+            _OLD_SYNC, "The tombstone blocks the old sync. The phone needs none, because no photo is ever sent there."
+        ),
     ),
     "why": (
         "A tombstone is needed only where an old copy can arrive. Photos now travel only to the laptop, so its "
@@ -174,8 +176,8 @@ BLUEPRINTS = {
     "back from the dead": Blueprint(
         goal="Keep the deleted photo off both devices.",
         premise=(
-            "Duplicates are now ignored, but an old sync can still arrive late. Tombstones take up space, so Ann "
-            "won’t keep them forever on both devices."
+            "A tombstone now always beats a photo, but an old sync can still arrive late. Ann has room to keep "
+            "tombstones forever on only one device."
         ),
         decisions=(
             Decision(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.file_systems.gossip.protocol import stays_deleted
 from distlib.node import World
@@ -45,11 +45,11 @@ class Photo(Story):
     title = "Back from the dead"
     story = (
         "Ann has taken a party photo that she already regrets. “Sync” copies it between her phone and her laptop. "
-        "A deleted photo leaves a tombstone to block old copies, but each sync starts by tidying tombstones away."
+        "Deleting a photo leaves a “tombstone”: a note that stops old copies from coming back."
     )
-    goal = "Bring the deleted photo back to Ann’s phone."
+    goal = "Make Ann’s deleted photo return to her phone."
     prelude = ("timer a update",)
-    opening = "Ann has taken a photo that she regrets. You choose when she deletes it."
+    opening = "Ann regrets this photo. You choose when she deletes it, and when “Sync” copies it to her laptop."
     normal = "Ann deletes the photo, and the tombstone turns the laptop’s old copy away."
     normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
     experiments = (
@@ -74,10 +74,10 @@ class Photo(Story):
     )
     hint = "You need a spare copy, and a phone with no tombstone. When does the phone tidy up?"
     why = (
-        "The phone tidied its tombstone away before it could tell the laptop. With nothing left to say that Ann had "
-        "deleted the photo, the laptop’s old copy looked new. Engineers call this zombie data."
+        "The phone tidied its tombstone away before it could tell the laptop. With no record of the deletion, it took "
+        "the laptop’s old copy for a new photo. Engineers call this zombie data."
     )
-    boast = "My tombstones keep deleted photos out. I even keep them tidy."
+    boast = "Deleted means deleted. Nobody will ever see Ann in that lampshade again."
     last_word = "In my defence, it was a very tidy phone."
     scenery = "party"
     cause = "The laptop helpfully restored what Ann deleted."
@@ -101,7 +101,7 @@ class Photo(Story):
         if node.data.value:
             return Label("has the photo", "wait")
         if node.data.time:
-            return Label("keeps the photo out", "good")
+            return Label("blocks old copies", "good")
         return Label("no tombstone" if name == "a" and node.seen else "no photo")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
@@ -135,7 +135,7 @@ class Photo(Story):
             case "update" if new.data.value:
                 return "It seemed a good idea at the time. So far, only the phone has it."
             case "update":
-                return "A tombstone takes its place. It says “Ann deleted this”, so the phone will refuse old copies."
+                return "A tombstone takes its place. It says “Ann deleted this. Don’t let it back in.”"
             case "gossip" if old.data != new.data:
                 return "Step 1: tidy away all tombstones. Step 2: tell the laptop about any tombstones. None? Lovely."
             case "gossip" if new.data.value:
@@ -148,20 +148,10 @@ class Photo(Story):
             return "This sync carries nothing, so nothing changes. Only a tombstone could delete a photo."
         return "It already has this photo." if new.data.value else "The tombstone turns the old copy away."
 
-    def has_copy(self, device: Any) -> bool:
-        """Return whether a device holds any copy of the photo."""
-        return bool(device.data.value)
-
     def stake(self, world: World) -> Stake:
-        """Return the photo's fate and the number of devices that have it."""
-        phone: Any = world.nodes["a"]
-        laptop: Any = world.nodes["b"]
-        photos = [Token("photo", is_missing=not self.has_copy(device)) for device in (phone, laptop)]
-        copies = sum(not photo.is_missing for photo in photos)
-        fate = "back" if self.harm(world) else ("not taken", "taken", "deleted")[phone.seen.get("a", 0)]
-        figures = [("Photo", fate), ("On devices", str(copies))]
+        """Return how close the photo is to coming back, and what that has done to Ann's dignity."""
         note, tone = (self.cause, "bad") if self.harm(world) else self.outlook(world)
-        return Stake(note, tone, figures, photos)
+        return Stake(note, tone, [("Ann’s dignity", "in ruins" if self.harm(world) else "intact")])
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Say how close the photo is to coming back, and return a tone to match."""
