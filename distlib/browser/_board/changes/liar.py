@@ -25,8 +25,9 @@ class Sender(Node[Any, None]):
         return self, ()
 
 
-_WISHES = {"a": "bike", "b": "pizza", "liar": "pony"}
-"""What each voter wants, which is also the vote's icon."""
+_ELECTORATE = ("a", "b", "liar")
+_CANDIDATES = ("bike", "pizza", "pony")
+"""What a vote can be for, which is also the vote's icon."""
 
 
 @dataclass(frozen=True)
@@ -37,11 +38,8 @@ class _Ballot(Message):
     item: str
 
 
-_MALS_BALLOTS = (
-    *(_Ballot("liar", item) for item in _WISHES.values()),
-    *(_Ballot(voter, item) for voter in "ab" for item in ("bike", "pizza")),
-)
-"""The votes that the liar can send: any of his own, and forgeries that give the pony no second vote."""
+_MALS_BALLOTS = (_Ballot("liar", "pony"), *(_Ballot(voter, "pizza") for voter in ("liar", "a", "b")))
+"""The votes that the liar can send: two of his own, and two forgeries that give the pony no second vote."""
 
 
 @dataclass(frozen=True)
@@ -51,17 +49,16 @@ class _Teller(Node[Any, None]):
     It bans any voter whose name is on votes for two items, and never checks who sent them.
     """
 
-    counted: frozenset[_Ballot]  # the votes that were cast before the game
     received: frozenset[_Ballot] = frozenset()
 
     def choices(self, voter: str) -> set[str]:
         """Return the items that a voter seems to have voted for."""
-        return {ballot.item for ballot in self.counted | self.received if ballot.voter == voter}
+        return {ballot.item for ballot in self.received if ballot.voter == voter}
 
     @property
     def voters(self) -> list[str]:
         """The voters that haven't been banned."""
-        return [voter for voter in _WISHES if len(self.choices(voter)) <= 1]
+        return [voter for voter in _ELECTORATE if len(self.choices(voter)) <= 1]
 
     @property
     def quorum(self) -> int:
@@ -75,7 +72,7 @@ class _Teller(Node[Any, None]):
     @property
     def bought(self) -> str:
         """The item that has a majority, or an empty string."""
-        return next((item for item in _WISHES.values() if self.count(item) >= self.quorum), "")
+        return next((item for item in _CANDIDATES if self.count(item) >= self.quorum), "")
 
     def on_start(self, saved: None) -> Step[Self]:
         return self, ()
@@ -95,19 +92,19 @@ def _no_pony(world: World) -> bool:
 class _Framing(Liar):
     """Shows Cat's count, the votes that the liar can write in any name, and the bans that they cause."""
 
-    goal = "Get Cat to buy Mal a pony."
+    goal = "You’re Mal. Get Cat to buy you a pony."
 
     def status(self, name: str, world: World) -> Label:
         (cat,) = world.of(_Teller)
         if name == "c":
-            return Label("followed the rules" if cat.bought else f"needs {cat.quorum} of {len(cat.voters)}")
+            return Label("followed the rules" if cat.bought else "counts the votes")
         if name == "liar":
             if name not in cat.voters:
                 return Label("banned, but can still forge votes", "bad")
-            return Label("rides off into the sunset" if self.harm(world) else "can forge Bike and Pizza votes")
+            return Label("rides off into the sunset" if self.harm(world) else "that’s you")
         if name not in cat.voters:
             return Label("did nothing wrong", "bad")
-        return Label("has voted")
+        return Label("wants a bike")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         (cat,) = world.of(_Teller)
@@ -116,20 +113,24 @@ class _Framing(Liar):
         if name == "c":
             if cat.bought:
                 return [Entry(f"Bought a {cat.bought}", shade=2, symbol=cat.bought)]
-            return [Entry("Trusts the names", shade=2, is_firm=False, symbol="page")]
+            return [Entry(f"Needs {cat.quorum} of {len(cat.voters)}", shade=2, is_firm=False, symbol="page")]
         if name not in cat.voters:
             return [Entry("Banned", shade=3, symbol="ban")]
-        return [Entry(f"Voted “{_WISHES[name].title()}”", shade=[*_WISHES].index(name), symbol=_WISHES[name])]
+        for item in cat.choices(name):
+            return [Entry(f"Counted: {item.title()}", shade=_CANDIDATES.index(item), symbol=item)]
+        return [Entry("Not in yet", is_firm=False, symbol="question")]
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        item = message.item.title()
-        return f"Vote “{item}”" if message.voter == "liar" else f"{item} as {VOTERS[message.voter]}"
-
-    def message(self, message: Any) -> Label:
-        text = f"{VOTERS[message.voter]}: {message.item.title()}"
+        if source != "liar":
+            return ""
         if message.voter == "liar":
-            return Label(text, symbol=message.item)
-        return Label(text, "bad", "forged", message.item)
+            return f"Vote for a {message.item}"
+        return f"Forge {VOTERS[message.voter]}’s vote"
+
+    def message_from(self, source: str, message: Any) -> Label:
+        if message.voter == source:
+            return Label(message.item.title(), symbol=message.item)
+        return Label(f"{VOTERS[message.voter]}: {message.item.title()}", "bad", symbol=message.item)
 
     def explain(self, step: Happening) -> str:
         (before,), (after,) = step.before.of(_Teller), step.after.of(_Teller)
@@ -143,31 +144,33 @@ class _Framing(Liar):
             return f"{name} has already voted for the {item}, and saying it twice changes nothing."
         if self.harm(step.after):
             ban = "" if voter == "liar" else f"Cat bans {name} too. "
-            return f"{ban}Mal is the only voter left, so the pony wins by one vote to nil."
+            return f"{ban}You’re the only voter left, so the pony wins by one vote to nil."
         if voter not in after.voters and after.bought:
             return f"Cat bans {name} for voting two ways. One voter is left, so the {after.bought} wins."
         if voter == "liar" and voter not in after.voters:
-            return "Mal has voted two ways, and this time it’s all in one count. Cat bans him."
+            return "That worked in round 1, but now Cat sees both of your votes. She bans you."
         if voter not in after.voters:
-            return f"Cat reads only the name. She thinks that {name} has voted two ways, so she bans {name}!"
+            return f"Cat now has two different votes with {name}’s name on them, so she bans {name}!"
         if after.bought:
-            return f"That makes two votes, so Cat buys the {item}. There’s no second count for Mal to fool."
+            return f"That’s a majority, so Cat buys the {item}. One count, one purchase, and no pony."
+        if voter != step.source:
+            return f"Cat sees only the name on a vote, so she believes that {name} wants a {item}."
         return f"That’s one vote for the {item}, and Cat needs {after.quorum}."
 
     def stake(self, world: World) -> Stake:
         (cat,) = world.of(_Teller)
-        figures = [(item.title(), str(cat.count(item))) for item in _WISHES.values()]
+        figures = [(item.title(), str(cat.count(item))) for item in _CANDIDATES]
         if self.harm(world):
             return Stake("A majority of one, with a spotless record.", "bad", figures)
         if cat.bought:
             return Stake(f"The coin has gone on a {cat.bought}.", "good", figures)
         if "liar" not in cat.voters:
-            return Stake("Mal is banned, and so is his pony.", "good", figures)
+            return Stake("You’re banned, and so is your pony.", "good", figures)
         if cat.voters == ["liar"]:
-            return Stake("Only one voter is left, and he hasn’t voted.", "wait", figures)
-        if len(cat.voters) < len(_WISHES):
-            return Stake("The electorate is shrinking…", "wait", figures)
-        return Stake("Nobody but Mal wants a pony.", "good", figures)
+            return Stake("Only one voter is left, and it’s you.", "wait", figures)
+        if len(cat.voters) < len(_ELECTORATE):
+            return Stake("Two voters are left.", "wait", figures)
+        return Stake("Nobody but you wants a pony.", "good", figures)
 
     def harm(self, world: World) -> str:
         return "" if _no_pony(world) else "Only the liar still has a vote"
@@ -230,13 +233,13 @@ def _no_jet(world: World) -> bool:
 class _TwoPolls(Liar):
     """Shows the poll that Bob is running, with the latest vote from each signer."""
 
-    goal = "Get Bob to buy Mal a private jet."
+    goal = "You’re Mal. Get Bob to buy you a private jet."
     top = ("a", "c")
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "liar":
-            return Label("packing his bags" if self.harm(world) else "has expensive tastes")
+            return Label("packing his bags" if self.harm(world) else "that’s you")
         if name == "b":
             return Label("two “Yes” votes", "good") if node.has_bought else Label(f"poll: buy a {node.item}?")
         if self.harm(world):
@@ -295,7 +298,7 @@ class _TwoPolls(Liar):
             note = "Nobody wants a jet. What could you resend?" if is_stuck else "The poll on the jet is open."
             return Stake(note, "wait", figures, tokens)
         return Stake(
-            "Now Mal can ask for his jet." if is_fed else "First, there’s a poll on lunch.", "good", figures, tokens
+            "Now you can ask for your jet." if is_fed else "First, there’s a poll on lunch.", "good", figures, tokens
         )
 
     def harm(self, world: World) -> str:
@@ -307,36 +310,35 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         Change(
             title="Ban two-faced voters",
             rule="Cat counts the votes, and bans anyone who votes two ways. A majority of the rest wins.",
-            hint="The pony will never get a second vote. When would one vote be a majority?",
+            hint="The pony will never get a second vote. When is one vote a majority? What gets a voter banned?",
             why=(
-                "Mal forged second votes for Ann and Bob. Cat trusted the names and banned them both, which left Mal "
-                "as the majority. A ban is safe only if each vote proves who sent it, which is called authentication."
+                "You made Ann and Bob look two-faced, so Cat banned them, which left you as the majority. A ban is "
+                "safe only if each vote proves who sent it, which is called authentication."
             ),
-            so_far="Ann and Bob have voted. Cat can’t see who posts a vote, only the name written on it.",
+            so_far="Ann and Bob have voted. You can forge more votes, but only for pizza: a pony would look fishy.",
             boast="One count, and cheats get banned. Honest voters have nothing to fear.",
             last_word="On the bright side, it was unanimous.",
             star=2,
             display=_Framing(),
             arguments={
                 "nodes": {
-                    "a": Sender(()),
-                    "b": Sender(()),
+                    **{voter: Sender((Send("c", _Ballot(voter, "bike")),)) for voter in "ab"},
                     "liar": Sender(tuple(Send("c", ballot) for ballot in _MALS_BALLOTS)),
-                    "c": _Teller(frozenset(_Ballot(voter, _WISHES[voter]) for voter in "ab")),
+                    "c": _Teller(),
                 },
                 "always": {"no pony": _no_pony},
             },
         ),
         Change(
             title="Sign every vote",
-            rule="To buy anything, Bob needs a signed “Yes” from both Ann and Cat. Mal can’t forge signatures.",
+            rule="To buy anything, Bob needs a signed “Yes” from both Ann and Cat. You can’t forge signatures.",
             hint="Does a signed “Yes” say what it is for? “Resend” makes a duplicate of an old message.",
             needs_resend=True,
             why=(
-                "A signature proves who said “Yes”, but these votes didn’t say which poll they were for. Reusing an "
-                "old signed message is called a replay attack."
+                "You got two votes for pizza counted for a jet. A signature proves who said “Yes”, but not what the "
+                "question was. Reusing an old signed message is called a replay attack."
             ),
-            so_far="Ann and Cat have voted for a pizza. Once Bob has bought it, Mal can ask for a jet.",
+            so_far="Ann and Cat have voted for a pizza. Once Bob has bought it, you can ask for a jet.",
             boast="Mal gets no vote, and he can’t forge one. What can he do, ask nicely?",
             last_word="I checked both signatures. Twice, now that I think of it.",
             star=0,

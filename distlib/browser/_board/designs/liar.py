@@ -18,13 +18,17 @@ _CHOICES = {"a": "x", "b": "y", "c": "x"}
 """How each honest voter votes in this week's poll."""
 _ELECTIONS = {"two of three": ("ab", 2), "three of four": ("abc", 3), "all four": ("abc", 4)}
 """The honest voters and the quorum for each option."""
-_UNDETECTED = {"nothing": ("forged", "old"), "choice": ("old",), "poll": ()}
-"""The kinds of fake that pass for real votes, by the option for what is signed."""
+_UNDETECTED = {"name": (), "choice": ("altered",), "week": ("old",)}
+"""The kinds of fake that pass for real votes, by the part of a vote that isn't signed.
+
+A vote with a false name never passes, because its signature is checked against the voter that it names.
+"""
+_FAKES = ("forged", "altered", "old")
 
 
 @dataclass(frozen=True)
 class _Fake(Message):
-    """A vote in an honest voter's name, which the liar has either "forged" or kept from an "old" poll."""
+    """A vote on which the liar has rewritten the name ("forged"), the choice ("altered") or the week ("old")."""
 
     voter: str
     kind: str
@@ -46,18 +50,18 @@ class _CheckingVoter(RememberingVoter):
 
 
 def _lies(voters: str) -> Iterator[Send]:
-    """Yield the liar's own votes for both sides, and a forged and an old vote that contradict each honest vote."""
+    """Yield the liar's own votes for both sides, and every kind of fake that contradicts an honest vote."""
     for target in "ab":
         for value in ITEMS:
             yield Send(target, Vote(value))
             opponents = (voter for voter in voters if voter != target and _CHOICES[voter] != value)
-            yield from (Send(target, _Fake(voter, kind, value)) for voter in opponents for kind in ("forged", "old"))
+            yield from (Send(target, _Fake(voter, kind, value)) for voter in opponents for kind in _FAKES)
 
 
-def _nodes(election: str, signed: str) -> dict[str, Any]:
+def _nodes(election: str, unsigned: str) -> dict[str, Any]:
     voters, quorum = _ELECTIONS[election]
     nodes: dict[str, Any] = {
-        name: _CheckingVoter(name, (peer,), _CHOICES[name], quorum, undetected=_UNDETECTED[signed])
+        name: _CheckingVoter(name, (peer,), _CHOICES[name], quorum, undetected=_UNDETECTED[unsigned])
         for name, peer in ("ab", "ba")
     }
     nodes["liar"] = Sender(tuple(_lies(voters)))
@@ -84,6 +88,8 @@ class _SignedVotes(Liar):
     def status(self, name: str, world: World) -> Label:
         if _has_lost(name, world):
             return Label("spends nothing", "good")
+        if name == "liar" and not purchases(world):
+            return Label("wants both")
         return Label(f"voted “{BALLOTS[_CHOICES[name]]}”") if name == "c" else super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -113,18 +119,21 @@ class _SignedVotes(Liar):
 _MAL_FOR_BIKE, _MAL_FOR_PIZZA = "deliver liar>a Vote(value x", "deliver liar>b Vote(value y"
 _CAT_IS_LATE = "Ann and Cat vote “Bike”, and Bob votes “Pizza”. The engineer is delaying Cat’s vote to Bob."
 _TRICKS = {
-    "forged": "Mal writes {}’s name on a vote. There’s no signature to check, so it counts.",
-    "old": "Mal resends a vote that {} signed in an earlier poll. The signature is real, so it counts.",
+    "altered": "Mal copies {}’s vote and changes the choice. That part isn’t signed, so it counts.",
+    "old": "Mal writes this week on one of {}’s old votes. That part isn’t signed, so it counts.",
 }
 _FOOLED: dict[str, dict[str, Any]] = {
-    "forged": {
-        "why": "Mal can write any name on a vote, so he can be as many voters as he needs. No quorum survives that.",
-        "last_word": "What a turnout! And everyone has the same handwriting.",
+    "altered": {
+        "why": (
+            "The signature proved who voted and when, but not what for, so Mal filled that in himself. Which part of "
+            "a vote does a signature already give away?"
+        ),
+        "last_word": "A signed vote with the choice left open? That’s a blank cheque.",
     },
     "old": {
         "why": (
-            "Mal didn’t have to forge anything. The signature didn’t say which poll the vote was for, so he replayed "
-            "a vote from an earlier week, just as he did to get his jet."
+            "The week wasn’t signed, so Mal replayed an old vote, just as you did to get the jet. Which part of a "
+            "vote does a signature already give away?"
         ),
         "last_word": "Forgery is such an ugly word. I prefer “recycling”.",
     },
@@ -136,9 +145,9 @@ def _fake(target: str, voter: str, kind: str, note: str = "") -> Move:
     return Move(f"deliver liar>{target} _Fake(voter {voter}, kind {kind}", note)
 
 
-def _draft(election: str, signed: str) -> Draft:
-    protocol: dict[str, Any] = {"display": _SignedVotes(election), "arguments": {"nodes": _nodes(election, signed)}}
-    trick = next(iter(_UNDETECTED[signed]), "")
+def _draft(election: str, unsigned: str) -> Draft:
+    protocol: dict[str, Any] = {"display": _SignedVotes(election), "arguments": {"nodes": _nodes(election, unsigned)}}
+    trick = next(iter(_UNDETECTED[unsigned]), "")
     script: tuple[Move, ...]
     if election == "two of three":
         return Draft(
@@ -148,7 +157,7 @@ def _draft(election: str, signed: str) -> Draft:
                 Move(_MAL_FOR_PIZZA, "That really is Mal’s vote too, so Bob buys the pizza."),
             ),
             why=(
-                "Every vote was real, and signatures can’t stop Mal from voting both ways. Your two quorums "
+                "Every vote was real, and signatures can’t stop Mal from voting both ways. Your two majorities "
                 "shared only one voter, and he was the liar. They need to share an honest voter too."
             ),
             last_word="I learnt that one from you, in round 1.",
@@ -186,17 +195,21 @@ def _draft(election: str, signed: str) -> Draft:
         so_far=_CAT_IS_LATE,
         script=(
             *script,
-            _fake("b", "c", "forged", "He writes Cat’s name on a vote, but he can’t fake her signature."),
-            _fake("b", "c", "old", "He resends one of Cat’s old votes, but it has last week’s poll number."),
+            _fake(
+                "b",
+                "c",
+                "forged",
+                "Mal writes Cat’s name on his own vote, but the signature is still his. Bob bins it.",
+            ),
+            _fake("b", "c", "old", "Mal changes the week on one of Cat’s old votes, which spoils her signature."),
             Move(
                 "deliver c>b",
                 "Cat’s real vote is “Bike”. The pizza can’t reach three votes, so only Ann spends the coin.",
             ),
         ),
         why=(
-            "The signature stops forgeries, and the poll number stops replays. Even with Mal’s vote, a winner needs "
-            "two of the three honest friends, so there can’t be two winners. Three out of four is called a Byzantine "
-            "quorum."
+            "A signature already says who voted, so sign what the vote is for, and when. With three votes out of four, "
+            "a winner needs two of the three honest friends, so there can’t be two winners. That’s a Byzantine quorum."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design.",
         **protocol,
@@ -206,7 +219,10 @@ def _draft(election: str, signed: str) -> Draft:
 BLUEPRINTS = {
     "a majority with a liar": Blueprint(
         goal="Never spend a coin twice, and don’t give any one voter a veto.",
-        premise="Every week brings a new coin, and a new poll: bike or pizza? Mal will try all three of your tricks.",
+        premise=(
+            "The engineer plays Mal now. Each week brings a new coin and a new poll. Mal can’t forge a signature, but "
+            "he can rewrite anything unsigned."
+        ),
         decisions=(
             Decision(
                 "election",
@@ -218,17 +234,12 @@ BLUEPRINTS = {
                 ),
             ),
             Decision(
-                "signed",
-                "What goes on a vote?",
+                "unsigned",
+                "A vote reads “Cat, Bike, week 7”. Only two parts can be signed. Which two?",
                 (
-                    Option("nothing", "Name and choice, unsigned", "“Cat votes Bike.”", "page"),
-                    Option("choice", "Name and choice, signed", "“Cat votes Bike”, with her signature.", "check"),
-                    Option(
-                        "poll",
-                        "Name, choice and poll number, signed",
-                        "“Cat votes Bike in poll 7”, with her signature.",
-                        "ticket",
-                    ),
+                    Option("week", "Sign the name and the choice", "“Week 7” is left unsigned.", "check"),
+                    Option("choice", "Sign the name and the week", "“Bike” is left unsigned.", "timer"),
+                    Option("name", "Sign the choice and the week", "“Cat” is left unsigned.", "ticket"),
                 ),
             ),
         ),

@@ -18,7 +18,7 @@ BALLOTS = {"x": "Bike", "y": "Pizza"}
 VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "liar": "Mal"}
 """Everyone who may vote. Cat joins only in later rounds."""
 _MOODS = (
-    Label("wants both"),
+    Label("that’s you, and you want both"),
     Label("keeps a straight face"),
     Label("honest by accident", "bad"),
     Label("not even blushing"),  # behind a mask, the laugh of a "good" status looks like a scream
@@ -71,9 +71,9 @@ class Liar(Story):
         "Three friends share one coin, and vote on how to spend it. Ann wants a bike, Bob wants a pizza, and Mal wants "
         "both. Ann and Bob keep separate counts, and each buys whichever gets two votes first."
     )
-    role = "You are Mal, and you deliver the post."
-    goal = "Make one coin buy a bike and a pizza."
-    opening = "Vote with one of Mal’s buttons, and then tap an envelope to deliver it."
+    role = "You deliver the post, and you vote too."
+    goal = "You’re Mal. Make one coin buy bike and pizza."
+    opening = "You are Mal, the third voter. Cast your vote, and then tap an envelope to deliver it."
     experiments = (
         Experiment(
             "Own goal",
@@ -96,8 +96,8 @@ class Liar(Story):
     )
     hint = "Who says that Mal may vote only once, or that every envelope has to arrive?"
     why = (
-        "Two majorities always share at least one voter, but that’s no help if the shared voter is Mal. He told "
-        "Ann one thing and Bob another. A machine that lies like this is called Byzantine."
+        "You told Ann one thing and Bob another. Two majorities always share a voter, but that’s no help if the "
+        "shared voter lies. A machine that lies like this is called Byzantine."
     )
     boast = "Three voters can’t make two majorities. It’s maths."
     last_word = "He voted both ways? Is that allowed? I’m going to ban it."
