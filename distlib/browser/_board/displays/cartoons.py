@@ -90,7 +90,7 @@ CARTOONS = {
     # The photo
     "The photo is back": "headstone snapshot ghost",
     "Deleted for good": "broom -snapshot sparkles",
-    "Back under a false name": "disguised-face snapshot label",
+    "Deleted before it was taken": "headstone alarm-clock snapshot",
     # The restaurant
     "Ann eats alone": "chair fork-and-knife-with-plate chair",
     "Nobody eats alone": "ann/happy clinking-glasses bob/happy",

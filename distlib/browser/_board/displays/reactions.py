@@ -149,7 +149,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "The laundered pony": [("Cat", "I only changed the envelope, officer.")],
     "Ann hands in the rude draft": [("Ann", "Perhaps he’ll stop before the bit about his beard.")],
     "One essay, two opinions": [("Ann", "So do I get an A or a zero? Can I pick the server?")],
-    "Back under a false name": [("Ann", "That’s the same photo in a false moustache.")],
+    "Deleted before it was taken": [("Ann", "So I have 15 minutes to stay away from that lampshade?")],
     "Bob queues behind Bob": [("Bob", "Whoever this Bob is, he’s taking his time.")],
     "Half a horse": [
         ("Mayor", "And it isn’t even the good half."),
