@@ -108,7 +108,6 @@ class _Holding(Scores):
     """Shows a reporter who puts callers on hold, and fans who believe whatever they hear."""
 
     goal = "Get nonsense onto the scoreboard."
-    permit = Leased.permit
     timers: ClassVar = Leased.timers
 
     def action(self, name: str, timer: Hashable, world: World) -> str:

@@ -171,7 +171,6 @@ def _is_fresh(world: World) -> bool:
 class Live(Scores):
     """Shows a score that changes, and the leases' numbers."""
 
-    permit = Leased.permit
     timers: ClassVar = Leased.timers
 
     def action(self, name: str, timer: Hashable, world: World) -> str:

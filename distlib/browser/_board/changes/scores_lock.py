@@ -10,11 +10,11 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.scores import PAGE
 from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.scores_nodes import runs, site
-from distlib.browser._board.displays.scores_story import Scores
+from distlib.browser._board.displays.scores_story import BEARD, Scores
 from distlib.node import CancelTimer, Message, Send, World
 from distlib.runtimes.trace import Kind
 
-QUERY = Send("database", site.Fetch(PAGE))
+_QUERY = Send("database", site.Fetch(PAGE))
 
 
 @dataclass(frozen=True)
@@ -64,7 +64,7 @@ class Cache(site.Cache):  # type: ignore[misc]
 
     def query(self) -> tuple[Any, ...]:
         """Return the effects that query the database."""
-        return (QUERY, site.timer("resend", 1.0)) if self.resends else (QUERY,)
+        return (_QUERY, site.timer("resend", 1.0)) if self.resends else (_QUERY,)
 
 
 @dataclass(frozen=True)
@@ -103,20 +103,22 @@ _ONE_LOSS: dict[str, Any] = {
 class Fetching(Scores):
     """Shows a cache that can fetch the score itself."""
 
-    timers: ClassVar = {**Scores.timers, "resend": "Retry the call"}
+    timers: ClassVar = {**Scores.timers, "resend": "Call again"}
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "cache" and not node.pages:
-            return Label("fetching" if node.holder else "idle")
+            return Label("has the phone")
+        if name == "r2" and node.state == "waiting" and not self.harm(world):
+            return Label("waiting", "wait")
         return super().status(name, world)
 
     def message(self, message: Any) -> Label:
+        if isinstance(message, site.Fetch):
+            return Label("Who’s winning?", symbol="question")
         if isinstance(message, _WakeUp):
             return Label("Wake up!", "good", "the score is in")
-        return (
-            Label("Got it", "calm", "your call", "check") if isinstance(message, Receipt) else super().message(message)
-        )
+        return Label("Got it", symbol="check") if isinstance(message, Receipt) else super().message(message)
 
     def outlook(self, world: World) -> str:
         cache: Any = world.nodes["cache"]
@@ -136,7 +138,7 @@ class Fetching(Scores):
             case site.Fetch():
                 return "The reporter picks up, and checks the score."
             case "slice":
-                return "The reporter sends the answer, and considers the job done."
+                return "The reporter sends the answer to the scoreboard."
             case site.Row():
                 return "It posts the score, and sends Bob his wake-up call." if node.wakes else "It posts the score."
         return super().explain(step)
@@ -147,6 +149,11 @@ class _Napping(Fetching):
 
     goal = "Make Bob sleep through the match."
     when_stuck = "The score is in, but nothing will ever wake Bob."
+
+    def message(self, message: Any) -> Label:
+        return (
+            Label("Take a nap", detail="no score yet") if isinstance(message, site.Wait) else super().message(message)
+        )
 
     def status(self, name: str, world: World) -> Label:
         bob: Any = world.nodes["r2"]
@@ -165,14 +172,14 @@ class _Napping(Fetching):
         if nodes["cache"].owes_bob_a_call:
             return "The scoreboard owes Bob a wake-up call."
         if ("cache", "r2", site.Wait()) in world.in_flight:
-            return "Bob has had his only wake-up call."
-        return "Bob is awake again. Undo, or start over." if nodes["cache"].pages else super().outlook(world)
+            return "Bob is wide awake."
+        return "The wake-up call worked. Undo, or start over." if nodes["cache"].pages else super().outlook(world)
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         match step.subject:
             case site.Wait():
-                return "Bob settles down for a nap. The scoreboard will wake him, won’t it?"
+                return "Bob settles down for a nap until his wake-up call."
             case _WakeUp() if old.is_asleep:
                 return "Bob wakes up, and asks for the score again."
             case _WakeUp():
@@ -194,9 +201,18 @@ class _Retrying(Fetching):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "cache" and node.holder:
-            text = "call confirmed" if node.is_acknowledged else "calling"
+            text = "heard “Got it”" if node.is_acknowledged else "keeps calling"
             return Label("waits forever", "bad") if self.harm(world) else Label(text)
         return Label("job done", "good") if name == "database" and self.harm(world) else super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if not self.harm(world):
+            return super().entries(name, world)
+        return {
+            "r2": [BEARD],
+            "cache": [Entry("“Any minute now!”", shade=2, symbol="pause")],
+            "database": [Entry("Gone for pizza", shade=3, symbol="pizza")],
+        }[name]
 
     def outlook(self, world: World) -> str:
         cache: Any = world.nodes["cache"]
@@ -210,7 +226,7 @@ class _Retrying(Fetching):
             case site.Fetch() | Receipt() if step.kind is Kind.LOSE:
                 return "" if self.harm(step.after) else "The scoreboard can simply call again, so that did no harm."
             case site.Fetch() if not node.running:
-                return "The reporter confirms the call with “Got it”, and checks the score."
+                return "The reporter says “Got it”, and checks the score."
             case Receipt():
                 return "The call got through, so the scoreboard needn’t make another."
             case "resend":
@@ -242,15 +258,15 @@ def _with_retries() -> dict[str, Any]:
 _PATCHES = (
     Change(
         title="Give Bob a wake-up call",
-        boast="No more missing fans: the scoreboard now makes the call itself. Bob can relax.",
+        boast="No more lending: the scoreboard phones the reporter itself. Bob can relax.",
         last_word="I did wake him. It’s hardly my fault that he wasn’t asleep yet.",
         star=1,
-        rule="The scoreboard always sends Bob a wake-up call when the score is in.",
-        so_far="Bob has asked for the score, and fancies a nap while he waits. You can’t lose messages.",
+        rule="The scoreboard tells Bob to nap, and wakes him when the score is in.",
+        so_far="Bob has asked for the score, so the scoreboard is calling the reporter. You can’t lose messages.",
         hint="Bob gets exactly one wake-up call. When would it be of no use to him?",
         why=(
-            "“Wake up!” overtook “Wait”, so Bob got his call first and fell asleep afterwards. This is called a lost "
-            "wake-up, although no message was lost."
+            "“Wake up!” overtook “Take a nap”, so Bob was woken first and fell asleep afterwards. This is called a "
+            "lost wake-up, although no message was lost."
         ),
         display=_Napping(),
         arguments=_with_naps(),
@@ -260,12 +276,12 @@ _PATCHES = (
         boast="No more naps. And go on, lose my call. I’ll just make another.",
         last_word="I insured the outward journey. Nobody mentioned a return.",
         star=0,
-        rule="The reporter confirms every call, and the scoreboard retries any that goes missing.",
+        rule="The scoreboard redials until it hears “Got it”.",
         so_far="The scoreboard has called the reporter. You may lose only one message.",
-        hint="A lost call is retried. Which message is never sent again, once the scoreboard has heard “Got it”?",
+        hint="When does the scoreboard stop calling? What is it still missing at that point?",
         why=(
-            "“Got it” is an acknowledgement: it proves that the call arrived, but not that the answer will. You lost "
-            "the answer, and the scoreboard stopped asking."
+            "You let “Got it” through and lost the answer, so the scoreboard stopped calling too soon. “Got it” is "
+            "an acknowledgement: it proves that the question arrived, but not that the answer will."
         ),
         display=_Retrying(),
         arguments=_with_retries(),

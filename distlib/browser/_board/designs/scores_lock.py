@@ -7,29 +7,22 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.scores import PAGE, game
-from distlib.browser._board.changes.scores_lock import QUERY, Cache, Fetching, Receipt
+from distlib.browser._board.changes.scores_lock import Cache, Fetching, Receipt
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Entry
 from distlib.browser._board.displays.scores_nodes import runs, site
+from distlib.browser._board.displays.scores_story import BEARD
 from distlib.node import CancelTimer, Send, World
 
 
 @dataclass(frozen=True)
 class _Cache(Cache):
-    """A cache that may send its query twice, acknowledge the result, or push the score to a waiting reader."""
-
-    calling: str = "retry"
-    pushes: bool = False
-
-    def query(self) -> tuple[Any, ...]:
-        return {"retry": super().query(), "twice": (QUERY, QUERY), "repeat": (QUERY,)}[self.calling]
+    """A cache that either retries its query, or sends it once and acknowledges the result."""
 
     def on_row(self, database: str, page: str) -> Any:
         node, effects = super().on_row(database, page)
-        receipt = (Send(database, Receipt()),) if self.calling == "repeat" else ()
-        score = (Send("r2", site.Hit()),) if self.pushes and self.holder else ()
-        return node, (*effects, *receipt, *score)
+        return node, effects if self.resends else (*effects, Send(database, Receipt()))
 
 
 @dataclass(frozen=True)
@@ -44,14 +37,6 @@ class _RepeatingDatabase(site.Database):  # type: ignore[misc]
 
     def on_receipt(self, cache: str) -> Any:
         return replace(self, is_repeating=False), (CancelTimer("slice"),)
-
-
-@dataclass(frozen=True)
-class _PassiveReader(runs.PatientReader):  # type: ignore[misc]
-    """A reader that asks only once."""
-
-    def on_wait(self, cache: str) -> Any:
-        return self, ()
 
 
 @dataclass(frozen=True)
@@ -71,21 +56,19 @@ def _cache_can_be_filled(world: World) -> bool:
     nodes: Any = world.nodes
     cache, database = nodes["cache"], nodes["database"]
     is_answering = bool(database.running) or getattr(database, "is_repeating", False)
-    return not cache.holder or cache.calling == "retry" or is_answering or _is_in_flight(world, site.Fetch, site.Row)
+    return not cache.holder or cache.resends or is_answering or _is_in_flight(world, site.Fetch, site.Row)
 
 
 def _bob_can_be_served(world: World) -> bool:
     """Bob has the score, will retry, or can still expect a message that lets him make progress."""
-    nodes: Any = world.nodes
-    bob, cache = nodes["r2"], nodes["cache"]
-    is_due = _is_in_flight(world, site.Wait) if isinstance(bob, _PromptedReader) else bool(cache.holder)
+    bob: Any = world.nodes["r2"]
     needs_nothing = bob.state == "served" or isinstance(bob, runs.StubbornReader)
-    return needs_nothing or is_due or _is_in_flight(world, site.Get, site.Hit)
+    return needs_nothing or _is_in_flight(world, site.Get, site.Wait, site.Hit)
 
 
 _LOSSES: dict[str, Any] = {
     "messages": "multiset",
-    "losses": 2,
+    "losses": 1,
     "timers": {"cache": 0, "r2": 0, "database": 2},
     "eventually_possible": {},
     "always": {"the cache can be filled": _cache_can_be_filled, "Bob can be served": _bob_can_be_served},
@@ -100,9 +83,7 @@ class _Designed(Fetching):
     when_stuck = "Nothing will ever bring Bob the score."
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if name == "r2" and self.harm(world):
-            return [Entry("Growing a long beard", shade=1, symbol="bench")]
-        return super().entries(name, world)
+        return [BEARD] if name == "r2" and self.harm(world) else super().entries(name, world)
 
     def harm(self, world: World) -> str:
         if not _cache_can_be_filled(world):
@@ -111,33 +92,12 @@ class _Designed(Fetching):
 
 
 _ASKS = Move("deliver r2>cache Get", "It has no score, so it says “Wait” and calls the reporter.")
-_ANSWERED = (Move("deliver cache>database Fetch"), Move("timer database slice"))
 
 _ENDINGS: dict[str, dict[str, Any]] = {
-    "twice": {
-        "script": (
-            Move(_ASKS.key, "It has no score, so it says “Wait” and calls the reporter twice."),
-            Move("lose cache>database Fetch", "What luck that there’s a spare!"),
-            Move("lose cache>database Fetch", "That was the spare."),
-        ),
-        "why": "A network that can lose one call can lose two. No fixed number of spares is enough.",
-        "last_word": "Do try three. I have all afternoon.",
-    },
     "repeat": {
         "script": (_ASKS, Move("lose cache>database Fetch", "The reporter has no idea that anybody wants the score.")),
         "why": "The reporter would have repeated any answer, but never heard the question. The only call was lost.",
         "last_word": "You guarded the way back, so I waited on the way there.",
-    },
-    "push": {
-        "script": (
-            _ASKS,
-            Move("deliver cache>r2 Wait", "Bob sits back, because the score will be sent to him."),
-            *_ANSWERED,
-            Move("deliver database>cache Row", "It posts the score, and sends it to Bob."),
-            Move("lose cache>r2 Hit", "The scoreboard thinks Bob knows. Bob thinks there’s no news."),
-        ),
-        "why": "The scoreboard sent the score once, and couldn’t tell that it was lost. Bob never asked again.",
-        "last_word": "It’s 2–1, by the way. I read his post.",
     },
     "prompt": {
         "script": (
@@ -156,28 +116,29 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("lose cache>r2 Wait", "The engineer starts with Bob’s reply."),
             Move("lose cache>database Fetch", "The call is lost too. Nothing is in flight."),
             Move("timer cache resend", "Ten seconds have passed, and the scoreboard is still blank."),
-            *_ANSWERED,
+            Move("deliver cache>database Fetch"),
+            Move("timer database slice"),
             Move("deliver database>cache Row"),
             Move("timer r2 again", "Bob has heard nothing, but his watch still works."),
             Move("deliver r2>cache Get"),
             Move("deliver cache>r2 Hit"),
         ),
         "why": (
-            "Any message can be lost, but the network can’t stop a clock. Bob and the scoreboard each ask again if "
-            "the score hasn’t come in ten seconds. That time limit is called a timeout, and asking again is a retry."
+            "Bob and the scoreboard each ask again after ten seconds, because the network can lose any message but "
+            "can’t stop a clock. That time limit is called a timeout. The side that waits needs the timeout."
         ),
         "last_word": "Keep asking until you get an answer. My five-year-old does that.",
     },
 }
 """Each attack and its explanation, keyed by the option that it targets."""
 
-_READERS = {"push": _PassiveReader, "prompt": _PromptedReader, "poll": runs.StubbornReader}
+_READERS = {"prompt": _PromptedReader, "poll": runs.StubbornReader}
 
 
 def _draft(calling: str, waiting: str) -> Draft:
     nodes = {
         "r2": _READERS[waiting](),
-        "cache": _Cache(calling=calling, pushes=waiting == "push"),
+        "cache": _Cache(resends=calling == "retry"),
         "database": (_RepeatingDatabase if calling == "repeat" else site.Database)(slices=1),
     }
     target = next((option for option in (calling, waiting) if option in _ENDINGS), "none")
@@ -190,31 +151,22 @@ def _draft(calling: str, waiting: str) -> Draft:
 BLUEPRINTS = {
     "a page for two": Blueprint(
         goal="Get Bob the score.",
-        premise="By default, the scoreboard calls the reporter just once. Any message may be lost.",
+        premise="A blank scoreboard tells Bob “Wait”, and calls the reporter. Any message may be lost.",
         decisions=(
             Decision(
                 "calling",
-                "How does the score reach the scoreboard?",
+                "Who tries again if a message is lost?",
                 (
-                    Option(
-                        "repeat",
-                        "Repeat the answer",
-                        "The reporter resends it until it is confirmed.",
-                        "check",
-                    ),
-                    Option("retry", "Call every ten seconds", "The scoreboard stops once it has the score.", "phone"),
-                    Option("twice", "Make a spare call", "If a call or an answer is lost, there’s another.", "send"),
+                    Option("repeat", "The reporter repeats the answer", "It stops once the score is up.", "check"),
+                    Option("retry", "The scoreboard repeats the call", "It stops once the score is up.", "phone"),
                 ),
             ),
             Decision(
                 "waiting",
-                "How does the score reach Bob?",
+                "When does Bob ask again?",
                 (
-                    Option("push", "Send Bob the score", "The scoreboard sends it the moment it arrives.", "bolt"),
-                    Option(
-                        "prompt", "Bob asks after each “Wait”", "He asks again as soon as he is turned away.", "person"
-                    ),
-                    Option("poll", "Bob checks every ten seconds", "He may get the score a little late.", "timer"),
+                    Option("prompt", "Bob asks after every “Wait”", "He never wastes a second.", "person"),
+                    Option("poll", "Bob asks every ten seconds", "He may get the score a little late.", "timer"),
                 ),
             ),
         ),

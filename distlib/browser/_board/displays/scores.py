@@ -8,10 +8,10 @@ from typing import Any, ClassVar
 from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label
 from distlib.browser._board.displays.scores_nodes import WITH_LEASE, WITH_LOCK, site
 from distlib.browser._board.displays.scores_story import (
+    BEARD,
     FANS,
     Scores,
     has_ann_walked_off,
-    has_called,
     holder_of,
     is_fetching,
     is_stampede,
@@ -31,23 +31,9 @@ def _has_expired(fan: str, world: World) -> bool:
     return fan in told(world, site.Miss) and fan != holder_of(world) and not node_of("cache", world).pages
 
 
-def _has_sent(world: World, kind: type) -> bool:
-    return any(isinstance(message, kind) for _, _, message in world.in_flight)
-
-
 def _has_ann_hung_up(world: World) -> bool:
     """Return whether Ann has left while the database is running her query, which her cancellation will end."""
     return has_ann_walked_off(world) and bool(node_of("database", world).running)
-
-
-def _is_waiting_for_ann(name: str, world: World) -> bool:
-    """Return whether the node is Bob and he has been told to wait while Ann holds the lock."""
-    return name == "r2" and node_of(name, world).has_heard_wait and holder_of(world) == "Ann"
-
-
-def _is_abandoned(name: str, world: World) -> bool:
-    """Return whether the node is Bob and he is waiting for Ann, who has left without an answer."""
-    return _is_waiting_for_ann(name, world) and has_ann_walked_off(world) and not _has_sent(world, site.Row)
 
 
 def lease_clock(world: World) -> list[Entry]:
@@ -84,80 +70,76 @@ def _is_refusal(step: Happening) -> bool:
 
 
 class Locked(Scores):
-    """The story of a lock that never expires."""
+    """The story of a lock that never expires, told as the loan of the only phone."""
 
     title = "A page for two"
     plays_on = True
     story = (
-        f"{_SETTING} One call is enough, so the first fan to ask is sent the only permit to call, known as the lock. "
-        "Whoever gets the lock fetches the score for both."
+        f"{_SETTING} To spare the reporter a flood of calls, there is only one phone, which the scoreboard lends out. "
+        "The fan with the only phone fetches the score."
     )
     prelude = ("timer r1 come", "deliver r1>cache")
-    opening = "Ann asked first, so she is being sent the lock: the only permit to call the reporter."
+    opening = "The blank scoreboard is lending Ann its only phone, so that she can call the reporter and fill it in."
     stand_ins = WITH_LOCK
+    permit = "phone"
+    timers: ClassVar = {**Scores.timers, "patience": ""}  # losing any of Ann's messages has the same effect
     experiments = (
         Experiment(
             "Join the queue",
-            "Get one fan turned away because the other has the lock.",
+            "Get one fan turned away because the other has the phone.",
             "The scoreboard says “Wait”, which spares the reporter a second call.",
             _is_refusal,
         ),
         Experiment(
             "But it’s me!",
-            "Make the scoreboard say “Wait” to Bob while he has the lock.",
-            "A locked scoreboard doesn’t check who is asking. It only waits for the score.",
+            "Make the scoreboard say “Wait” to Bob while he has the phone.",
+            "Once the phone is lent out, the scoreboard doesn’t check who is asking. It only waits for the score.",
             _makes_bob_wait_for_bob,
         ),
         Experiment(
-            "Absent hero",
-            "Get Ann’s score posted while she is out for pizza.",
-            "Ann left too late to do any harm, because the answer was already on its way.",
-            lambda step: isinstance(step.subject, site.Fill) and has_ann_walked_off(step.before),
+            "Haven’t we just spoken?",
+            "Make the reporter pick up although the score is already on the scoreboard.",
+            "One phone doesn’t mean one call, because the network can deliver the same call twice.",
+            lambda step: _starts_query(step) and node_of("cache", step.before).pages,
         ),
     )
-    hint = "If you lose one of Bob’s messages, he asks again. What if you lose one of Ann’s?"
+    hint = "If you lose one of Bob’s messages, he asks again. Whom does he depend on?"
     on_loss = "The score is up, so Bob can keep asking until a reply gets through."
     why = (
-        "You stopped Bob by stopping Ann: the scoreboard stays locked until she brings it the score. Any lock without "
-        "a time limit can get stuck like this. On a real website, the page is in a cache and the reporter is a "
-        "database."
+        "You wrecked Ann’s errand, and the scoreboard won’t lend Bob the phone until she brings the score. The phone "
+        "is a lock: only its holder may act. If a lock has no time limit, everybody can be left waiting forever."
     )
     boast = "Lose Bob’s messages if you like. He’ll just ask again."
     last_word = "I made Bob unstoppable. Nobody told me that you’d go after Ann."
 
     def outlook(self, world: World) -> str:
-        if holder_of(world) != "Ann":
-            return super().outlook(world)
-        if _has_sent(world, site.Fill):
-            return "The scoreboard stays locked until Ann’s post arrives."
-        if has_ann_walked_off(world):
-            return "Ann has left. What will the scoreboard tell Bob?"
-        return "It’s Ann’s job to fetch the score."
-
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        is_over = _is_abandoned(name, world) or (name == "database" and _has_ann_hung_up(world))
-        return "" if is_over else super().action(name, timer, world)
+        return "Bob hasn’t seen the score yet." if holder_of(world) else super().outlook(world)
 
     def status(self, name: str, world: World) -> Label:
-        return Label("Ann hung up") if name == "database" and _has_ann_hung_up(world) else super().status(name, world)
+        if name == "cache" and (holder := holder_of(world)):
+            return Label(f"phone lent to {holder}")
+        if name == "database" and _has_ann_hung_up(world):
+            return Label("Ann hung up")
+        return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == "database" and _has_ann_hung_up(world):
             return [Entry("Hello? Hello?", shade=3, symbol="phone")]
-        if _is_waiting_for_ann(name, world):
-            return [Entry("Growing a long beard", shade=1, symbol="bench")]
-        return super().entries(name, world)
+        return [BEARD] if name == "r2" and self.harm(world) else super().entries(name, world)
+
+    def message(self, message: Any) -> Label:
+        if isinstance(message, site.Miss):
+            return Label("The phone", symbol="phone")
+        return (
+            Label("Who’s winning?", symbol="question") if isinstance(message, site.Fetch) else super().message(message)
+        )
 
     def explain(self, step: Happening) -> str:
         match step.subject:
-            case site.Wait() if _is_abandoned(step.name, step.after):
-                return "Bob waits. The match ends. The season ends. Bob waits."
-            case site.Wait() if _is_waiting_for_ann(step.name, step.after):
-                return "However often he asks, he must wait for Ann. His beard begins to grow."
             case site.Fetch() if _has_ann_hung_up(step.after):
                 return "The reporter picks up, but Ann has already hung up."
-            case "patience" if has_called("r1", step.before):
-                return "Ann gets tired of waiting, and goes out for pizza with the lock in her pocket."
+            case site.Fetch() if _starts_query(step):
+                return "The reporter picks up, and checks the score."
         return super().explain(step)
 
     def is_conceded(self, world: World) -> bool:
@@ -172,14 +154,9 @@ class Locked(Scores):
         is_stuck = holder_of(world) == "Ann" and not is_on_the_phone
         return "Bob is locked out" if is_stuck and "Bob" in told(world, site.Wait) else ""
 
-    def brings_bad_news(self, target: str, message: Any) -> bool:
-        return target == "r2" and isinstance(message, site.Wait)
-
 
 class _QueuingBehindHimself(Scores):
     """Shows the moment at which the cache tells Bob to wait for his own lease."""
-
-    permit = "lease"
 
     def status(self, name: str, world: World) -> Label:
         if name == "r1" and is_fetching(name, world):
@@ -206,7 +183,6 @@ class Leased(Scores):
     prelude = ("timer r1 come", "deliver r1>cache", "deliver cache>r1", "deliver r1>database", "timer r2 come")
     opening = "Ann has the lease, a ten-second turn to call the reporter. Now Bob wants the score too."
     stand_ins = WITH_LEASE
-    permit = "lease"
     timers: ClassVar = {**Scores.timers, "page 1": "Skip 10 seconds"}
     experiments = (
         Experiment(
@@ -242,7 +218,7 @@ class Leased(Scores):
             rule="Only one fan at a time gets a lease to call.",
         ),
         Guarantee(
-            "If Bob has to wait, he’s waiting for Ann.",
+            "If Bob is told to wait, Ann has the lease.",
             _makes_bob_wait_for_bob,
             hint="Who else could have the lease? What does Bob do if he hears nothing?",
             headline="Bob queues behind Bob",
@@ -255,14 +231,14 @@ class Leased(Scores):
             display=_QueuingBehindHimself(),
         ),
         Guarantee(
-            "Once you stop meddling, Bob gets the score.",
-            rule="A lease expires after ten seconds, even if its holder has gone out for pizza.",
+            "If Ann vanishes, Bob can still get the score.",
+            rule="A lease lasts ten seconds.",
         ),
     )
     hint = "Stalling Bob isn’t a win. If you walked away now, and every timer ran out, would he still be stuck?"
     why = (
-        "If the holder leaves, the lease expires and Bob gets another chance. You can keep delaying him "
-        "(starvation), but as soon as you stop, he gets the score."
+        "A lease expires without its holder’s help, so Bob always gets another chance. You can keep delaying him, "
+        "but as soon as you stop, he gets the score."
     )
     boast = "My reporter has the quietest job in football."
     last_word = "That one holds! You can stall Bob, but every lease runs out in the end."

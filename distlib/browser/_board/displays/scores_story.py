@@ -12,7 +12,8 @@ from distlib.node import World
 
 FANS = {"r1": "Ann", "r2": "Bob"}
 SCORE = "2–1"
-_WAITING = {"r1": Label("getting hungry", "wait"), "r2": Label("will wait all day", "wait")}
+BEARD = Entry("Growing a long beard", shade=1, symbol="bench")
+_WAITING = {"r1": Label("waiting", "wait"), "r2": Label("keeps asking", "wait")}
 _STATES = {"away": Label("not here yet"), "served": Label("has the score", "good"), "gone": Label("has left")}
 _PICTURES = {
     "away": ("Making tea", "cup"),
@@ -80,7 +81,7 @@ class Scores(Story):
         "page 1": "",
     }
     normal_timers = (("r1", "come"), ("database", "slice"), ("r2", "come"))
-    permit = "lock"
+    permit = "lease"
     """What the cache gives to the fan who may fetch the score."""
     when_stuck = "The scoreboard will wait for Ann forever."
     stand_ins: ClassVar[Mapping[type, Any]] = {}
@@ -109,10 +110,7 @@ class Scores(Story):
         node = node_of(name, world)
         if name == "cache" and (holder := holder_of(world)):
             # The "wait" tone makes the board hang a padlock on the card of the fan that the label names.
-            has_arrived = has_called(node.holder, world)
-            if self.permit == "lease":
-                return Label(f"leased to {holder}", "wait" if has_arrived else "calm")
-            return Label(f"locked by {holder}", "wait") if has_arrived else Label("lock sent")
+            return Label(f"leased to {holder}", "wait" if has_called(node.holder, world) else "calm")
         if name == "cache":
             return Label("filled" if node.pages else "blank page")
         if name == "database":
@@ -186,7 +184,7 @@ class Scores(Story):
             case site.Wait() if is_fetching(step.name, step.before):
                 return f"Too late: {fan} has already called the reporter."
             case site.Wait() if step.name == "r1":
-                return "Ann waits, and her stomach rumbles."
+                return "Ann waits."
             case site.Wait():
                 return f"{fan} sighs, and will have to ask again."
             case site.Hit():
