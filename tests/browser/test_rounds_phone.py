@@ -1,4 +1,4 @@
-"""In “A page for two”, the player wins by interfering with messages, and each round takes its own idea."""
+"""In “A page for two”, the player stops Bob by stopping Ann, and each round takes its own idea."""
 
 from __future__ import annotations
 
@@ -10,17 +10,26 @@ from tests.browser.moves import last_frame, note_and_win
 NAME = "a page for two"
 
 
-def test_no_button_sends_ann_away():
+def test_ann_can_stop_waiting_from_the_first_move():
     board = games.board(NAME)
     nodes = last_frame(board, *board.display.prelude)["scene"]["nodes"]
-    assert [timer["text"] for node in nodes for timer in node["timers"] if timer["text"]] == ["Ask for the score"]
+    assert [timer["text"] for timer in nodes[0]["timers"] if timer["text"]] == ["Stop waiting"]
 
 
-def test_once_bob_is_refused_only_the_loss_of_the_phone_is_left_to_do():
+def test_bob_is_locked_out_if_ann_goes_home_with_the_phone():
+    board = games.board(NAME)
+    moves = (*board.display.prelude, "deliver cache>r1", "timer r1 patience")
+    assert "phone in her pocket" in note_and_win(board, *moves)[0]
+    _, won = note_and_win(board, *moves, "timer r2 come", "deliver r2>cache")
+    assert won["harm"] == "Bob is locked out"
+
+
+def test_a_win_without_the_button_loses_the_phone_and_tells_bob_to_wait():
     board = games.board(NAME)
     _, won = note_and_win(board, *board.display.prelude, "timer r2 come", "deliver r2>cache")
     events = [frame["event"] for frame in won["aftermath"]]
-    assert [(event["kind"], event["envelope"]["text"]) for event in events] == [("lose", "The phone")]
+    told = [(event["kind"], event["envelope"]["text"]) for event in events]
+    assert told == [("lose", "The phone"), ("deliver", "Wait")]
 
 
 def test_a_lost_call_does_no_harm_once_the_scoreboard_retries():

@@ -12,6 +12,7 @@ from distlib.browser._board.displays.scores_story import (
     FANS,
     Scores,
     has_ann_walked_off,
+    has_called,
     holder_of,
     is_fetching,
     is_stampede,
@@ -31,9 +32,23 @@ def _has_expired(fan: str, world: World) -> bool:
     return fan in told(world, site.Miss) and fan != holder_of(world) and not node_of("cache", world).pages
 
 
+def _has_sent(world: World, kind: type) -> bool:
+    return any(isinstance(message, kind) for _, _, message in world.in_flight)
+
+
 def _has_ann_hung_up(world: World) -> bool:
     """Return whether Ann has left while the database is running her query, which her cancellation will end."""
     return has_ann_walked_off(world) and bool(node_of("database", world).running)
+
+
+def _is_waiting_for_ann(name: str, world: World) -> bool:
+    """Return whether the node is Bob and he has been told to wait while Ann holds the lock."""
+    return name == "r2" and node_of(name, world).has_heard_wait and holder_of(world) == "Ann"
+
+
+def _is_abandoned(name: str, world: World) -> bool:
+    """Return whether the node is Bob and he is waiting for Ann, who has left without an answer."""
+    return _is_waiting_for_ann(name, world) and has_ann_walked_off(world) and not _has_sent(world, site.Row)
 
 
 def lease_clock(world: World) -> list[Entry]:
@@ -82,7 +97,7 @@ class Locked(Scores):
     opening = "The blank scoreboard is lending Ann its only phone, so that she can call the reporter and fill it in."
     stand_ins = WITH_LOCK
     permit = "phone"
-    timers: ClassVar = {**Scores.timers, "patience": ""}  # losing any of Ann's messages has the same effect
+    timers: ClassVar = {**Scores.timers, "patience": "Stop waiting"}
     experiments = (
         Experiment(
             "Join the queue",
@@ -97,16 +112,16 @@ class Locked(Scores):
             _makes_bob_wait_for_bob,
         ),
         Experiment(
-            "Haven’t we just spoken?",
-            "Make the reporter pick up although the score is already on the scoreboard.",
-            "One phone doesn’t mean one call, because the network can deliver the same call twice.",
-            lambda step: _starts_query(step) and node_of("cache", step.before).pages,
+            "Absent hero",
+            "Get Ann’s score posted after she has gone home.",
+            "Ann left too late to do any harm, because the answer was already on its way.",
+            lambda step: isinstance(step.subject, site.Fill) and has_ann_walked_off(step.before),
         ),
     )
     hint = "If you lose one of Bob’s messages, he asks again. Whom does he depend on?"
     on_loss = "The score is up, so Bob can keep asking until a reply gets through."
     why = (
-        "You wrecked Ann’s errand, and the scoreboard won’t lend Bob the phone until she brings the score. The phone "
+        "You stopped Ann, and the scoreboard won’t lend Bob the phone until she brings the score. The phone "
         "is a lock: only its holder may act. If a lock has no time limit, everybody can be left waiting forever."
     )
     boast = "Lose Bob’s messages if you like. He’ll just ask again."
@@ -114,6 +129,10 @@ class Locked(Scores):
 
     def outlook(self, world: World) -> str:
         return "Bob hasn’t seen the score yet." if holder_of(world) else super().outlook(world)
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        is_over = _is_abandoned(name, world) or (name == "database" and _has_ann_hung_up(world))
+        return "" if is_over else super().action(name, timer, world)
 
     def status(self, name: str, world: World) -> Label:
         if name == "cache" and (holder := holder_of(world)):
@@ -125,7 +144,9 @@ class Locked(Scores):
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == "database" and _has_ann_hung_up(world):
             return [Entry("Hello? Hello?", shade=3, symbol="phone")]
-        return [BEARD] if name == "r2" and self.harm(world) else super().entries(name, world)
+        if name == "r1" and node_of(name, world).state == "gone":
+            return [Entry("Gone home to bed", symbol="bed")]
+        return [BEARD] if _is_waiting_for_ann(name, world) else super().entries(name, world)
 
     def message(self, message: Any) -> Label:
         if isinstance(message, site.Miss):
@@ -136,10 +157,22 @@ class Locked(Scores):
 
     def explain(self, step: Happening) -> str:
         match step.subject:
+            case site.Get() if has_ann_walked_off(step.before) and step.source == "r2":
+                return "It tells Bob to wait for Ann, who is fast asleep."
+            case site.Miss() if node_of(step.name, step.before).state == "gone":
+                return "The phone lands on Ann’s empty seat, so nobody calls the reporter."
+            case site.Wait() if _is_abandoned(step.name, step.after):
+                return "Bob waits. The match ends. The season ends. Bob waits."
+            case site.Wait() if _is_waiting_for_ann(step.name, step.after):
+                return "However often he asks, he must wait for Ann. His beard begins to grow."
             case site.Fetch() if _has_ann_hung_up(step.after):
                 return "The reporter picks up, but Ann has already hung up."
             case site.Fetch() if _starts_query(step):
                 return "The reporter picks up, and checks the score."
+            case "patience" if has_ann_walked_off(step.after) and has_called("r1", step.before):
+                return "Ann gives up and goes home, with the phone in her pocket."
+            case "patience":
+                return "Ann gives up and goes home. Nobody tells the scoreboard."
         return super().explain(step)
 
     def is_conceded(self, world: World) -> bool:
@@ -153,6 +186,9 @@ class Locked(Scores):
         is_on_the_phone = is_fetching("r1", world) and node_of("database", world).running
         is_stuck = holder_of(world) == "Ann" and not is_on_the_phone
         return "Bob is locked out" if is_stuck and "Bob" in told(world, site.Wait) else ""
+
+    def brings_bad_news(self, target: str, message: Any) -> bool:
+        return target == "r2" and isinstance(message, site.Wait)
 
 
 class _QueuingBehindHimself(Scores):
