@@ -153,8 +153,8 @@ ANN_QUERIES = ("timer r1 come", "deliver r1>cache", "deliver cache>r1 Miss")
 @pytest.mark.parametrize(
     ("progress", "fatal"),
     [
-        (("timer r1 patience",), "Phone call"),
-        (("deliver r1>database", "timer r1 patience", "deliver r1>database Cancel"), "Phone call"),
+        (("timer r1 patience",), "Who’s winning?"),
+        (("deliver r1>database", "timer r1 patience", "deliver r1>database Cancel"), "Who’s winning?"),
         (("deliver r1>database", "timer database", "timer r1 patience"), "Answer"),
     ],
 )
@@ -184,7 +184,7 @@ def test_a_link_can_play_on_after_a_conceded_win():
 def test_the_cache_waits_for_ann_and_the_database_never_answers_once_bob_is_locked_out():
     wins = [scene for scene in precomputed.every_scene(tour("a page for two").board, 5_000) if scene["won"]]
     frames = [frame for scene in wins for frame in scene["won"]["aftermath"]]
-    assert {frame["scene"]["nodes"][2]["status"]["text"] for frame in frames} == {"lock sent", "locked by Ann"}
+    assert {frame["scene"]["nodes"][2]["status"]["text"] for frame in frames} == {"phone lent to Ann"}
     assert {frame["scene"]["nodes"][2]["entries"][0]["text"] for frame in frames} == {"Waiting for Ann"}
     assert ("timer", "database") not in {(frame["event"]["kind"], frame["event"]["node"]) for frame in frames}
 
