@@ -52,7 +52,7 @@ def test_after_a_right_bet_the_player_can_break_the_other_guarantee_and_go_strai
     press(board, "next guarantee")
     deliver_after_failing(board)
     expect(board.locator(".db-verdict")).to_have_text("“Failed”, but delivered")
-    expect(board.locator(".db-invitation")).to_have_text("Round 2: break version 2.0")
+    expect(board.locator(".db-invitation")).to_have_text("Round 2: the engineer cuts a corner")
 
 
 def test_after_a_wrong_bet_the_player_is_asked_to_break_that_guarantee_and_may_skip_it(page):

@@ -43,7 +43,7 @@ class Change:
     hint: str = ""
     """A nudge for the player."""
     needs_resend: bool = False
-    """Whether winning requires a duplicate message. If so, the board highlights the Resend button."""
+    """Whether winning requires a duplicate message. If so, the board explains the Resend button."""
 
     def board(self, original: Mapping[str, Any]) -> Board:
         """Return the board of the changed protocol, given the puzzle's arguments for `explore`."""

@@ -117,8 +117,9 @@
       mayHunt ? tool("hunt", () => game.huntMedals(), "medal", "untried") : tool("reset", () => game.startOver(), "reset", "startOver", isAtStart),
     ];
     if (game.hasEnded || game.breach) {
+      const hasLeftover = game.hasEnded && game.guarantees.leftover;
       return [
-        back,
+        hasLeftover ? [tool("next guarantee", () => game.nextGuarantee(), "shield", "breakLeftover"), back.at(-1)] : back,
         run.frames.length > 1 && button("replay", () => game.replay(0, true).play(), { symbol: "diagram" }, text("replay")),
         game.won && options.link && offer(game, "share", () => game.share(), { symbol: "link" }, text("share")),
       ];
@@ -138,7 +139,7 @@
       back,
       options.isPuzzle && button("story", () => game.view.showStory(options.rounds?.game.level ?? level), { symbol: "page" }, text("story")),
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
-      run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend, { look: level.needsResend && mayResend && "move" }),
+      run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend, { look: level.needsResend && mayResend && (game.wasNudged || !run.now.flying.length) && "move" }),
       hasClaims && tool("hint", () => game.hint(), "hint", costsStar ? "costlyHint" : "hint", isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
       hasClaims && game.acceptsVerdict && !game.proof && declare,
     ];
@@ -167,13 +168,12 @@
     stars !== undefined && wasGuided && !isSolved && el(".remark", {}, text("usedHint")),
   ];
 
-  /* Return an offer to break the false guarantee that the player didn't bet on, or has skipped. */
-  const leftover = (game) => {
-    const guarantee = game.guarantees.leftover;
-    if (!guarantee) return undefined;
-    const prove = offer(game, "next guarantee", () => game.nextGuarantee(), {}, text("breakLeftover"));
-    return el(".actions", {}, el(".remark", {}, text("leftover", guarantee)), prove);
-  };
+  const truthNote = ({ guarantees: { truth, bet }, level, proof }) => [
+    el(".headline", {}, text(bet === truth ? "betWon" : "guaranteeHolds")),
+    el(".said", {}, el("b", {}, truth.text)),
+    el(".said", {}, level.why),
+    dsBoard.isStill() && el(".facts", {}, text("checked", { count: proof.states.toLocaleString("en") })), // otherwise the search has shown it
+  ];
 
   /* Return the sentences that say how short a win was, or how thorough a proof was. */
   const facts = ({ won, proof, level, options, run }) => {
@@ -195,15 +195,12 @@
     const { won, level, options, stars } = game;
     const isScored = stars !== undefined && !game.isBorrowed;
     const progress = game.wasGuided && !game.isSolved ? "usedHint" : ["usedHint", "twoStarsLeft", "oneStarLeft", "noStarsLeft"][stars];
-    const { truth, bet } = game.guarantees;
-    const verdict = bet === truth ? "betWon" : "guaranteeHolds";
-    const remark = game.message ?? (isScored && !truth && text(progress));
+    const remark = game.message ?? (isScored && text(progress));
     return [
-      el(".headline", {}, text(truth ? verdict : !won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && dsBoard.drawStars(stars)),
-      truth && el(".said", {}, el("b", {}, truth.text)),
+      el(".headline", {}, text(!won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && dsBoard.drawStars(stars)),
       level.why && el(".said", {}, level.why),
       el(".facts", {}, facts(game).filter(Boolean).join(" ")),
-      remark ? el(".remark", {}, remark) : leftover(game),
+      remark && el(".remark", {}, remark),
       !game.rounds && !options.rounds && dsBoard.exits(options), // otherwise there is an invitation
     ];
   };
@@ -329,7 +326,7 @@
       rule: (breach ?? game.guarantees.current)?.rule,
       stamp: hasEnded && dsBoard.drawEnding(headlineOf(game), game.level, { isHeld: !won && !breach }),
       invitation: hasEnded && invitation(game),
-      note: breach ? breachNote(game) : hasEnded ? ending(game) : commentary(game),
+      note: breach ? breachNote(game) : !hasEnded ? commentary(game) : proof && game.showsGuarantees ? truthNote(game) : ending(game),
       todo: run.job && todo(game),
       tools: tools(game, isOver),
       opponent: game.level.boast && dsBoard.drawEngineer(dsBoard.engineerIn(game)),

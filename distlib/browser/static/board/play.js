@@ -150,12 +150,12 @@
       }
     }
 
-    /* Whether to point out a dead end unasked. A puzzle waits until the player has had a fair try, and does so whether
-     * or not it can be broken, so that the answer isn't given away. */
+    /* Whether to point out a dead end unasked. A puzzle's first round waits until the player has had a fair try, and
+     * does so whether or not it can be broken, so that the answer isn't given away. */
     get watchesForDeadEnds() {
       const { run, options } = this;
-      const hasTried = run.length >= Math.min(options.par ?? Infinity, run.now.flying.length ? STEPS_BEFORE_DEAD_END : STEPS_BEFORE_QUIET_END);
-      return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || this.guarantees.hasTarget || run.flawedFrame || this.hasGuessedWrongly));
+      const hasTried = run.length >= (run.now.flying.length ? STEPS_BEFORE_DEAD_END : STEPS_BEFORE_QUIET_END);
+      return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || options.par || this.guarantees.hasTarget || run.flawedFrame || this.hasGuessedWrongly));
     }
 
     /* Look ahead, if the player has asked for hints or the level points out dead ends. */

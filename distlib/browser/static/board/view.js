@@ -65,7 +65,9 @@
       this.reader = el(".reader", { role: "status" });
       this.diagram = el(".diagram", { role: "group", "aria-label": text("spacetime"), tabindex: 0 });
       this.network = el(".network", { role: "group", "aria-label": text("messages") }, this.stamp, this.todo);
-      this.stage = el(".stage", {}, dsBoard.scenery(level.scenery), row(true), this.network, row(false));
+      const scenery = dsBoard.scenery(level.scenery);
+      this.puppets = new dsBoard.Puppets(scenery);
+      this.stage = el(".stage", {}, scenery, row(true), this.network, row(false));
       const arena = el(".arena", {}, this.stage, this.diagram, this.sheet);
       this.table = el(".table", {}, el(".gauges", {}, this.stake, el(".sidelines", {}, this.opponent, this.experiments)), arena, this.note, this.tools);
       this.root = el(level.isChange ? ".layout.later" : ".layout", {}, this.brief, this.table, this.reader);
@@ -166,6 +168,7 @@
         this.cards.get(node.id)?.draw(node, buttons?.(node), { isWorking: node.id === working, isLively, result });
       }
       this.padlock.draw(scene.nodes, isLively);
+      this.puppets.draw(scene.puppets);
       // A narrow board is read from top to bottom, so its invitation to the next round follows the explanation.
       const { isNarrow } = this;
       fill(this.stamp, stamp, !isNarrow && invitation);

@@ -142,8 +142,7 @@ dsBoard.WORDS = {
   whichGuarantee: "The engineer has two more guarantees, and only one of them is true. Which do you bet on?",
   betLost: "*Bad luck: you bet on the false one.* Can you find out how it breaks?",
   checkLast: "Check the last guarantee",
-  leftover: "The other one is false: “{text}”",
-  breakLeftover: "Break it",
+  breakLeftover: "Break the false guarantee",
   mustHold: "Attack it as much as you like. The *model checker* can then try every other attack for you.",
   stillStanding: "It has held so far. Keep trying, or let the *model checker* try every attack for you.",
   attackingGuarantee: "A program called a model checker now tries every possible attack on this guarantee: *{text}*",
@@ -257,7 +256,7 @@ dsBoard.WORDS = {
 
   // The later rounds
   breakHotfix: "Round 2: break the engineer’s fix",
-  breakShortcut: "Round 2: break version 2.0",
+  breakShortcut: "Round 2: the engineer cuts a corner",
   breakAgain: "Round 3: break it again",
   roundTitle: "Round {number}: {title}",
   finishPuzzle: "Finish",

@@ -1,0 +1,57 @@
+/* The people and the things that act out a story in its scenery. They only repeat what the cards say, so they are hidden
+ * from screen readers with the rest of the picture. Their coordinates are those of scenery.js. */
+"use strict";
+(() => {
+  const { el, svg } = dsBoard;
+  const PICTURE_UNITS = 56;
+  const HIPS = 26; // the height at which a person's legs begin
+
+  /* The arms and the legs in each pose, as path data. A person stands on the origin, and is about 100 units tall. */
+  const [ARMS_DOWN, STRAIGHT_LEGS] = ["M-11-50l-8 22M11-50l8 22", "M-6-26v23h-4M6-26v23h4"];
+  const POSES = {
+    stand: [ARMS_DOWN, STRAIGHT_LEGS],
+    walk: ["M-11-50l-12 10l4 10M11-50l8 12l11-4", "M-5-26l-5 13l-10 6M5-26l9 10v13h5"],
+    sit: ["M-11-50l-7 14l10 6M11-50l7 14l-10 6", "M-6-26l-8 5v14h-4M6-26l8 5v14h4"],
+    wave: ["M-11-50l-8 22M11-50l17-5l5-17", STRAIGHT_LEGS],
+    cheer: ["M-11-50l-17-7l-5-17M11-50l17-7l5-17", "M-6-26l-7 23h-4M6-26l7 23h4"],
+    hang: ["M-11-50l-14-12l3-42M11-50l14-12l-3-42", "M-6-26l2 23M6-26l4 12l-6 10"],
+  };
+
+  const person = ({ who, mood, pose }) => {
+    const [arms, legs] = POSES[pose] ?? POSES.stand;
+    const { head, top } = dsBoard.likeness(who, mood);
+    const limbs = (d, stroke, width) => svg("path", { d, stroke, "stroke-width": width });
+    const body = [limbs(arms, top, 7), svg("rect", { x: -12, y: -HIPS - 31, width: 24, height: 35, rx: 8, fill: top })];
+    return [svg("path.legs", { d: legs, "stroke-width": 8 }), body, svg("g", { transform: "translate(-35 -110) scale(1.1)" }, head)];
+  };
+
+  const thing = ({ picture }) => {
+    const box = { x: -PICTURE_UNITS / 2, y: -PICTURE_UNITS, width: PICTURE_UNITS, height: PICTURE_UNITS };
+    return svg("foreignObject", box, el("span", { "data-picture": picture }));
+  };
+
+  dsBoard.Puppets = class {
+    /* `scenery` is the element that `dsBoard.scenery` has returned, or null. */
+    constructor(scenery) {
+      this.layer = svg("g.puppets", {});
+      this.shown = new Map();
+      scenery?.firstChild.append(this.layer);
+    }
+
+    /* Draw a scene's puppets. One that was in the previous scene keeps its element, and so glides to its new place. */
+    draw(puppets = []) {
+      const before = this.shown;
+      this.shown = new Map();
+      for (const puppet of puppets) {
+        const { who, picture, x, y, size, tilt } = puppet;
+        let key = who || picture;
+        while (this.shown.has(key)) key += "+";
+        const element = before.get(key) ?? this.layer.appendChild(svg("g.puppet", { "data-puppet": key }));
+        dsBoard.fill(element, who ? person(puppet) : thing(puppet));
+        element.style.transform = `translate(${x}px, ${y}px) rotate(${tilt}deg) scale(${size})`;
+        this.shown.set(key, element);
+      }
+      for (const [key, element] of before) if (!this.shown.has(key)) element.remove();
+    }
+  };
+})();
