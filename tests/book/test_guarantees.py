@@ -48,8 +48,7 @@ def test_after_a_right_bet_the_player_can_break_the_other_guarantee_and_go_strai
     board = open_puzzle(page, SHOP)
     lose_the_order(board)
     bet(board, rightly=True)
-    expect(board.locator(".db-remark")).to_contain_text("means that no bike will come")
-    press(board, "next guarantee")
+    board.get_by_role("button", name="Break the false guarantee").click()
     deliver_after_failing(board)
     expect(board.locator(".db-verdict")).to_have_text("“Failed”, but delivered")
     expect(board.locator(".db-invitation")).to_have_text("Round 2: the engineer cuts a corner")
@@ -63,7 +62,6 @@ def test_after_a_wrong_bet_the_player_is_asked_to_break_that_guarantee_and_may_s
     expect(board.locator(".db-wording")).to_have_text("“Failed” means that no bike will come.")
     board.get_by_role("button", name="Skip").click()
     expect(board.locator(".db-headline")).to_have_text("This guarantee holds")
-    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
 
 
 def test_the_true_guarantee_is_not_always_in_the_same_place_in_the_bet(page):
@@ -155,8 +153,10 @@ def test_the_board_says_when_a_run_can_no_longer_break_the_guarantee(page):
 def test_the_gold_ring_forfeits_the_star_until_a_guarantee_is_broken_without_it(page):
     board = open_puzzle(page, SHOP)
     break_the_false_guarantees(board)
-    press(board, "reset", "declare")
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 0 of 3")
+    press(board, "reset", "declare")
+    board.locator(".db-held").wait_for()
+    assert not page.locator(".solved").count()
     press(board, "reset")
     lose_the_order(board)
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")

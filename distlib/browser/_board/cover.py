@@ -19,6 +19,7 @@ from distlib.browser._board.displays.banks import (
     TRANSFER,
     Banks,
     HastyBanks,
+    StreetBanks,
     is_decision,
     state_of,
     tpc,
@@ -53,7 +54,7 @@ class _Tutorial(HastyBanks):
         return "" if name in OWNERS else super().disk(name, saved)
 
 
-class CarefulBanks(Banks):
+class CarefulBanks(StreetBanks):
     """The story of the coordinator that logs its decision before announcing it."""
 
     title = "The stress test"

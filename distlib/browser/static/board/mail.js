@@ -9,6 +9,7 @@
   const GAP = 10; // between two envelopes
   const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
   const ROOMY_PIXELS = 90; // what each half of the network keeps for envelopes before that lead is lengthened
+  const CRAMPED_PIXELS = 150; // in a narrower lane, an envelope's label would wrap
   const MOST_ABREAST = 3;
   const MANY = 5; // more envelopes than this are flattened
   const NARROW_PIXELS = 600; // as in board.css
@@ -196,6 +197,8 @@
       this.network.classList.toggle("db-sorted", hasTrays);
       const area = this.box(this.network);
       const lanes = this.lanes(area, mayBorrow);
+      const canBorrow = hasTrays && !mayBorrow && this.width < NARROW_PIXELS;
+      if (canBorrow && lanes.some(({ room }) => room < CRAMPED_PIXELS)) return this.plan(obstacle, true);
       const [least, most] = hasTrays ? [Tray.LEAD, Tray.LEAD] : [LEAST_LEAD, MOST_LEAD];
       for (const { room, queue } of lanes) for (const { element } of queue) element.style.maxWidth = `${room - GAP - (hasTrays ? 2 * Tray.RIM : 0)}px`;
       for (const envelope of this.envelopes.values()) envelope.size = { width: envelope.element.offsetWidth, height: envelope.element.offsetHeight };
@@ -207,7 +210,7 @@
           if (slots) return slots;
         }
       }
-      return hasTrays && !mayBorrow && this.width < NARROW_PIXELS ? this.plan(obstacle, true) : undefined;
+      return canBorrow ? this.plan(obstacle, true) : undefined;
     }
 
     /* Give the envelopes and the network their usual size again. Until then, they don't keep changing shape. */
