@@ -142,7 +142,7 @@ dsBoard.WORDS = {
   whichGuarantee: "The engineer has two more guarantees, and only one of them is true. Which do you bet on?",
   betLost: "*Bad luck: you bet on the false one.* Can you find out how it breaks?",
   checkLast: "Check the last guarantee",
-  breakLeftover: "Break the false guarantee",
+  breakLeftover: "Break the other one",
   mustHold: "Attack it as much as you like. The *model checker* can then try every other attack for you.",
   stillStanding: "It has held so far. Keep trying, or let the *model checker* try every attack for you.",
   attackingGuarantee: "A program called a model checker now tries every possible attack on this guarantee: *{text}*",
