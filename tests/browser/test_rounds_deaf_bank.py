@@ -37,3 +37,13 @@ def test_the_shredder_spots_a_duplicate_order_until_he_has_paid():
     assert "spots the duplicate" in note
     _, won = play(BIG_READY, "deliver coordinator>p1 Decision", BIG, "deliver coordinator>p1 Decision", change=SHREDDER)
     assert won["harm"] == "Alice pays twice"
+
+
+def test_the_letters_wait_in_the_order_in_which_alice_wrote_them():
+    scene = ONE_DESK.board(games.arguments(NAME)).scene("")
+    assert [letter["text"] for letter in scene["flying"]] == ["Order: $1,000", "Cancel that", "Order: $10"]
+
+
+def test_a_second_ready_is_told_why_it_draws_no_second_go_ahead():
+    note, _ = play(BIG_READY, "deliver coordinator>p1 Decision", BIG, BIG_READY, change=SHREDDER)
+    assert "won’t say “Go ahead” twice" in note

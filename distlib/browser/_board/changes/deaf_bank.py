@@ -75,6 +75,8 @@ class _Tidy(PizzaOrder):
     def twist(self, step: Happening, before: str, after: str) -> str:
         if ignores_decision(step):
             return "“Go ahead with what?” He has no order on file, so this falls on deaf ears."
+        if step.name == ALICE and before:
+            return "She won’t say “Go ahead” twice. Only the network can repeat a letter."
         if step.name != MANAGER:
             return ""
         if isinstance(step.subject, tpc.Decision):
@@ -124,7 +126,7 @@ def _after_a_change_of_mind() -> dict[str, Any]:
     alice, cancellation = alice.on_timer(_BIG)
     alice, _ = alice.on_vote(BOB, _SMALL, "yes")
     baker, (save, *_) = bob.on_prepare(ALICE, _SMALL, _PIZZAS[_SMALL])
-    letters = [each for each in (*big, *small, *cancellation) if isinstance(each, Send) and each.target == MANAGER]
+    letters = [each for each in (*big, *cancellation, *small) if isinstance(each, Send) and each.target == MANAGER]
     return {
         "nodes": {ALICE: tpc.Coordinator((MANAGER, BOB)), MANAGER: _OneDeskBank(), BOB: bob},
         "start": {ALICE: (alice, (Save(alice.log), *letters)), BOB: (baker, (save,))},
@@ -174,6 +176,8 @@ class _OneDesk(PizzaOrder):
         label = super().message(message)
         if isinstance(message, tpc.Prepare):
             return label._replace(text=f"Order: {_price(message.transfer)}")
+        if isinstance(message, tpc.Decision) and message.transfer == _BIG:
+            return label._replace(text="Cancel that")
         is_yes = isinstance(message, tpc.Vote) and message.answer == "yes"
         return label._replace(text=f"{_price(message.transfer)} ready") if is_yes else label
 
@@ -223,6 +227,8 @@ def _explain_desk(step: Happening) -> str:
         return "His desk is empty, so this falls on deaf ears."
     if step.subject.state == tpc.COMMITTED:
         return f"He pays the order on his desk, and Bob gets {_price(on_desk)}."
+    if on_desk != step.subject.transfer:
+        return "Alice meant the $1,000 order, but he can’t tell. He bins the $10 one."
     return f"He sweeps the {_price(on_desk)} order off his desk."
 
 
@@ -230,7 +236,7 @@ _DEAF_BANK = (
     Change(
         title="Shred the paperwork",
         star=0,
-        rule="The manager used to keep every order. Now he shreds it once he has paid.",
+        rule="Alice says “Go ahead” only once. The manager pays, then shreds the order.",
         so_far="The manager is ready to pay Bob. Alice has sent her order twice by accident.",
         hint="When would the duplicate order look new to the manager? After that, which letter should you resend?",
         needs_resend=True,
@@ -252,7 +258,7 @@ _DEAF_BANK = (
         title="One order at a time",
         star=1,
         rule="The manager’s new desk holds only one order. “Go ahead” pays that order, and “Cancel” bins it.",
-        so_far="Alice ordered 100 pizzas ($1,000), then sent “Cancel” and ordered just one ($10) instead.",
+        so_far="Alice ordered 100 pizzas ($1,000), said “Cancel that”, and ordered just one ($10) instead.",
         hint="Alice says “Go ahead” only after “$10 ready”. Could a different order be on the desk by then?",
         why=(
             "You swapped the orders on his desk, so the “Go ahead” for $10 paid $1,000. The message never said "

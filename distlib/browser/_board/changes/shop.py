@@ -270,7 +270,7 @@ class _Refunding(Story):
     def message(self, message: Any) -> Label:
         if isinstance(message, Request):
             return Label("Ship #1", symbol="parcel")
-        return Label("Shipped", "good", symbol="check") if message.is_shipped else Label("Sold out", "bad", "", "cross")
+        return Label("Shipped", "good", symbol="check") if message.is_shipped else Label("Sold out", "bad", "", "ban")
 
     def pauses(self, step: Happening) -> bool:
         return False
@@ -308,10 +308,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "a shop and its warehouse": (
         Change(
             title="Sell coffee too",
-            boast="No more timeouts. And lose what you like: my warehouse counts its messages.",
+            boast="No more crashes. And lose what you like: my warehouse counts its messages.",
             last_word="We got her whole order. Just not in that order.",
             rule="The shop tells the warehouse about every swap, and nothing ships until they have all arrived.",
-            so_far="Mia is at the till with a coffee in her basket. She can change her mind until she pays.",
+            so_far="The shop now sells two things, so an order can change. Mia may swap until she pays.",
             hint="Mia must pay for a coffee, but she can swap more than once. Which swap does the warehouse obey?",
             why=(
                 "Every swap arrived, but an older one came last and overwrote the newest. Counting messages catches "

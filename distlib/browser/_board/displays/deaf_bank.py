@@ -91,7 +91,7 @@ class PizzaOrder(Story):
             case tpc.Vote(answer="yes"):
                 return Label("Ready", symbol="thumb")
             case tpc.Vote():
-                return Label("I refuse", "bad", symbol="cross")
+                return Label("I refuse", "bad", symbol="ban")
             case tpc.Decision(state=tpc.COMMITTED):
                 return Label("Go ahead", "good", symbol="check")
             case tpc.Decision():
@@ -137,7 +137,7 @@ def _explain_alice(step: Happening, before: str, after: str) -> str:
         return "Both said “Ready”, so Alice goes ahead." if after == tpc.COMMITTED else "Alice cancels the order."
     if isinstance(step.subject, tpc.Ask):
         return "She sends her decision again." if after else "Alice hasn’t decided yet."
-    return "Too late: Alice has made up her mind." if after else ""
+    return "Alice decides only once, so she sends nothing new." if after else ""
 
 
 def _explain_participant(step: Happening, before: str, after: str) -> str:
@@ -276,8 +276,8 @@ class _DeafManager(PizzaOrder):
     )
     hint = "Her money moves only after “Go ahead”. Can you get Alice to say that once she has cancelled?"
     why = (
-        "Counting pennies isn’t paying: money moves only on “Go ahead”, and Alice never says that after “Cancel”. "
-        "Getting everybody ready first and then deciding once is called two-phase commit."
+        "The bank pays only on “Go ahead”, which never follows “Cancel”. "
+        "Getting ready first and then deciding once is called two-phase commit."
     )
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:

@@ -129,7 +129,7 @@ class BikeShop(Story):
             rule="The shop charges Mia before it sends “Ship #1”, and the warehouse ships each order only once.",
         ),
         Guarantee(
-            "“Failed” means that no bike will come.",
+            "A timeout means that Mia’s order has failed.",
             lambda step: _has_bike_despite_failure(step.after) and not _has_bike_despite_failure(step.before),
             hint="Mia’s phone says “Failed” when it times out. Does that stop an order that is on its way?",
             headline="“Failed”, but delivered",
@@ -143,12 +143,12 @@ class BikeShop(Story):
     )
     hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
     why = (
-        "The shop records the payment before it sends “Ship #1”, and the warehouse’s disk remembers what has shipped, "
-        "so no bike leaves unpaid. A promise that something bad never happens is called a safety property."
+        "The shop charges before it ships, so no bike is free. That’s a safety property: it rules out something bad, "
+        "but doesn’t promise that Mia’s bike will ever come."
     )
     triumph = "No free bikes"
     boast = "One, two, three. Even a computer can count that far."
-    last_word = "We may lose the odd order, but we have never lost a bike."
+    last_word = "We’ll fix lost orders in the final round. At least we’ve never lost a bike."
     scenery = "road"
     without_plug = ("customer",)
     names: ClassVar = {"customer": "Mia", "shop": "Shop", "warehouse": "Warehouse"}
