@@ -72,6 +72,12 @@ class _Tidy(PizzaOrder):
             return Label("ready again", "wait"), Entry("Another $1,000", shade=3, symbol=PENNIES)
         return Label("“What order?”"), Entry("Order shredded", is_firm=False, symbol="blank")
 
+    def dollars(self, world: World) -> tuple[int, int]:
+        return super().dollars(world)[0], 1000 * _times_done(MANAGER, world)
+
+    def pizzas(self, world: World) -> tuple[str, int]:
+        return (tpc.COMMITTED, 100) if _times_done(BOB, world) else super().pizzas(world)
+
     def twist(self, step: Happening, before: str, after: str) -> str:
         if ignores_decision(step):
             return "“Go ahead with what?” He has no order on file, so this falls on deaf ears."
@@ -171,6 +177,13 @@ class _OneDesk(PizzaOrder):
         if state == tpc.COMMITTED:
             return Label("money sent", "good"), Entry("$10 paid", shade=2, symbol="check")
         return Label("doing the crossword"), Entry("Empty desk", is_firm=False, symbol="page")
+
+    def dollars(self, world: World) -> tuple[int, int]:
+        counted, paid = (_PIZZAS.get(_order(MANAGER, state, world), 0) for state in (tpc.IN_DOUBT, tpc.COMMITTED))
+        return 10 * counted, 10 * paid
+
+    def pizzas(self, world: World) -> tuple[str, int]:
+        return tpc.states(world)[_SMALL][BOB], _PIZZAS[_SMALL]
 
     def message(self, message: Any) -> Label:
         label = super().message(message)
