@@ -82,6 +82,12 @@ def _horse_halves(horse: str) -> dict[str, str]:
     }
 
 
+def _heap(coin: str) -> str:
+    """Return the drawing of a heap of coins, given that of one coin."""
+    places = [(2.4 * (5 - row) + 4.8 * column, 3 + 4.2 * row) for row in range(6) for column in range(row + 1)]
+    return "".join(f'<g transform="translate({x:.1f} {y:.1f}) scale(.25)">{coin}</g>' for x, y in places)
+
+
 def _in_cartoons() -> set[str]:
     """Return the pictures that the endings' cartoons need. The board draws the snapshot itself."""
     return {prop["picture"] for headline in CARTOONS for prop in props(headline) if "picture" in prop} - {"snapshot"}
@@ -112,7 +118,7 @@ def fetch_pictures(sheet: Path) -> None:
         (archive,) = archives.values()
         emoji = json.loads(_npm.read(archive, "icons.json"))["icons"]
     drawings = {name: each["body"] for name, each in emoji.items()}
-    drawings |= _horse_halves(drawings["horse"])
+    drawings |= _horse_halves(drawings["horse"]) | {"pennies": _heap(drawings["coin"])}
     folder = sheet.with_name("pictures")
     folder.mkdir(exist_ok=True)
     for name in {*EMOJI.values(), *_in_cartoons()}:

@@ -59,7 +59,7 @@ def test_after_a_wrong_bet_the_player_is_asked_to_break_that_guarantee_and_may_s
     lose_the_order(board)
     bet(board, rightly=False)
     expect(board.locator(".db-remark")).to_contain_text("you bet on the false one")
-    expect(board.locator(".db-wording")).to_have_text("“Failed” means that no bike will come.")
+    expect(board.locator(".db-wording")).to_have_text("A timeout means that Mia’s order has failed.")
     board.get_by_role("button", name="Skip").click()
     expect(board.locator(".db-headline")).to_have_text("This guarantee holds")
 
@@ -130,7 +130,7 @@ def test_once_the_bet_is_placed_the_first_guarantee_cannot_be_broken_again(page)
     bet(board, rightly=False)
     lose_the_order(board)
     board.locator("[aria-busy=false]").wait_for()
-    expect(board.locator(".db-wording")).to_have_text("“Failed” means that no bike will come.")
+    expect(board.locator(".db-wording")).to_have_text("A timeout means that Mia’s order has failed.")
     assert not board.locator(".db-verdict").count()
 
 

@@ -22,7 +22,7 @@ CARTOONS = {
     "Bob’s $40 is on the house": "bank wrapped-gift bob/happy",
     "“Cancelled”, but Alice paid": "cross-mark money-with-wings bob/happy",
     "Lunch, and not a dollar lost": "bank steaming-bowl money-bag",
-    "100,000 pennies for nothing": "coin abacus coin",
+    "100,000 pennies for nothing": "coin pennies coin",
     "100 pizzas go cold": "snowflake pizza snowflake",
     "Not a penny lost": "coin pig shield",
     "The $1,000 pizza": "money-bag pizza money-with-wings",

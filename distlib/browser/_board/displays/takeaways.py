@@ -28,8 +28,8 @@ TAKEAWAYS = {
     "a shop and its warehouse": Takeaway(
         "The dual-write problem",
         "A service that saves a row and then sends a message can crash between the two. The usual cure is a "
-        "transactional outbox: save the message in the same transaction as the row, resend it until it is "
-        "acknowledged, and have the receiver ignore duplicates.",
+        "transactional outbox: save the message in the same transaction as the row, resend it until the receiver "
+        "says that the work is saved or done (not merely received), and have the receiver ignore duplicates.",
     ),
     "a file moves": Takeaway(
         "Shard migration",

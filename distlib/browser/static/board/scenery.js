@@ -223,8 +223,7 @@
         fill("blue", times(6, (i) => box(x - 72 + i * 24, -84, 24, 30 + 60 * noise(x + i)))))),
       fill("sun", disc(34, -214, 14)), at(-168, -84, 1, fill("blue", box(-76, 92, 152, 176)), fill("gold", disc(0, 0, 64)), line("pale", 4, disc(0, 0, 52)),
         line("deep", 5, disc(0, 0, 22), times(6, (i) => `M0 0L${spoke(i / 6, 36)}`)), fill("red", disc(0, 0, 9))),
-      bookcase(172, 4), fill("red", disc(0, 44, 210, 30)), line("gold", 3, disc(0, 44, 190, 22)), desk(0, 170), lamp(-52, 0.7),
-      fill("lit", [3, 6, 4].map((coins, pile) => times(coins, (i) => box(22 + pile * 21, -66 - i * 7, 19, 5.5)))),
+      bookcase(172, 4), fill("red", disc(0, 44, 210, 30)), line("gold", 3, disc(0, 44, 190, 22)), desk(15, 150), desk(138, 76),
       plant(275), plant(-280), pendant(-168, -236), pendant(172, -256),
     ],
     fairground: () => [
@@ -271,11 +270,11 @@
       times(5, (row) => fill(row % 2 ? "deep" : "red", across(52, (x) => arch(x + (row % 2) * 26 - 23, 62 + row * 46, 46, 50)))),
     ],
     road: () => [
-      sky(10, -205), fill("far", hills(80, 130, 70, 110, 140, 80)), tree(-14, 2, 0.9), tree(-268, 2, 1.2), tree(-350, 2), tree(350, 2, 1.1),
-      shop(-148, "gold", awning("green"), fill("deep", box(-81, -146, 162, 8)), bike(0, -96, 1), bike(-22, -18, 0.8)),
+      sky(10, -205), fill("far", hills(80, 130, 70, 110, 140, 80)), tree(-268, 2, 1.2), tree(-350, 2), tree(350, 2, 1.1),
+      shop(-148, "gold", awning("green"), fill("deep", box(-81, -146, 162, 8)), bike(0, -96, 1)),
       fill("blue", `M50 0v-128${"l60-34v34".repeat(4)}V0z`), fill("glow", panes(66, -98, 10, 1)), fill("near", box(70, 0, 84, 80), box(176, 0, 84, 80)),
       line("mid", 2, times(6, (i) => `M72 ${-10 - i * 12}h80`)), fill("gold", box(184, 0, 28, 26), box(215, 0, 28, 26), box(198, -28, 28, 24)),
-      street(), van(30, 44, 1.05, "red"),
+      street(), van(330, 44, 1.05, "red"),
     ],
   };
 
