@@ -254,7 +254,7 @@ class Numbered(Trip):
             case _ if step.is_ignored:
                 return f"It has already dealt with this message about {number}."
             case tpc.Prepare() if booking not in bookings(step.name, step.before):
-                return f"Request {number} looks like a separate trip, so it holds another {thing} and says yes."
+                return f"It holds a {thing} for request {number}, and says yes."
             case tpc.Vote() if booking not in paid_for(step.after):
                 return f"It counts this yes for {number}, and needs one more."
             case tpc.Vote() if paid_for(step.before):
@@ -264,7 +264,7 @@ class Numbered(Trip):
             case tpc.Decision(state=tpc.COMMITTED) if _booked(step.name, step.after) > 1:
                 return f"It books a second {thing}. Alice’s suitcase can have that one."
             case str() if step.name == AGENT:
-                return "It’s tired of waiting, so it sends the same request again as #2."
+                return "It’s tired of waiting, so it sends request #2. Request #1 stays open."
         return super().explain(step)
 
     def warning(self, world: World) -> str:
@@ -344,16 +344,15 @@ class _FullFlight(Trip):
 
 _SHORT_LOG = (
     Change(
-        title="Just try again",
-        rule="The agent now retries a slow request under a new number. A guest can have only one room on hold.",
+        title="Never cancel",
+        rule="The agent never cancels. If request #1 is slow, it adds #2. A guest can have only one room on hold.",
         so_far="Alice is driving this time, so she only needs a room. The hotel is holding one, and has said yes.",
         hint="The hotel refuses a retry while Alice has a room on hold. When does a room stop being on hold?",
         why=(
-            "You delayed request #2 until room #1 was booked, and so no longer on hold. The hotel took it for a new "
-            "trip, and the agent booked both. A request that is safe to repeat is called idempotent, and this one "
-            "wasn’t."
+            "You delayed #2 until room #1 was booked, and so no longer on hold. Numbering the requests kept their "
+            "yeses apart. But the agent sent #2 without cancelling #1, so both could be booked."
         ),
-        boast="I never give up on a slow answer now, so I have no cancellations to forget.",
+        boast="Numbered requests, and no cancellations to forget. Two fixes in one!",
         last_word="She did say that she needed to get away more.",
         star=1,
         display=_Retrying(),

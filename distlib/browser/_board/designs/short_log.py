@@ -40,6 +40,9 @@ class _Design(Numbered):
             return "It has no record of #1, so it says “No idea”, however often the hotel asks."
         return super().explain(step)
 
+    def is_over(self, world: World) -> bool:
+        return super().is_over(world) or (is_booked(world) and _no_room_on_hold(world))
+
     def harm(self, world: World) -> str:
         return "An empty room, held forever" if _is_stranded(world) else super().harm(world)
 
@@ -84,7 +87,10 @@ def _draft(retry: str, answer: str) -> Draft:
                 _up(AIRLINE, "Vote", 1),
                 _up(HOTEL, "Vote", 1, "This yes is from before the cancellation, but it says #1, so the agent books."),
             ),
-            why="The retry was also called #1, so the same request got both “Cancel” and “Book it”, as in round 1.",
+            why=(
+                "The hotel’s old yes said #1, and so did the retry. The agent counted that yes, and booked a room "
+                "that the hotel had resold. How could it tell the two attempts apart?"
+            ),
             last_word="Same number, same yes, same bench.",
         )
     second_vote = (*(_down(name, "Prepare", 2) for name in COMPANIES), _up(AIRLINE, "Vote", 2))
@@ -99,7 +105,7 @@ def _draft(retry: str, answer: str) -> Draft:
                 *(_down(name, "Decision", 2) for name in COMPANIES),
                 _up(HOTEL, "Vote", 1),
             ),
-            why="The hotel’s yes was slow, not lost. Request #1 was still open when it arrived, so both were booked.",
+            why="As in round 2, the agent sent #2 without cancelling #1. The slow yes arrived, so both were booked.",
             last_word="One holiday for Alice, and one for me. Thank you.",
         )
     if answer == "unknown":
@@ -135,7 +141,7 @@ def _draft(retry: str, answer: str) -> Draft:
         script=(
             *cancelled,
             *second_vote,
-            _up(HOTEL, "Vote", 1, "The engineer tries the old yes. Request #1 is cancelled, so it doesn’t count."),
+            _up(HOTEL, "Vote", 1, "The engineer tries the old yes. It’s for the cancelled #1, so it doesn’t count."),
             _up(HOTEL, "Vote", 2),
             *(_down(name, "Decision", 2) for name in COMPANIES),
             *forgotten,
@@ -143,8 +149,8 @@ def _draft(retry: str, answer: str) -> Draft:
             _down(HOTEL, "Decision", 1, "It resells the spare room, and Alice has exactly one holiday."),
         ),
         why=(
-            "A request that the agent has forgotten was never booked, and never will be, because a retry gets a new "
-            "number. So no record means “Cancel”. Databases call this rule presumed abort."
+            "Cancelling #1 prevents round 2’s double booking, and the new number keeps #1’s old yes from counting. "
+            "A forgotten request can never be booked, so no record means “Cancel”. That’s called presumed abort."
         ),
         last_word="So I can forget cancellations if I never reuse a number. I need a holiday.",
     )
@@ -153,14 +159,14 @@ def _draft(retry: str, answer: str) -> Draft:
 BLUEPRINTS = {
     "a short log": Blueprint(
         goal="Book Alice one whole holiday, and leave no room on hold.",
-        premise="As in round 1, the agent saves only booked trips on disk. A crash makes it forget all the others.",
+        premise="As in round 1, a crash makes the agent forget every trip that it hasn’t booked.",
         decisions=(
             Decision(
                 "retry",
                 "Request #1 times out. How does the agent retry?",
                 (
                     Option("same", "Cancel #1, and retry as #1", "It’s the same trip, so it keeps its number.", "undo"),
-                    Option("new", "Cancel #1, and retry as #2", "No number is reused, even after a crash.", "ticket"),
+                    Option("new", "Cancel #1, and retry as #2", "A counter on disk picks the next number.", "ticket"),
                     Option("open", "Keep #1 open, and add #2", "A slow yes never goes to waste.", "timer"),
                 ),
             ),

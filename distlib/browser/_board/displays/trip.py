@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Mapping, Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
 from distlib.browser._board.displays.banks import TRANSFER, is_decision, state_of, tpc
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
@@ -39,6 +39,8 @@ _FATES = {
     _TWICE: Entry("Paying for two", symbol="parasol"),
 }
 """Where Alice spends her holiday after each kind of harm, unless she stays at home."""
+_LUGGAGE, _CELLO = Puppet(-5, 22, picture="luggage", size=0.75), Puppet(-120, -178, picture="violin", tilt=-20)
+_PLANE = Puppet(-140, -130, picture="airplane", size=1.9, tilt=25)
 
 
 def bookings(name: str, world: World) -> dict[str, str]:
@@ -176,6 +178,32 @@ class Trip(Story):
             return Stake("Alice has a whole holiday.", "good", figures)
         return Stake(self.warning(world), "wait", figures)
 
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Return Alice, the plane and a bed for each room, each with its passenger or guest."""
+        if self.is_over(world):  # the cartoon needs the middle of the stage
+            mood = "shocked" if self.harm(world) else "happy"
+            return [Puppet(-295, 20, "Alice", mood=mood, pose="cheer"), _LUGGAGE._replace(x=295)]
+        seats, rooms = ([*bookings(name, world).values()] for name in (AIRLINE, HOTEL))
+        alice, luggage = Puppet(-50, 22, "Alice", mood="happy", pose="wave"), _LUGGAGE
+        if has_announced_an_abort(world) and not self.has_holiday(world):
+            alice = alice._replace(mood="worried", pose="stand")
+        things = [_PLANE] if AIRLINE in world.nodes else []
+        if tpc.COMMITTED in seats:
+            alice = alice._replace(x=-120, y=-165, pose="sit", size=0.75)
+        elif tpc.ABORTED in seats:
+            things.append(_CELLO)
+        for x, room in zip((85, 180), rooms or [""], strict=False):
+            things.append(Puppet(x, 32, picture="bed", size=1.4))
+            if room == tpc.COMMITTED:
+                luggage = luggage._replace(x=x, y=-2, tilt=-75)
+            elif room == tpc.ABORTED:
+                things.append(Puppet(x, 2, picture="bouquet", size=0.8))
+        return [*things, alice, luggage]
+
+    def is_over(self, world: World) -> bool:
+        """Return whether the board shows an ending's cartoon in this state."""
+        return bool(self.harm(world))
+
     def has_holiday(self, world: World) -> bool:
         """Return whether Alice has everything that she has paid for."""
         return is_booked(world)
@@ -232,7 +260,7 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Begin() if step.is_ignored:
             return f"It remembers that this trip is {OUTCOMES.get(before, 'in progress')}, so it ignores the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or _companies_that_have(tpc.ABORTED, step.before):
-            return "“A new customer!” It has forgotten cancelling, so it starts collecting yeses again."
+            return "It has forgotten cancelling, so it reopens the same trip and collects yeses again."
         case tpc.Begin():
             return "It asks the airline for a seat and the hotel for a room."
         case tpc.Vote() if step.is_ignored:
@@ -324,7 +352,7 @@ class _ShortLog(Trip):
         Experiment(
             "Groundhog Day",
             "Get the agent to start again on a trip that it has cancelled.",
-            "To the agent, Alice’s retry looks like a new trip.",
+            "The agent reopens the trip as if it had never cancelled it.",
             lambda step: (
                 isinstance(step.subject, tpc.Begin) and not step.is_ignored and _has_forgotten_an_abort(step.before)
             ),
@@ -335,9 +363,9 @@ class _ShortLog(Trip):
         "used up a “Yes”, Resend brings it back."
     )
     why = (
-        "Your crash made the agent forget that it had cancelled, so Alice’s retry looked like a new trip. It sent "
-        "“Cancel” and then “Book it”, and each company obeyed the first to arrive. That breaks atomicity: all or "
-        "nothing."
+        "Your crash made the agent forget that it had cancelled. Attempts aren’t numbered, so an old “Yes” or "
+        "“Cancel” still counted in Alice’s retry. One trip was both cancelled and booked, which breaks atomicity: all "
+        "or nothing."
     )
 
     def status(self, name: str, world: World) -> Label:
