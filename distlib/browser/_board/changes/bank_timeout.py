@@ -11,7 +11,7 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import voting
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
-from distlib.browser._board.displays.payments import Payment
+from distlib.browser._board.displays.payments import DesertPayment
 from distlib.node import Message, Send, SetTimer, World
 from distlib.runtimes.trace import Kind
 
@@ -100,7 +100,7 @@ def _is_counting_ready(node: Any) -> bool:
     return bool(getattr(node, "has_warned", False) and node.missing)
 
 
-class _ThreePhases(Payment):
+class _ThreePhases(DesertPayment):
     goal = "Abort the payment, but charge Alice anyway."
     bank_timer = "Lunchtime: cancel"
     verdict = "{moved} paid, but the coordinator aborted."

@@ -7,7 +7,7 @@ from typing import Any
 
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import is_settled, tpc
-from distlib.browser._board.displays.payments import Payment
+from distlib.browser._board.displays.payments import DesertPayment
 from distlib.node import Message
 from distlib.runtimes.trace import Kind
 
@@ -49,7 +49,7 @@ class PoliteBank(tpc.Bank):  # type: ignore[misc]
         return super().on_message(source, message)
 
 
-class Request(Payment):
+class Request(DesertPayment):
     """Shows banks that ask to withdraw a yes, and a coordinator that may let them cancel."""
 
     bank_timer = "Withdraw yes"

@@ -89,6 +89,9 @@ class _Withdrawals(Request):
         labels = {_Recall: Label("Please cancel"), _Recalled: Label("I’ve cancelled")}
         return labels.get(type(message)) or super().message(message)
 
+    def is_over(self, world: World) -> bool:
+        return super().is_over(world) or bank_states(world) == {tpc.ABORTED}
+
     def action(self, name: str, timer: Hashable, world: World) -> str:
         will_commit = getattr(world.nodes[name], "will_commit", False)
         return "Lunchtime: pay" if will_commit else super().action(name, timer, world)
