@@ -48,7 +48,7 @@ def test_only_counting_first_and_tallying_unstamped_payments_holds():
     assert [design["keys"] for design in designs if design["verdict"] == "holds"] == [("before", "unstamped")]
 
 
-def test_the_first_guarantee_breaks_only_once_cat_has_recorded_the_money_in_flight():
-    hidden = ("timer b", CAT_COUNTS, BOB_COUNTS)
-    assert guarantees_broken(NAME, *hidden) == set()
-    assert guarantees_broken(NAME, *hidden, "deliver b>c Money") == {0}
+def test_the_first_guarantee_breaks_as_soon_as_all_three_counts_have_missed_the_payment():
+    assert guarantees_broken(NAME, "timer b", CAT_COUNTS) == set()
+    assert guarantees_broken(NAME, "timer b", CAT_COUNTS, BOB_COUNTS) == {0}
+    assert guarantees_broken(NAME, "timer b", CAT_COUNTS, "deliver b>c Money", BOB_COUNTS) == {0}

@@ -116,7 +116,8 @@ class _Tallied(Friends):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name != "a":
-            return Label("hasn’t counted" if node.recorded is None else f"sent {node.sent}, received {node.received}")
+            tally = "hasn’t counted" if node.recorded is None else f"sent {node.sent}, received {node.received}"
+            return self.celebration(name, world) or Label(tally)
         is_rejected = not uncounted(world) and not _is_accepted(world)
         return Label("smells a rat", "wait") if is_rejected else self.anns_status(world)
 
@@ -124,7 +125,7 @@ class _Tallied(Friends):
         sent, received = _tallies(world)
         figures = [("Total", f"${snapshot.adds_up(world)}"), ("Sent", str(sent)), ("Received", str(received))]
         if uncounted(world):
-            return Stake("In the end, payments sent must equal payments received.", "wait", figures)
+            return Stake("Ann accepts the total only if Sent equals Received.", "wait", figures)
         if sent != received:
             return Stake("The tallies don’t match, so Ann rejects the total.", "wait", figures)
         if self.harm(world):
@@ -140,7 +141,7 @@ class _Tallied(Friends):
             case snapshot.Money(amount=amount) if node.recorded is None:
                 return f"{friend} will count this ${amount}, and report one payment received."
             case snapshot.Money(amount=amount):
-                return f"{friend} has already reported, so this ${amount} is late, and isn’t added."
+                return f"{friend} has already reported, so this ${amount} isn’t counted or tallied."
             case (_, amount) if node.recorded is None:
                 return f"{friend} won’t count this ${amount}, but will report one payment sent."
         return f"{friend} has already counted this ${step.subject[1]}, and it’s too late to report it as sent."
@@ -162,7 +163,7 @@ class Stamped(Friends):
         node: Any = world.nodes[name]
         if name == "a":
             return self.anns_status(world)
-        return Label("hasn’t counted") if node.recorded is None else Label("stamps payments", "wait")
+        return self.celebration(name, world) or Label("hasn’t counted" if node.recorded is None else "now stamping")
 
     def savings(self, node: Any) -> str:
         """Return a friend's balance, with any stamped money that has been set aside."""
@@ -228,10 +229,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Tally the payments",
             star=1,
             rule=(
-                "Nobody adds late money. With each count, a friend reports how many payments they’ve sent and "
-                "received. Ann checks that these tallies match."
+                "Letters can now arrive in any order, so Cat can’t judge late money. Instead, Ann checks that "
+                "payments sent equal payments received."
             ),
-            so_far="Each friend has $100. Ann has counted hers, and asked Bob and Cat to count theirs.",
+            so_far="Ann has counted her $100. When Bob and Cat count, they’ll also report their payments so far.",
             why=(
                 "Nobody counted the $50, which Cat reported as sent. Cat and Bob both counted the $5, which Bob "
                 "reported as received. Ann saw one sent and one received, but they weren’t the same payment."
@@ -242,6 +243,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             display=_Tallied(),
             arguments={
                 **started_audit(_TallyingBranch, bob={}, cat={"pays": ((0, "a", 50), (0, "b", 5))}),
+                "messages": "multiset",
                 "always": {"adds up": _accepts_only_the_truth},
             },
         ),
@@ -249,8 +251,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Stamp the envelopes",
             star=2,
             rule=(
-                "Friends who have counted stamp their payments. The receiver never counts stamped money, but always "
-                "counts unstamped money, even if it’s late."
+                "After counting, friends stamp any money they mail: “Already counted”. The receiver counts only "
+                "unstamped money, even if it’s late."
             ),
             so_far="Ann has counted her $100. Bob owes Cat $20, and Cat owes Ann $20.",
             why=(
@@ -263,6 +265,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             display=_Laundered(),
             arguments={
                 **started_audit(StampingBranch, bob={"pays": ((0, "c", 20),)}, cat={"passes_to": "a"}),
+                "messages": "multiset",
                 "always": {"adds up": _is_within_total},
             },
         ),

@@ -102,7 +102,7 @@ _EARLY_MISTAKES: dict[str, dict[str, Any]] = {
 _ENDINGS: dict[str, dict[str, Any]] = {
     "counted": {
         "script": (*_HIDDEN_PAYMENT, Move("deliver a>c Marker", "Cat counts $100. That’s everybody, so Ann stops.")),
-        "why": "Nothing can be counted twice now, but Ann stopped with $20 still in flight. How could she have known?",
+        "why": "Nothing can be counted twice now, but Ann stopped with $20 still in flight. What had Bob told her?",
         "last_word": "The guppy will be glad of the company.",
     },
     "any": {
@@ -152,21 +152,21 @@ _EARLY = (
     Option("before", "Count, then take the money", "Cat counts her savings before the payment goes in.", "bolt"),
 )
 _FINISH = (
-    Option("counted", "Stop when all have counted", "Ann ignores the reports. Three counts will do.", "person"),
-    Option("unstamped", "Tally only unstamped arrivals", "Two payments reported? Two must arrive unstamped.", "lens"),
-    Option("any", "Tally all arrivals", "Two payments reported? Any two arrivals will do.", "send"),
+    Option("counted", "Don’t wait for the mail", "The total is final once all three have counted.", "person"),
+    Option("unstamped", "Wait for an unstamped payment", "A stamped one doesn’t end the wait.", "lens"),
+    Option("any", "Wait for any payment", "Bob sent one, so the first to arrive will do.", "send"),
 )
 
 BLUEPRINTS = {
     "money in flight": Blueprint(
         goal="Get every dollar counted exactly once.",
         premise=(
-            "Friends who have counted stamp their payments, and late money is added only if it’s unstamped. Each "
-            "friend reports how many payments they sent before counting."
+            "After counting, friends stamp any money they mail: “Already counted”. Late money with no stamp is added "
+            "to the total."
         ),
         decisions=(
             Decision("early", "What if stamped money reaches Cat before she has counted?", _EARLY),
-            Decision("finish", "When does Ann stop waiting for late money?", _FINISH),
+            Decision("finish", "Bob reports mailing one payment before he counted. What should Ann do?", _FINISH),
         ),
         draft=_draft,
         is_done=_is_final,

@@ -6,7 +6,8 @@ from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Puppet, Stake
+from distlib.browser._board.displays.branches_puppets import savers
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -16,7 +17,7 @@ TOTAL = 300
 OPENING = 100
 PAYERS = {"b": "a", "c": "b"}
 """Each payee's only payer. Only that payer's marker stops the payee from recording in-flight payments."""
-RULE = "On “Count!”, friends count and pass it on. Cat then adds late money until Bob’s “Count!” arrives."
+_CHORES = {"b": "hiding his shoes", "c": "buying biscuits"}
 
 
 def uncounted(world: World) -> list[str]:
@@ -63,9 +64,9 @@ def _missed(world: World) -> dict[str, int]:
     return {payee: each for payee, each in mail.items() if not _has_counted_payment(world.nodes[PAYERS[payee]])}
 
 
-def _caught(world: World) -> int:
-    """Return the money that was recorded as in flight, once every branch has recorded its balance."""
-    return 0 if uncounted(world) else sum(each.in_flight for each in world.of(snapshot.Branch))
+def _shortfall(world: World) -> int:
+    """Return the amount that the recorded balances leave out, once every branch has one."""
+    return 0 if uncounted(world) else TOTAL - sum(_balances(world))
 
 
 def _doubled(world: World) -> int:
@@ -110,6 +111,14 @@ class Friends(Story):
             return Label("choosing a name", "good")
         return Label("waiting for the others to count" if uncounted(world) else "adding up the counts")
 
+    def celebration(self, name: str, world: World) -> Label | None:
+        """Return what Bob or Cat is doing, if the friends have earned their puppy."""
+        return Label(_CHORES[name], "good") if self.is_settled(world) else None
+
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Return the friends, their money and the puppy."""
+        return savers(world, self.names, is_wrong=bool(self.error(world)), is_settled=self.is_settled(world))
+
     def total(self, world: World, note: str, tone: str) -> Stake:
         """Return a stake that shows how much of the money the snapshot has found."""
         found = sum(_balances(world)) + sum(self.late_money(name, world) for name in self.names)
@@ -153,35 +162,33 @@ class _Markers(Friends):
             return Label("hasn’t counted")
         if name == "a":
             return self.anns_status(world)
-        return self.cats_status(world) if name == "c" else self._bobs_status(world)
+        return self.celebration(name, world) or (self.cats_status(world) if name == "c" else self._bobs_status(world))
 
     def _bobs_status(self, world: World) -> Label:
         _, bob, _ = world.of(snapshot.Branch)
         return Label(f"has only ${bob.balance} now" if bob.balance < (bob.recorded or 0) else "has counted")
 
     def cats_status(self, world: World) -> Label:
-        """Return whether Cat is still recording the channel from Bob."""
-        return Label("adding late money", "wait") if _is_open("c", world) else Label("stopped adding")
+        """Return Cat's status once she has counted."""
+        return Label("has counted")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Give Cat's late money a box of its own, which is locked once Bob's marker has arrived."""
-        if name != "c":
+        """Give Cat a box for late money, but only once she has some."""
+        if name != "c" or not (late := self.late_money(name, world)):
             return super().entries(name, world)
-        cat: Any = world.nodes[name]
-        late, has_counted = self.late_money(name, world), cat.recorded is not None
-        savings = f"Counted ${cat.recorded}" if has_counted else f"Has ${cat.balance}"
-        is_locked = has_counted and not _is_open(name, world) and not late
         return [
-            Entry(savings, shade=2, is_firm=has_counted, symbol="piggy"),
-            Entry(f"Late ${late}", shade=2, is_firm=bool(late), symbol="lock" if is_locked else "parcel"),
+            Entry(f"Counted ${_balances(world)[-1]}", shade=2, symbol="piggy"),
+            Entry(f"${late} late", shade=2, symbol="parcel"),
         ]
 
     def total(self, world: World, note: str, tone: str) -> Stake:
-        """Return a stake that shows the recorded balances apart from the late money."""
-        counts = ["?" if each.recorded is None else f"${each.recorded}" for each in world.of(snapshot.Branch)]
-        banks = " + ".join(counts) if uncounted(world) else f"${sum(_balances(world))}"
-        late = sum(self.late_money(name, world) for name in self.names)
-        return Stake(note, tone, [("Piggy banks", banks), ("Late", f"${late}")])
+        """Return a stake that shows the sum. Late money joins it only after everybody has counted."""
+        terms = ["?" if each.recorded is None else f"${each.recorded}" for each in world.of(snapshot.Branch)]
+        if uncounted(world):
+            return Stake(note, tone, [("Total", " + ".join(terms))])
+        counts, late = sum(_balances(world)), sum(self.late_money(name, world) for name in self.names)
+        addition = f"${counts} + ${late} late" if late else " + ".join(terms)
+        return Stake(note, tone, [("Total", f"{addition} = ${counts + late}")])
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the markers that return to Ann, because nobody pays her."""
@@ -196,16 +203,15 @@ class _Markers(Friends):
                 return f"The ${amount} arrives in time for {friend}’s count."
             case snapshot.Money(amount=amount) if _is_open(step.name, step.before):
                 payer = self.name(PAYERS[step.name])
-                return f"The ${amount} is late, but it’s ahead of {payer}’s “Count!”, so {friend} adds it."
+                return f"It’s too late for {friend}’s count, and {payer} mailed it before counting."
             case snapshot.Money(amount=amount):
-                return f"This ${amount} came after its sender’s “Count!”, so it has already been counted."
-            case snapshot.Marker() if node.recorded is None and step.name == "c" and _is_open("c", step.after):
-                return f"Cat counts ${node.balance}. Any money that reaches her from now on is “late”."
+                payer = self.name(PAYERS[step.name])
+                return f"It came after {payer}’s “Count!”, so it’s already in {payer}’s count."
             case snapshot.Marker() | "look" if node.recorded is None:
                 return f"{friend} counts ${node.balance} and sends “Count!” to the others."
             case snapshot.Marker() if _is_open(step.name, step.before) and not _is_open(step.name, step.after):
                 payer = self.name(PAYERS[step.name])
-                return f"{payer} has counted, so this letter tells {friend} to stop adding late money."
+                return f"Now {friend} knows that {payer} has counted."
             case snapshot.Marker():
                 return f"{friend} has already counted, so this letter changes nothing."
             case (_, amount) if node.recorded is None:
@@ -232,33 +238,37 @@ class _Markers(Friends):
         return "One last letter is in the mail." if _paid_to_cat(world) else "Bob still owes Cat $20."
 
 
-class _Shortcut(_Markers):
-    """Shows the wrong total that the friends get if Ann ignores late money, or if Cat adds all of it."""
+class _WithoutLateMoney(_Markers):
+    """Shows the total that the friends get if they add up only their recorded balances."""
 
     def error(self, world: World) -> int:
-        """Return the amount by which the failed shortcut overcounts (negative if it undercounts)."""
-        return _doubled(world) or -_caught(world)
+        return -_shortfall(world)
 
     def late_money(self, name: str, world: World) -> int:
-        """Include the money that the second shortcut adds by mistake."""
+        return 0
+
+    def mistake(self, world: World) -> str:
+        return f"Nobody counted Bob’s ${_shortfall(world)}."
+
+
+class _WithAllLateMoney(_Markers):
+    """Shows the total that the friends get if Cat adds late money even after Bob's marker."""
+
+    def error(self, world: World) -> int:
+        return _doubled(world)
+
+    def late_money(self, name: str, world: World) -> int:
         return super().late_money(name, world) + (_doubled(world) if name == "c" else 0)
 
     def cats_status(self, world: World) -> Label:
-        """Return Cat's status, which says whether she caught the money or counted it twice."""
-        if doubled := _doubled(world):
-            return Label(f"added the ${doubled} again", "bad")
-        return Label("found the rest", "good")
+        return Label(f"added the ${_doubled(world)} again", "bad")
 
     def mistake(self, world: World) -> str:
-        """Say how the shortcut has failed."""
-        error = self.error(world)
-        if error > 0:
-            return f"Adding all late money counts the ${error} twice."
-        return f"The piggy banks alone come up ${-error} short."
+        return f"Bob and Cat both counted the same ${_doubled(world)}."
 
 
 class _Savings(_Markers):
-    """Round 1 shows the rule for late money at work: adding none is too little, and adding all of it is too much.
+    """Round 1 builds up to the rule for late money: adding none is too little, and adding all of it is too much.
 
     Each false guarantee is a simpler rule, whose total the cards show when it breaks. The protocol never changes.
     """
@@ -266,12 +276,12 @@ class _Savings(_Markers):
     title = "Money in flight"
     story = (
         "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but Bob is "
-        "about to mail Cat $20. Letters from one friend to another arrive in order. When a “Count!” letter arrives, "
-        "a friend counts their piggy bank and passes it on. Cat then adds late money until Bob’s “Count!” arrives."
+        "about to mail Cat $20. Letters from one friend to another arrive in order. A friend who gets “Count!” "
+        "counts their piggy bank, and mails “Count!” to the others."
     )
     goal = "Get a final total that isn’t $300."
     prelude = ("timer a b", "deliver a>b Money", "timer a look")
-    opening = "Three friends have saved $300 for a puppy. Ann has counted her share, and written to the others."
+    opening = "Three friends have saved $300 for a puppy. Ann has counted her share, and mailed “Count!”."
     normal = "The money keeps moving, and the friends still count all $300."
     experiments = (
         Experiment(
@@ -295,37 +305,39 @@ class _Savings(_Markers):
     )
     guarantees = (
         Guarantee(
-            "The piggy bank counts always add up to $300.",
-            lambda step: _caught(step.after) and not _caught(step.before),
-            hint="Where could some money be, if it isn’t in anybody’s piggy bank?",
+            "The three counts always add up to $300.",
+            lambda step: _shortfall(step.after) and not _shortfall(step.before),
+            hint="Where could the $20 be, if it isn’t in anybody’s piggy bank?",
             headline="Ann settles for a guppy",
             why=(
-                "The $20 was “in flight” between piggy banks, so all three counts missed it. Cat caught it as late "
-                "money, because Bob’s “Count!” can’t overtake his payment."
+                "Bob counted after the $20 left, and Cat counted before it arrived. The counts missed it because it "
+                "was “in flight”. To fix that, Cat needs a box for money that arrives late, after her count."
             ),
-            last_word="Ann should have asked Cat about the late money. Does the guppy fetch?",
-            rule=RULE,
-            display=_Shortcut(),
+            last_word="Fine, Cat can have a box. Does the guppy fetch?",
+            display=_WithoutLateMoney(),
         ),
         Guarantee(
-            "Adding all late money would always give $300.",
+            "Cat can safely add any $20 that arrives late.",
             lambda step: _doubled(step.after) > _doubled(step.before),
             hint="Could Cat receive $20 that Bob has already counted?",
             headline="Ann orders a pony",
             why=(
-                "Bob counted the $20 before he mailed it, so adding it would count it twice. That’s why Cat stops at "
-                "his “Count!”: any money behind that letter is already in his count."
+                "Bob counted the $20 before he mailed it, and Cat added it again. She had a clue: his “Count!” "
+                "arrived before the money did."
             ),
             last_word="Think of it as a very tall puppy.",
-            rule="Cat stops adding late money at Bob’s “Count!”. The engineer says she could safely carry on.",
-            display=_Shortcut(),
+            rule="Money that reaches Cat after her count is late. The engineer wants to add all of it to the total.",
+            display=_WithAllLateMoney(),
         ),
-        Guarantee("Stopping at Bob’s “Count!” always gives $300.", rule=RULE),
+        Guarantee(
+            "Cat can always tell if Bob counted the $20.",
+            rule="Bob mails “Count!” as soon as he counts, and his letters arrive in order.",
+        ),
     )
     hint = "Can the $20 overtake Bob’s “Count!”, or the other way round?"
     why = (
-        "Money ahead of Bob’s “Count!” isn’t in his count, so Cat includes it. Money behind that letter is in his "
-        "count, so she leaves it out. The letter is called a marker, and the whole count is a snapshot."
+        "If the $20 arrives before Bob’s “Count!”, he didn’t count it, so Cat does. If it arrives after, he did, so "
+        "she leaves it out. The “Count!” letter is called a marker, and the whole count is a snapshot."
     )
     triumph = "They get the puppy"
     boast = "It’s three piggy banks. How hard can counting be?"
@@ -345,9 +357,9 @@ class _Savings(_Markers):
         if _has_counted_payment(bob):
             return "Bob counted first, so the $20 is in his count."
         if missed := sum(_missed(world).values()):
-            return f"${missed} short! Deliver the money to prove it."
+            return f"${missed} short, until the late money arrives."
         if _paid_to_cat(world):
-            return "Cat has caught the late $20." if self.late_money("c", world) else "The $20 is in Cat’s piggy bank."
+            return "The $20 reached Cat late." if self.late_money("c", world) else "The $20 is in Cat’s piggy bank."
         return "Bob paid first, so the $20 isn’t in his count." if bob.balance < OPENING else ""
 
 
