@@ -8,7 +8,7 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.audit import Audit, cushion, in_words, tally_sheet
+from distlib.browser._board.displays.audit import Audit, cushion, in_words, logbook, tally_sheet
 from distlib.node import CancelTimer, Map, Message, Node, Send, SetTimer, Step, World
 from distlib.transactions.isolation.sharded import Writer
 
@@ -94,11 +94,18 @@ def _counts_one_crown(world: World) -> bool:
     return target != "reader" or form.total() == 1
 
 
-class _Rechecked(Audit):
+class _Thrown(Audit):
+    """Shows guards who throw the crown to each other."""
+
+    def holder(self, world: World) -> str:
+        return next((name for name, node in world.nodes.items() if getattr(node, "crowns", 0)), "")
+
+
+class _Rechecked(_Thrown):
     """Shows where the crown is, and what the form says."""
 
     goal = "Make the auditor report two crowns."
-    timers: ClassVar = {"send": "Send the crown"}
+    timers: ClassVar = {"send": "Throw the crown"}
 
     def status(self, name: str, world: World) -> Label:
         node, is_wrong = world.nodes[name], bool(self.harm(world))
@@ -133,7 +140,7 @@ class _Rechecked(Audit):
         if isinstance(step.subject, Crown):
             return "The guard puts the crown on its cushion, and tries to look as if it has always been there."
         if not isinstance(step.subject, Form):
-            return "Off it goes, by royal wheelbarrow."
+            return "Off it goes, right over the auditor’s head."
         if step.name == "reader":
             return "Two crowns, and double-checked!" if form.total() > 1 else "One crown, as it should be."
         if step.name == "y":
@@ -238,18 +245,16 @@ def _time_of_day(minute: int) -> str:
     return f"{12 + minute // 60}:{minute % 60:02}"
 
 
-class _Logged(Audit):
+class _Logged(_Thrown):
     """Shows the crown, each guard's clock, and the last line of each logbook."""
 
     goal = "Make the auditor miscount the crowns."
-    timers: ClassVar = {"pass time": "Wait 2 minutes", "send": "Send the crown"}
+    timers: ClassVar = {"pass time": "Hold it 2 minutes", "send": "Throw the crown"}
 
     def status(self, name: str, world: World) -> Label:
         node, is_wrong = world.nodes[name], bool(self.harm(world))
         if isinstance(node, _LoggingGuard):
-            if node.logged_at is None:
-                return Label("on duty")
-            return Label(f"crown {'in' if node.crowns else 'out'} {_time_of_day(node.logged_at)}", "wait")
+            return Label("has the crown", "good") if node.crowns and not is_wrong else Label("on duty")
         if not isinstance(node, _Auditor):
             return Label("not amused", "bad") if is_wrong else Label("having tea")
         if node.form:
@@ -259,15 +264,14 @@ class _Logged(Audit):
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node, shade = world.nodes[name], [*world.nodes].index(name)
         if isinstance(node, _LoggingGuard):
-            clock = _true_time(world) + node.skew
-            return [
-                cushion(bool(node.crowns), shade)._replace(text="Crown" if node.crowns else "Empty"),
-                Entry(_time_of_day(clock), shade=shade, is_firm=clock > 0, symbol="timer"),
-            ]
+            if node.logged_at is None:
+                return [logbook(name, "crown here" if node.crowns else "no crown", shade, is_written=False)]
+            line = f"crown {'arrived' if node.crowns else 'left'} {_time_of_day(node.logged_at)}"
+            return [logbook(name, line, shade, is_written=True)]
         (auditor,) = world.of(_Auditor)
         form = auditor.form
         if node is auditor:
-            return tally_sheet({"x": form.tower, "y": form.palace or 0} if form else {}, shade)
+            return tally_sheet({"x": form.tower, "y": form.palace or 0} if form else {}, shade, " at noon")
         if form and self.harm(world):
             return [Entry(f"Jailed for {'forgery' if form.total() else 'theft'}", shade=shade, symbol="lock")]
         return [Entry("Moving day", shade=shade, is_firm=False, symbol="suitcase")]
@@ -283,12 +287,12 @@ class _Logged(Audit):
         node: Any = step.after.nodes[step.name]
         if isinstance(node, _Auditor):
             return ("No crown anywhere!", "One crown, as it should be.", "Two crowns at noon!")[step.subject.total()]
-        answer = f"The logbook’s answer for noon is {in_words(node.crowns_at_noon)}."
+        answer = f"This guard’s log for noon says {in_words(node.crowns_at_noon)}."
         if isinstance(step.subject, NoonForm):
             return answer
         if step.subject == "pass time":
             return "Both clocks tick on." if node.minute < 0 else f"Time for the audit. {answer}"
-        logged = f"The guard signs the crown {'in' if node.crowns else 'out'} at {_time_of_day(node.logged_at)}"
+        logged = f"The guard logs the {'catch' if node.crowns else 'throw'} at {_time_of_day(node.logged_at)}"
         if node.minute > 0:
             return f"{logged}. Your old trick is no use, because the audit asks only about noon."
         return f"{logged}, which is {'before' if node.logged_at < 0 else 'after'} noon."
@@ -303,7 +307,7 @@ class _Logged(Audit):
                 f"{'Both logbooks show' if total else 'Neither logbook shows'} the crown at noon.", "bad", figures
             )
         if not any(guard.crowns for guard in guards):
-            return Stake("The trip takes only a few seconds.", "wait", figures)
+            return Stake("The crown is in mid-air. It lands in a second.", "wait", figures)
         if total != 1:
             return Stake("The logbooks disagree. Here comes the auditor…", "wait", figures)
         if now > 0:

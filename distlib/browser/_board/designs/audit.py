@@ -9,7 +9,7 @@ from typing import Any, NamedTuple, Self
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.audit import Audit, crown_holder, cushion, given_answers, has_committed, in_words
+from distlib.browser._board.displays.audit import Audit, given_answers, has_committed, in_words, logbook
 from distlib.node import Map, Send, SetTimer, Step, World
 from distlib.transactions.isolation import runs
 from distlib.transactions.isolation.protocol import Ok
@@ -80,7 +80,7 @@ def _clock_time(timestamp: int) -> str:
 
 
 class _NoonReports(Audit):
-    """Shows the crown, each guard's clock, and the timestamps that are proposed and chosen for the move."""
+    """Shows each guard's logbook, and the timestamps that are proposed and chosen for the move."""
 
     triumph = "Exactly one crown"
 
@@ -91,18 +91,22 @@ class _NoonReports(Audit):
         node = world.nodes[name]
         if isinstance(node, Shard) and node.prepared:
             return Label(f"ready at {_clock_time(max(node.prepared))}", "wait")
-        if isinstance(node, Shard) and has_committed(node):
-            time = _clock_time(max(node.versions))
-            return Label(f"crown {'out' if name == 'x' else 'in'} {time}", "bad" if self.harm(world) else "good")
+        if isinstance(node, _NoonShard):
+            if self.holder(world) == name and not self.harm(world):
+                return Label("has the crown now", "good")
+            return Label("past noon" if node.is_afternoon else "before noon")
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
-        node = world.nodes[name]
-        if not isinstance(node, _NoonShard):
+        node, shade = world.nodes[name], [*world.nodes].index(name)
+        if isinstance(node, Reader):
+            return [entry._replace(text=f"{entry.text} at noon") for entry in super().entries(name, world)]
+        if not isinstance(node, Shard):
             return super().entries(name, world)
-        shade, has_crown = [*world.nodes].index(name), crown_holder(world) == name
-        clock = Entry("12:01" if node.is_afternoon else "11:59", shade=shade, is_firm=node.is_afternoon, symbol="timer")
-        return [cushion(has_crown, shade)._replace(text="Crown" if has_crown else "Empty"), clock]
+        if not has_committed(node):
+            return [logbook(name, "crown here" if name == "x" else "no crown", shade, is_written=False)]
+        line = f"crown {'left' if name == 'x' else 'arrived'} {_clock_time(max(node.versions))}"
+        return [logbook(name, line, shade, is_written=True)]
 
     def message_from(self, source: str, message: Any) -> Label:
         label = super().message_from(source, message)
@@ -123,7 +127,7 @@ class _NoonReports(Audit):
         if len(answers) < len(world.of(Shard)):
             return stake._replace(note="The auditor needs both noon reports.", tone="wait")
         if answers == {"x": 1, "y": 0}:
-            return stake._replace(note="At noon, the crown really was in the Tower.", tone="good")
+            return stake._replace(note="At noon, the crown was still in the Tower.", tone="good")
         return stake._replace(note="Only one report includes the move.", tone="bad" if self.harm(world) else "wait")
 
 

@@ -8,13 +8,17 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.transactions.isolation import sharded as snapshots
 from distlib.transactions.isolation.protocol import OPENING, Ok
 
 _PLACES = {"x": "Tower", "y": "Palace"}
+_POSTS = {"x": (-168, -182), "y": (92, -104)}
+"""Where each guard's puppet stands."""
+_CROWN_PLACES = {"x": (-122, -182), "y": (140, -146), "": (-10, -185)}
+"""Where the crown is drawn, by its holder. Between the guards, it sails over the auditor's head."""
 
 
 def _crowns(guard: str, value: int) -> int:
@@ -70,11 +74,11 @@ def in_words(crowns: int) -> str:
     return "“It’s here”" if crowns else "“Not here”"
 
 
-def tally_sheet(tally: Mapping[str, int], shade: int) -> list[Entry]:
-    """Return a picture of each guard's answer, or a question mark if there is none yet."""
+def tally_sheet(tally: Mapping[str, int], shade: int, when: str = "") -> list[Entry]:
+    """Return a picture of each guard's answer, or a question mark if there is none yet. `when` ends each caption."""
     symbols = {guard: "crown" if crowns else "cross" for guard, crowns in tally.items()}
     return [
-        Entry(place, shade=shade, is_firm=guard in tally, symbol=symbols.get(guard, "question"))
+        Entry(place + when, shade=shade, is_firm=guard in tally, symbol=symbols.get(guard, "question"))
         for guard, place in _PLACES.items()
     ]
 
@@ -84,6 +88,11 @@ def cushion(has_crown: bool, shade: int) -> Entry:
     if has_crown:
         return Entry("The only crown", shade=shade, symbol="crown")
     return Entry("Empty cushion", shade=shade, is_firm=False, symbol="cross")
+
+
+def logbook(guard: str, line: str, shade: int, *, is_written: bool) -> Entry:
+    """Return a picture of a guard's logbook, open at its last line."""
+    return Entry(f"{_PLACES[guard]} log: {line}", shade=shade, is_firm=is_written, symbol="page")
 
 
 def _is_right_but_stale(world: World) -> bool:
@@ -168,6 +177,25 @@ class Audit(Story):
         if has_crown:
             return [Entry("Crown packed", shade=shade, symbol="parcel")]
         return [cushion(False, shade)._replace(text="Crown collected" if name == "x" else "Crown expected")]
+
+    def holder(self, world: World) -> str:
+        """Return the guard who has the crown, or an empty string if it is in flight."""
+        return crown_holder(world)
+
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Return the guards on their roofs, the crown, and the auditor on the wall between them."""
+        if self.harm(world):
+            return []
+        holder = self.holder(world)
+        mood, pose = ("calm", "stand") if holder else ("worried", "cheer")
+        guards = [
+            Puppet(*post, self.name(guard), mood="smug" if guard == holder else mood, pose=pose, size=0.7)
+            for guard, post in _POSTS.items()
+        ]
+        crown = Puppet(*_CROWN_PLACES[holder], picture="crown", size=0.8, tilt=0 if holder else 160)
+        if self.status("reader", world).tone == "good":
+            return [*guards, crown]
+        return [*guards, crown, Puppet(-20, -70, "Auditor", mood="suspicious", pose="walk", size=0.8)]
 
     def message(self, message: Any) -> Label:
         """Return the label of an envelope."""
