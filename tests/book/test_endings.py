@@ -14,7 +14,7 @@ pytestmark = pytest.mark.browser
 
 PHONE = {"width": 390, "height": 844}
 COUNT_TWICE = ("deliver a>b Marker", "deliver a>c Marker", "timer b", "deliver b>c Marker", "deliver b>c Money")
-MISS_THE_PAYMENT = ("timer b", "deliver a>b Marker", "deliver a>c Marker", "deliver b>c Money")
+MISS_THE_PAYMENT = ("timer b", "deliver a>b Marker", "deliver a>c Marker")
 
 
 def win_the_holiday(page):

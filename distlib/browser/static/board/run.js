@@ -145,8 +145,7 @@
     }
 
     oldAfter({ kind, envelope, effects, done }) {
-      if (!this.keepsMessages) return [];
-      if (kind === "duplicate") return this.now.old.filter((id) => id !== envelope.id);
+      if (kind === "duplicate" || !this.keepsMessages) return this.now.old.filter((id) => id !== envelope?.id);
       const sent = effects.slice(0, done).flatMap((effect) => effect.envelope ?? []);
       const old = [...this.now.old, ...(envelope && !this.now.doubled.includes(envelope.id) ? [envelope.id] : [])].filter((id) => !sent.some((one) => one.id === id));
       return [...old, ...sent.filter(({ isRedundant }) => isRedundant).map(({ id }) => id)];
