@@ -175,7 +175,7 @@ class Live(Scores):
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
-        return "Check again" if timer == "come" and node.score else self.timer(name, timer)
+        return "Ask for an update" if timer == "come" and node.score else self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -194,6 +194,10 @@ class Live(Scores):
         if name in FANS and node.score == OLD and node.state == "served":
             return [Entry(f"{OLD}. Yawn.", shade=1, symbol="bench")]
         return super().entries(name, world)
+
+    def act(self, name: str, world: World) -> str:
+        node: Any = world.nodes[name]
+        return "bored" if node.state == "served" and node.score == OLD else super().act(name, world)
 
     def message(self, message: Any) -> Label:
         match message:
@@ -302,7 +306,7 @@ _SHORTCUTS = (
         boast="No more hold music. And a goal cancels the lease, so no old score can sneak in.",
         last_word="Right fan, wrong lease. I never forget a face, only a number.",
         rule="A goal cancels the lease. The scoreboard posts a score only if its sender holds a lease.",
-        so_far=f"Ann fetched {OLD} under lease 1. Then somebody scored!",
+        so_far=f"Bob is off making tea. Ann heard {OLD} under lease 1, and sent it in. Then somebody scored!",
         hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
         why=(
             "Ann’s old score was from lease 1, but she held lease 2 by the time it arrived, and the scoreboard checked "

@@ -124,8 +124,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver r2>cache _Fill", f"No goal has cancelled lease 3, so the scoreboard posts {NEW}."),
         ),
         "why": (
-            "Ann left, but the scoreboard’s own timer ended her lease, so Bob got a turn. Her old score was refused "
-            "because its lease number had been cancelled. A number that shuts out old holders is a fencing token."
+            "The scoreboard’s own timer stops a missing fan from blocking Bob. Checking the lease’s number, called a "
+            "fencing token, stops round 3’s old score. Two calls can still overlap, but that only annoys the reporter."
         ),
         "last_word": "Checking tickets at the door. At a football ground! Who’d have thought?",
     },
@@ -143,13 +143,13 @@ def _draft(starts: str, checks: str) -> Draft:
 BLUEPRINTS = {
     "a page for two, for a while": Blueprint(
         goal="Get Bob the score, and never let an old score stick.",
-        premise="A lease ends when its timer runs out or a goal cancels it. Fans may leave, and messages get lost.",
+        premise="Overlapping calls are fine now. But fans may leave, messages get lost, and a goal cancels the lease.",
         decisions=(
             Decision(
                 "starts",
                 "Who starts a lease’s ten-second timer?",
                 (
-                    Option("arrival", "The fan starts the timer", "It starts when the fan gets the lease.", "person"),
+                    Option("arrival", "The fan starts the timer", "It starts when the fan gets the lease.", "timer"),
                     Option("sending", "The scoreboard starts the timer", "It starts when the lease is sent.", "send"),
                     Option("pickup", "The reporter starts the timer", "It starts when the phone rings.", "phone"),
                 ),
@@ -162,7 +162,7 @@ BLUEPRINTS = {
                     Option(
                         "goal",
                         "Check the lease’s number",
-                        "Once lease 1 is cancelled, it refuses posts marked “lease 1”.",
+                        "It refuses posts from a cancelled lease, whoever sends them.",
                         "ticket",
                     ),
                 ),

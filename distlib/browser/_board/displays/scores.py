@@ -8,7 +8,7 @@ from typing import Any, ClassVar
 from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label
 from distlib.browser._board.displays.scores_nodes import WITH_LEASE, WITH_LOCK, site
 from distlib.browser._board.displays.scores_story import (
-    BEARD,
+    CHAIR,
     FANS,
     Scores,
     has_ann_walked_off,
@@ -23,7 +23,7 @@ from distlib.node import World
 
 _SETTING = (
     "Ann and Bob want the football score from the same web page, but its scoreboard is blank until a fan phones the "
-    "reporter."
+    "reporter and posts it."
 )
 
 
@@ -94,9 +94,12 @@ class Locked(Scores):
         "The fan with the only phone fetches the score."
     )
     prelude = ("timer r1 come", "deliver r1>cache")
-    opening = "The blank scoreboard is lending Ann its only phone, so that she can call the reporter and fill it in."
+    opening = (
+        "The blank scoreboard is lending Ann its only phone, so that she can call the reporter and post the score."
+    )
     stand_ins = WITH_LOCK
     permit = "phone"
+    permit_picture = "mobile-phone"
     timers: ClassVar = {**Scores.timers, "patience": "Stop waiting"}
     experiments = (
         Experiment(
@@ -128,7 +131,14 @@ class Locked(Scores):
     last_word = "I made Bob unstoppable. Nobody told me that you’d go after Ann."
 
     def outlook(self, world: World) -> str:
-        return "Bob hasn’t seen the score yet." if holder_of(world) else super().outlook(world)
+        if not holder_of(world):
+            return super().outlook(world)
+        if node_of("r2", world).state == "away":
+            return "Bob can’t be turned away until he asks for the score."
+        return "Bob has asked. What will the scoreboard tell him?"
+
+    def act(self, name: str, world: World) -> str:
+        return "asleep" if node_of(name, world).state == "gone" else super().act(name, world)
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         is_over = _is_abandoned(name, world) or (name == "database" and _has_ann_hung_up(world))
@@ -146,7 +156,7 @@ class Locked(Scores):
             return [Entry("Hello? Hello?", shade=3, symbol="phone")]
         if name == "r1" and node_of(name, world).state == "gone":
             return [Entry("Gone home to bed", symbol="bed")]
-        return [BEARD] if _is_waiting_for_ann(name, world) else super().entries(name, world)
+        return [CHAIR] if _is_waiting_for_ann(name, world) else super().entries(name, world)
 
     def message(self, message: Any) -> Label:
         if isinstance(message, site.Miss):
@@ -164,7 +174,7 @@ class Locked(Scores):
             case site.Wait() if _is_abandoned(step.name, step.after):
                 return "Bob waits. The match ends. The season ends. Bob waits."
             case site.Wait() if _is_waiting_for_ann(step.name, step.after):
-                return "However often he asks, he must wait for Ann. His beard begins to grow."
+                return "However often he asks, he must wait for Ann. He pulls up a chair."
             case site.Fetch() if _has_ann_hung_up(step.after):
                 return "The reporter picks up, but Ann has already hung up."
             case site.Fetch() if _starts_query(step):
@@ -217,7 +227,9 @@ class Leased(Scores):
         "Only one fan at a time gets a lease to call."
     )
     prelude = ("timer r1 come", "deliver r1>cache", "deliver cache>r1", "deliver r1>database", "timer r2 come")
-    opening = "Ann has the lease, a ten-second turn to call the reporter. Now Bob wants the score too."
+    opening = (
+        "Ann has the lease: a ten-second turn to call the reporter and post the score. Now Bob wants to know it too."
+    )
     stand_ins = WITH_LEASE
     timers: ClassVar = {**Scores.timers, "page 1": "Skip 10 seconds"}
     experiments = (
@@ -267,7 +279,7 @@ class Leased(Scores):
             display=_QueuingBehindHimself(),
         ),
         Guarantee(
-            "If Ann vanishes, Bob can still get the score.",
+            "Ann can never lock Bob out for good.",
             rule="A lease lasts ten seconds.",
         ),
     )

@@ -1,0 +1,183 @@
+"""A hotfix for the cache whose lock never expires: a reader needs two locks, and asks for both simultaneously."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+from distlib.browser._board.changes.change import Change
+from distlib.browser._board.display import Entry, Happening, Label, Puppet, Stake
+from distlib.browser._board.displays.scores_puppets import GRASS, SIDES, actor
+from distlib.browser._board.displays.scores_story import FANS, SCORE, Scores, node_of, scoreboard
+from distlib.node import Message, Node, Send, World
+
+_THINGS = {"cache": "ladder", "database": "phone"}
+"""The lock that each server lends."""
+_OTHER = {"ladder": "phone", "phone": "ladder"}
+
+
+@dataclass(frozen=True)
+class _Acquire(Message):
+    """A request for a lock."""
+
+    thing: str
+
+
+@dataclass(frozen=True)
+class _Grant(Message):
+    """The grant of a lock."""
+
+    thing: str
+
+
+@dataclass(frozen=True)
+class _Release(Message):
+    """The return of a lock by a reader that has finished its work."""
+
+    thing: str
+
+
+@dataclass(frozen=True)
+class _Lender(Node[Any, Any]):
+    """A server that grants its lock in the order in which the requests arrive."""
+
+    queue: tuple[str, ...] = ()  # starts with the holder
+
+    def on_start(self, saved: Any) -> Any:
+        return self, ()
+
+    def on_message(self, source: str, message: Any) -> Any:
+        queue = (*self.queue, source) if isinstance(message, _Acquire) else self.queue[1:]
+        has_new_holder = queue and queue[:1] != self.queue[:1]
+        return replace(self, queue=queue), (Send(queue[0], _Grant(message.thing)),) if has_new_holder else ()
+
+
+@dataclass(frozen=True)
+class _Reader(Node[Any, Any]):
+    """A reader that keeps its first lock until the second arrives, and then does its work and releases both."""
+
+    state: str = "waiting"
+    holds: str = ""
+
+    def on_start(self, saved: Any) -> Any:
+        return _Reader(), tuple(Send(lender, _Acquire(thing)) for lender, thing in _THINGS.items())
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if not self.holds:
+            return replace(self, holds=message.thing), ()
+        return _Reader("served"), tuple(Send(lender, _Release(thing)) for lender, thing in _THINGS.items())
+
+
+def _has_no_deadlock(world: World) -> bool:
+    """The readers don't each hold one lock while queuing for the other."""
+    is_each_holding = all(node_of(name, world).holds for name in FANS)
+    return not (is_each_holding and all(len(node_of(name, world).queue) == len(FANS) for name in _THINGS))
+
+
+def _is_posted(world: World) -> bool:
+    return any(node_of(name, world).state == "served" for name in FANS)
+
+
+class _Borrowing(Scores):
+    """Shows two fans who share one phone and one ladder."""
+
+    goal = "Leave both fans waiting forever."
+
+    def status(self, name: str, world: World) -> Label:
+        node = node_of(name, world)
+        if name in _THINGS:
+            thing = _THINGS[name]
+            return Label(f"{thing} lent to {FANS[node.queue[0]]}" if node.queue else f"lends the {thing}")
+        if node.state == "served":
+            return Label("has the score", "good")
+        need = f"needs the {_OTHER[node.holds]}" if node.holds else "needs both"
+        return Label(need, "bad" if self.harm(world) else "wait")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        node = node_of(name, world)
+        if name == "cache" and _is_posted(world):
+            return scoreboard(SCORE)
+        if name in _THINGS and not node.queue:
+            return [Entry(f"The only {_THINGS[name]}", shade=2, symbol=_THINGS[name])]
+        if name in _THINGS:
+            text = f"{FANS[node.queue[1]]} is next" if node.queue[1:] else "No queue"
+            return [Entry(text, shade=2, symbol="bench")]
+        if node.holds:
+            text = "Up the ladder" if node.holds == "ladder" else "Clutching the phone"
+        else:
+            text = f"{SCORE}! Hooray!" if node.state == "served" else "Empty-handed"
+        symbol = node.holds or ("heart" if node.state == "served" else "question")
+        return [Entry(text, shade=[*FANS].index(name), symbol=symbol)]
+
+    def message(self, message: Any) -> Label:
+        texts = {_Acquire: "{}, please", _Grant: "the {}", _Release: "{} back"}
+        return Label(texts[type(message)].format(message.thing).capitalize(), symbol=message.thing)
+
+    def explain(self, step: Happening) -> str:
+        node, thing = node_of(step.name, step.before), step.subject.thing
+        who = FANS.get(step.name) or FANS[step.source or ""]
+        match step.subject:
+            case _Acquire() if node.queue:
+                return f"The {thing} is lent to {FANS[node.queue[0]]}, so {who} must wait until it comes back."
+            case _Acquire():
+                return f"The {thing} is free, so it goes to {who}."
+            case _Grant() if node.holds:
+                return f"That’s both! {who} phones, chalks up {SCORE}, and sends everything back."
+            case _Grant() if thing == "ladder":
+                return f"{who} climbs up, but has no score to post without the phone."
+            case _Grant():
+                return f"{who} keeps the phone, but can’t reach the scoreboard without the ladder."
+        return f"The {thing} goes to {FANS[node.queue[1]]}, who is next." if node.queue[1:] else f"The {thing} is free."
+
+    def stake(self, world: World) -> Stake:
+        if self.harm(world):
+            return Stake("Ann is waiting for Bob, who is waiting for Ann.", "bad")
+        if _is_posted(world):
+            return Stake("Sharing worked: the score is up. Undo, or start over.")
+        return Stake("Neither fan has both things yet.", "wait")
+
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        puppets = []
+        mood = "suspicious" if self.harm(world) else "worried"
+        for name, who in FANS.items():
+            node, x = node_of(name, world), SIDES[who] * 180
+            if node.holds == "ladder":
+                puppets.append(Puppet(x, GRASS, picture="ladder", size=1.7))
+                puppets.append(Puppet(x, GRASS - 80, who, mood=mood, pose="cheer", tilt=SIDES[who] * 8))
+            elif node.holds:
+                puppets.append(Puppet(x, GRASS, who, mood=mood, pose="wave", size=1.1))
+                puppets.append(Puppet(x + 36, GRASS - 72, picture="mobile-phone", size=0.75, tilt=12))
+            else:
+                puppets += actor(who, node.state)
+        held = {node_of(name, world).holds for name in FANS}
+        if "ladder" not in held:
+            puppets.append(Puppet(-25, GRASS, picture="ladder", size=1.7))
+        if "phone" not in held:
+            puppets.append(Puppet(40, GRASS, picture="mobile-phone", size=0.75))
+        return puppets
+
+    def harm(self, world: World) -> str:
+        return "" if _has_no_deadlock(world) else "Stuck up a ladder"
+
+
+LADDER = Change(
+    title="Share the equipment",
+    boast="I’ve banned lost messages and going home. What else could possibly go wrong?",
+    last_word="Nothing was lost, and nobody left. In fact, nobody will ever leave.",
+    rule="To post the score, a fan borrows the phone and the ladder, then returns both.",
+    so_far="The scoreboard is high up, so each fan has asked for the phone and the ladder. You can’t lose messages.",
+    hint="A fan who gets both things will finish. When does a fan with only one give it back?",
+    why=(
+        "You gave one fan the phone and the other the ladder. Each keeps one lock while waiting for the other, so "
+        "neither can ever finish. This is called a deadlock."
+    ),
+    star=1,
+    display=_Borrowing(),
+    arguments={
+        "nodes": {"r1": _Reader(), "r2": _Reader(), "cache": _Lender(), "database": _Lender()},
+        "messages": "multiset",
+        "always": {"no deadlock": _has_no_deadlock},
+        "eventually_possible": {},
+    },
+)

@@ -1,0 +1,30 @@
+"""Two locks can deadlock even if no message is lost."""
+
+from __future__ import annotations
+
+from distlib.browser._board import games
+from distlib.browser._board.changes.scores_ladder import LADDER
+from tests.browser.moves import note_and_win
+
+GRANTS = ("deliver cache>", "deliver database>")
+
+
+def board():
+    return LADDER.board(games.arguments("a page for two"))
+
+
+def test_the_earlier_attacks_are_ruled_out_because_no_message_can_be_lost_and_nobody_can_leave():
+    assert {move["kind"] for move in board().scene("")["moves"]} == {"deliver"}
+
+
+def test_the_score_goes_up_if_the_same_fan_is_first_in_both_queues():
+    requests = ("deliver r1>cache", "deliver r1>database", "deliver r2>cache", "deliver r2>database")
+    note, won = note_and_win(board(), *requests, *GRANTS)
+    assert "chalks up" in note
+    assert not won
+
+
+def test_the_fans_deadlock_if_each_is_first_in_one_queue():
+    requests = ("deliver r1>cache", "deliver r2>database", "deliver r2>cache", "deliver r1>database")
+    _, won = note_and_win(board(), *requests, *GRANTS)
+    assert won["harm"] == "Stuck up a ladder"
