@@ -8,7 +8,7 @@ from typing import Any
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Puppet, Stake
-from distlib.browser._board.displays.scores_puppets import GRASS, SIDES, actor
+from distlib.browser._board.displays.scores_puppets import GRASS, SIDES, actor, aside
 from distlib.browser._board.displays.scores_story import FANS, SCORE, Scores, node_of, scoreboard
 from distlib.node import Message, Node, Send, World
 
@@ -155,7 +155,7 @@ class _Borrowing(Scores):
             puppets.append(Puppet(-25, GRASS, picture="ladder", size=1.7))
         if "phone" not in held:
             puppets.append(Puppet(40, GRASS, picture="mobile-phone", size=0.75))
-        return puppets
+        return aside(puppets) if self.harm(world) else puppets
 
     def harm(self, world: World) -> str:
         return "" if _has_no_deadlock(world) else "Stuck up a ladder"
@@ -169,8 +169,8 @@ LADDER = Change(
     so_far="The scoreboard is high up, so each fan has asked for the phone and the ladder. You can’t lose messages.",
     hint="A fan who gets both things will finish. When does a fan with only one give it back?",
     why=(
-        "You gave one fan the phone and the other the ladder. Each keeps one lock while waiting for the other, so "
-        "neither can ever finish. This is called a deadlock."
+        "You gave one fan the phone and the other the ladder. Both things are locks, and neither fan will let go "
+        "of one before getting the other. This is called a deadlock."
     ),
     star=1,
     display=_Borrowing(),

@@ -199,7 +199,7 @@ def _draft(calling: str, waiting: str) -> Draft:
 BLUEPRINTS = {
     "a page for two": Blueprint(
         goal="Get Bob the score.",
-        premise="No more lending: the scoreboard says “Wait”, and calls the reporter itself. Any message may be lost.",
+        premise="Ann has gone home. The scoreboard tells Bob “Wait”, and calls the reporter. Any message may be lost.",
         decisions=(
             Decision(
                 "calling",

@@ -227,9 +227,7 @@ class Leased(Scores):
         "Only one fan at a time gets a lease to call."
     )
     prelude = ("timer r1 come", "deliver r1>cache", "deliver cache>r1", "deliver r1>database", "timer r2 come")
-    opening = (
-        "Ann has the lease: a ten-second turn to call the reporter and post the score. Now Bob wants to know it too."
-    )
+    opening = "Ann has the lease: ten seconds to call the reporter and post the score. Bob wants a turn too."
     stand_ins = WITH_LEASE
     timers: ClassVar = {**Scores.timers, "page 1": "Skip 10 seconds"}
     experiments = (

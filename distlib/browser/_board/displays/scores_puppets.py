@@ -2,21 +2,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from distlib.browser._board.display import Puppet
 
 SIDES = {"Ann": -1, "Bob": 1}
 GRASS = -14
 CROSSBAR = -86
 _ACTS = {  # distance from the middle, mood, pose, and the thing beside the fan's head
-    "away": (185, "calm", "sit", "hot-beverage"),
+    "away": (185, "calm", "stand", "hot-beverage"),
     "waiting": (150, "worried", "stand", ""),
     "calling": (135, "smug", "wave", ""),
     "served": (175, "happy", "cheer", ""),
     "gone": (200, "happy", "walk", "pizza"),
-    "asleep": (195, "happy", "sit", "zzz"),
-    "bored": (175, "suspicious", "sit", "zzz"),
+    "asleep": (195, "happy", "stand", "zzz"),
+    "bored": (175, "suspicious", "stand", "zzz"),
     "humming": (175, "silly", "cheer", "musical-notes"),
-    "stuck": (175, "worried", "sit", "spider-web"),
+    "stuck": (175, "worried", "stand", "spider-web"),
 }
 
 
@@ -31,6 +33,19 @@ def actor(who: str, act: str, holding: str = "") -> list[Puppet]:
     if holding:
         puppets.append(Puppet(x + 36, GRASS - (72 if pose == "wave" else 25), picture=holding, size=0.75, tilt=12))
     return puppets
+
+
+def aside(puppets: Sequence[Puppet]) -> list[Puppet]:
+    """Return the puppets smaller and further from the middle, which an ending's cartoon covers."""
+    scale, shift = 0.7, 92
+    return [
+        one._replace(
+            x=round(one.x * scale) + (shift if one.x > 0 else -shift),
+            y=round(one.y * scale),
+            size=round(one.size * scale, 2),
+        )
+        for one in puppets
+    ]
 
 
 def reporter(calls: int) -> list[Puppet]:

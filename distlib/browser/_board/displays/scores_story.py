@@ -7,7 +7,7 @@ from typing import Any, ClassVar
 
 from distlib.browser._board.display import Entry, Happening, Label, Puppet, Stake
 from distlib.browser._board.displays.scores_nodes import site
-from distlib.browser._board.displays.scores_puppets import CROSSBAR, actor, reporter
+from distlib.browser._board.displays.scores_puppets import CROSSBAR, actor, aside, reporter
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -159,9 +159,9 @@ class Scores(Story):
         for name in filter(world.nodes.__contains__, FANS):
             holding = self.permit_picture if self.has_permit(name, world) else ""
             puppets += actor(FANS[name], self.act(name, world), holding)
-        if self.harm(world):
-            return puppets  # the cartoon covers the goal
-        if not any(puppet.picture == self.permit_picture for puppet in puppets):
+        if self.harm(world) or is_stampede(world):
+            return aside(puppets)
+        if not holder_of(world):
             puppets.append(Puppet(-58, CROSSBAR, picture=self.permit_picture, size=0.75))
         return [*puppets, *reporter(len(node_of("database", world).running))]
 
