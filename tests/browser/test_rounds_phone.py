@@ -33,7 +33,7 @@ def test_a_win_without_the_button_loses_the_phone_and_tells_bob_to_wait():
 
 
 def test_a_lost_call_does_no_harm_once_the_scoreboard_retries():
-    note, won = note_and_win(CHANGES[NAME][1].board(games.arguments(NAME)), "lose cache>database")
+    note, won = note_and_win(CHANGES[NAME][0].board(games.arguments(NAME)), "lose cache>database")
     assert "call again" in note
     assert not won
 

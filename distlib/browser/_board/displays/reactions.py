@@ -112,7 +112,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "The score is “Please hold”": [("Bob", "Come on, Hold! I’ve supported them since I was a boy.")],
     "The goal that never was": [("Bob", "Still 1–1. Why is the whole street singing?")],
     "Bob gets to cheer": [("Bob", "Goal! And only slightly after the neighbours.")],
-    "Bob sleeps through the match": [("Bob", "Wake me when it kicks off.")],
+    "Stuck up a ladder": [("Reporter", "“You first.” “No, you first.” That was three seasons ago.")],
     "Got it. Lost it.": [("Bob", "Never mind the score. Who won the league?")],
     "Two holidays, one Alice": [
         ("Alice", "Lovely. I’ll send myself a postcard."),
