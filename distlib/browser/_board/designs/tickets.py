@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.changes.tickets import GHOST, mistakes
+from distlib.browser._board.changes.tickets import GHOST, PromptDesk, mistakes
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.tickets import Tickets, head_count, office
@@ -59,14 +59,6 @@ class _OpenCounter(_Counter):
         return super().on_message(source, message)
 
 
-@dataclass(frozen=True)
-class _Desk(office.Worker):  # type: ignore[misc]
-    """A worker that writes as soon as it has read."""
-
-    def on_count(self, disk: str, token: int, count: int) -> Any:
-        return self.ask("disk", office.Write(token, count + 1)) if self.waits_for(office.Read, token) else (self, ())
-
-
 def _nobody_counted_twice(world: World) -> bool:
     """The counter is no higher than the number of riders whom it has counted."""
     (counter,) = world.of(_Counter)
@@ -80,11 +72,11 @@ class _Designed(Tickets):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Expired):
-            return Label(f"Turn {message.token} is over", "bad")
+            return Label(f"Key {message.token} has expired", "bad")
         return super().message(message)
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        return bool(message == office.Release(1))  # in every script, that turn has already run out
+        return bool(message == office.Release(1))  # in every script, that key has already expired
 
     def explain(self, step: Happening) -> str:
         return ""  # every step that is shown has a note in its script
@@ -109,16 +101,16 @@ _BOB_TAKES_OVER = (Move("timer lock"), *_routine("bob>lock Acquire", "lock>bob G
 def _lost_update(expiry: str, late_write: str) -> dict[str, Any]:
     """Return the first round's attack, with notes on the lock's expiry and on Ann's late write."""
     return {
-        "so_far": "It’s Ann’s turn. She read 0 and sent “Set to 1”. Bob wants the next turn.",
+        "so_far": "Ann has key 1. She read 0 and sent “Set to 1”. Bob wants the next key.",
         "script": (
             *_ANN_READS,
             Move("timer lock", expiry),
-            Move("deliver bob>lock Acquire", "Bob gets turn 2."),
+            Move("deliver bob>lock Acquire", "Bob gets key 2."),
             Move("deliver lock>bob Granted", "He asks what the counter shows."),
             Move("deliver bob>disk Read", "It answers 0, just as it did for Ann."),
             Move("deliver ann>disk Write", late_write),
             Move("deliver disk>bob Count", "Bob works out 0 + 1."),
-            Move("deliver bob>disk Write", "His turn is the newest, but his count is stale, so he erases Ann’s rider."),
+            Move("deliver bob>disk Write", "His key is the newest, but his count is stale, so he erases Ann’s rider."),
         ),
     }
 
@@ -127,19 +119,19 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
     """Return the engineer's attack on a design, and its explanation."""
     if fence == "write":
         return {
-            **_lost_update("The lock ends Ann’s turn.", "Bob hasn’t written yet, so Ann’s write gets in."),
+            **_lost_update("Ann’s key expires.", "Bob hasn’t written yet, so Ann’s write gets in."),
             "why": "Ann’s write landed after Bob’s read but before his write, so he erased it without ever seeing it.",
             "last_word": "That was my design from round 1. I’m touched.",
         }
     if fence == "expiry":
         return {
             **_lost_update(
-                "The lock ends Ann’s turn and sends its warning, which the engineer holds back.",
+                "Ann’s key expires. The lock sends its warning, which the engineer holds back.",
                 "The counter hasn’t had the warning, so Ann’s write gets in.",
             ),
             "why": (
-                "The warning is a message too, so it can be late. Bob started his turn before the counter knew that "
-                "Ann’s was over. Her write landed after his read, and he erased it."
+                "The warning is a message too, so it can be late. Bob got his key before the counter knew that "
+                "Ann’s had expired. Her write landed after his read, and he erased it."
             ),
             "last_word": "An urgent warning! I’ve put it somewhere very safe.",
         }
@@ -154,39 +146,39 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
                 *_routine("bob>disk Read", "disk>bob Count", "bob>disk Write", "disk>bob Written"),
                 *_routine("bob>lock Release"),
                 Move("timer ann"),
-                Move("deliver ann>disk Write", "Turn 1 is too old by now, so the counter refuses it."),
+                Move("deliver ann>disk Write", "Key 1 is too old by now, so the counter refuses it."),
                 Move("deliver disk>ann Refused", "Ann thinks that her rider was never counted, and starts over."),
-                Move("deliver ann>lock Acquire", "She gets turn 3."),
-                Move("deliver lock>ann Granted(token 3", "A new turn starts with a new read."),
+                Move("deliver ann>lock Acquire", "She gets key 3."),
+                Move("deliver lock>ann Granted(token 3", "She starts by reading the counter."),
                 Move("deliver ann>disk Read(token 3", "It answers 2, which already includes her rider."),
                 Move("deliver disk>ann Count(token 3", "She works out 2 + 1."),
-                Move("deliver ann>disk Write(token 3", "The counter has never seen turn 3, so it accepts the write."),
+                Move("deliver ann>disk Write(token 3", "The counter has never seen key 3, so it accepts the write."),
             ),
             "why": (
-                "Your fence stops anyone from erasing a rider. But Ann’s retry came in a new turn, "
+                "Your fence stops anyone from erasing a rider. But Ann’s retry came with a new key, "
                 "so the counter took it for a new rider."
             ),
             "last_word": "A lovely fence. Ghosts go straight through it.",
         }
     return {
-        "so_far": "The engineer has tried your old trick: Bob read 0 in turn 2, and then Ann’s late write arrived.",
+        "so_far": "The engineer has tried your old trick: Bob read 0 with key 2, and then Ann’s late write arrived.",
         "script": (
             *_ANN_READS,
             *_BOB_TAKES_OVER,
             *_routine("bob>disk Read", "disk>bob Count", "ann>disk Write"),
-            Move("deliver disk>ann Refused", "Bob’s read has fenced out her write, so she asks for a new turn."),
+            Move("deliver disk>ann Refused", "Bob’s read has fenced out her write, so she asks for a new key."),
             Move("deliver bob>disk Write", "Bob’s write erases nothing. That’s one rider."),
-            Move("deliver disk>bob Written", "He has finished, and hands back the turn."),
+            Move("deliver disk>bob Written", "He has finished, and hands back the key."),
             Move("deliver bob>lock Release", "The lock is free again."),
-            Move("deliver ann>lock Acquire", "She gets turn 3."),
-            Move("deliver lock>ann Granted(token 3", "A new turn starts with a new read."),
+            Move("deliver ann>lock Acquire", "She gets key 3."),
+            Move("deliver lock>ann Granted(token 3", "She starts by reading the counter."),
             Move("deliver ann>disk Read(token 3", "This time, she sees Bob’s rider."),
             Move("deliver disk>ann Count(token 3", "She works out 1 + 1."),
             Move("deliver ann>disk Write(token 3", "Her rider’s name is new to the counter, so that makes 2."),
         ),
         "why": (
-            "Raise the fence as soon as a newer turn reads, so that no late write can change what it saw. "
-            "Recognize a retry by the rider’s name (a request ID), which stays the same in every turn."
+            "Raise the fence as soon as a newer key reads, so that no late write can change what it saw. "
+            "Recognize a retry by the rider’s name (a request ID), which stays the same with every key."
         ),
         "last_word": "A fence that goes all the way round. I did supply the first half.",
     }
@@ -196,7 +188,7 @@ def _draft(fence: str, repeat: str) -> Draft:
     counter = (_Counter if fence == "read" else _OpenCounter)(checks_names=repeat == "name")
     lock = _Lock(notifies=fence == "expiry")
     arguments = {
-        "nodes": {"ann": _Desk(), "bob": _Desk(), "lock": lock, "disk": counter},
+        "nodes": {"ann": PromptDesk(), "bob": PromptDesk(), "lock": lock, "disk": counter},
         "start": {"lock": lock.on_acquire("ann", 0)},  # the desks are alike, so either may as well be first
         "always": {"nothing lost": office.nothing_lost, "nobody counted twice": _nobody_counted_twice},
     }
@@ -204,12 +196,12 @@ def _draft(fence: str, repeat: str) -> Draft:
 
 
 _FENCES = (
-    Option("expiry", "Refuse once the lock warns", "When a turn runs out, the lock warns the counter.", "timer"),
-    Option("read", "Refuse once Bob has looked", "Turn 2’s “How many riders?” shuts out turn 1.", "lens"),
-    Option("write", "Refuse once Bob has set it", "Turn 2’s “Set to 1” shuts out turn 1.", "disk"),
+    Option("expiry", "Refuse once the lock warns", "When a key expires, the lock warns the counter.", "timer"),
+    Option("read", "Refuse once Bob has looked", "Key 2’s “How many riders?” shuts out key 1.", "lens"),
+    Option("write", "Refuse once Bob has set it", "Key 2’s “Set to 1” shuts out key 1.", "disk"),
 )
 _REPEATS = (
-    Option("token", "Count each turn once", "It ignores a second write from the same turn.", "ticket"),
+    Option("token", "Accept each key once", "It ignores a second write with the same key.", "ticket"),
     Option(
         "name", "Count each name once", "It ignores a write if it has already recorded that rider’s name.", "person"
     ),
@@ -218,7 +210,7 @@ _REPEATS = (
 BLUEPRINTS = {
     "a lock with fencing tokens": Blueprint(
         goal="Count both riders: nobody stranded, and no ghosts.",
-        premise="Ann and Bob read the counter and then set it, as in round 1. Anyone who is refused starts a new turn.",
+        premise="Ann and Bob read the counter and then set it, as in round 1. Anyone who is refused gets a new key.",
         decisions=(
             Decision("fence", "When should the counter refuse Ann’s late write?", _FENCES),
             Decision("repeat", "How does the counter recognize a retry?", _REPEATS),

@@ -1,6 +1,6 @@
 """The puzzle about fencing tokens, told as two attendants who count the riders on a Ferris wheel.
 
-A token is the number of a turn with the lock, so the cards and the envelopes call it "turn 1" or "turn 2".
+A lease is a key from the lock, and its token is the number on that key: "key 1" or "key 2".
 """
 
 from __future__ import annotations
@@ -9,8 +9,9 @@ from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.displays.tickets_puppets import riders_on_wheel
 from distlib.node import World
 
 office: Any = import_module("distlib.consistency.leader_election.protocol")
@@ -18,7 +19,7 @@ office: Any = import_module("distlib.consistency.leader_election.protocol")
 _OTHER = {"ann": "bob", "bob": "ann"}
 
 
-def _turn(name: str) -> tuple[str, ...]:
+def _routine(name: str) -> tuple[str, ...]:
     """Return the moves with which a desk gets the lock, reads the counter and sends its write."""
     links = (f"{name}>lock", f"lock>{name}", f"{name}>disk", f"disk>{name}")
     return (*(f"deliver {link}" for link in links), f"timer {name}")
@@ -62,46 +63,61 @@ class Tickets(Story):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "lock":
-            return Label("one turn at a time")
+            return Label("lends out keys")
         if name == "disk" and not office.nothing_lost(world):
             return Label("one rider short", "bad")
         if name == "disk":
-            return Label(f"accepts turn {node.newest} and up" if node.newest else "accepts any turn")
-        if _is_erased(name, world):
-            return Label("rider stranded", "bad")
+            return Label(f"accepts key {node.newest} and up" if node.newest else "accepts any key")
+        if self.is_erased(name, world):
+            return Label("hasn’t noticed", "wait")
         if node.done:
             return Label("finished", "good")
         if not _has_token(node):
-            return Label("waiting for a turn")
-        return Label(f"turn {node.token} is over" if _has_expired(name, world) else f"has turn {node.token}")
+            return Label("waiting for a key")
+        if _has_expired(name, world):
+            return Label(f"key {node.token} expired", "wait")
+        return Label(f"has key {node.token}")
 
-    def figure(self, name: str, world: World) -> str:
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Show who has the key, the riders whom the counter includes, or a desk's rider and its sum."""
         node: Any = world.nodes[name]
         if name == "lock":
-            return f"Turn {node.token}: {node.holder.title()}" if node.holder else "Free"
+            text = f"{node.holder.title()} has key {node.token}" if node.holder else "Free"
+            return [Entry(text, shade=3, is_firm=bool(node.holder), symbol="lock")]
+        if name == "disk" and node.count == 1:
+            shade = 2 if office.nothing_lost(world) else 4
+            return [Entry(f"1 rider: {self.writers(world)[-1].title()}’s", shade=shade, symbol="person")]
         if name == "disk":
-            return _riders(node.count)
+            symbol = "person" if node.count else "bench"
+            return [Entry(_riders(node.count), shade=2, is_firm=bool(node.count), symbol=symbol)]
+        if self.is_erased(name, world):
+            return [Entry("Rider erased", shade=4, symbol="heartbreak")]
+        if name in self.writers(world):
+            return [Entry("Rider counted", shade=2, symbol="person")]
         if (value := self.value_read(name, world)) is not None:
-            return f"{value} + 1 = {value + 1}" if node.asks else f"{value} so far"
-        if node.done:
-            return "Rider counted"
-        return "1 rider to add" if node.asks else "Ready"  # short enough to share a row with the button
+            return [Entry(f"Saw {value}, plus my rider makes {value + 1}", symbol="person")]
+        return [Entry("I have a rider to count", is_firm=False, symbol="person")]
+
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        fates = dict.fromkeys((name for name in _OTHER if name in world.nodes), "waiting")
+        fates |= {name: "erased" if self.is_erased(name, world) else "counted" for name in self.writers(world)}
+        return riders_on_wheel(fates, has_ghost=_count(world) > len(fates))
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
 
     def message(self, message: Any) -> Label:
         if isinstance(message, office.Acquire):
-            return Label("A turn, please")
-        turn = f"turn\N{NO-BREAK SPACE}{message.token}"
+            return Label("A key, please")
+        key = f"key\N{NO-BREAK SPACE}{message.token}"
         # The tokens that decide the outcome are in the main text, which is all that the diagram shows.
         match message:
             case office.Granted():
-                return Label(f"You have {turn}")
+                return Label(f"You have {key}")
             case office.Read():
-                return Label(f"How many riders? ({turn})")
+                return Label(f"How many riders? ({key})")
             case office.Write():
-                return Label(f"Set to {_riders(message.count)} ({turn})", "wait")
+                return Label(f"Set to {_riders(message.count)} ({key})", "wait")
             case office.Count():
                 return Label(f"{_riders(message.count)} so far")
             case office.Refused():
@@ -117,15 +133,26 @@ class Tickets(Story):
 
     def stake(self, world: World) -> Stake:
         if not office.nothing_lost(world):
-            return head_count(world, f"{_OTHER[_last_writer(world)].title()}’s rider is still up there.", "bad")
+            return head_count(
+                world, f"{_OTHER[self.writers(world)[-1]].title()}’s rider was counted, then erased.", "bad"
+            )
         if _count(world) > len(_OTHER):
             return head_count(world, "One rider was counted twice, but none was missed.", "wait")
         if _count(world) == len(_OTHER):
             return head_count(world, "Both riders are counted, and will get home tonight.")
-        return head_count(world, "Any rider they miss will be up there all night.", "wait")
+        return head_count(world, "An erased rider will be up there all night.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if office.nothing_lost(world) else "Stranded on the Ferris wheel"
+
+    def writers(self, world: World) -> Sequence[str]:
+        """Return the desk behind each write that the counter has accepted, oldest first."""
+        replies = [(each.token, desk) for _, desk, each in world.in_flight if isinstance(each, office.Written)]
+        return [desk for _, desk in sorted(replies)]
+
+    def is_erased(self, name: str, world: World) -> bool:
+        """Return whether the other desk's write has replaced this desk's."""
+        return not office.nothing_lost(world) and name != self.writers(world)[-1]
 
     def value_read(self, name: str, world: World) -> int | None:
         """Return the counter that a desk has read and is working from, or None if that isn't known."""
@@ -143,24 +170,24 @@ class _LateWrite(Tickets):
     title = "A lock with fencing tokens"
     story = (
         "Ann and Bob have each let one rider onto the Ferris wheel, and nobody goes home until every counted rider is "
-        "off. To count a rider, they read the counter and set it one higher. A lock gives them numbered turns, which "
-        "can run out. Ann and Bob take turns, and once turn 2 sets the counter, turn 1 can’t."
+        "off. To count a rider, they read the counter and set it one higher. A lock lends them numbered keys, which "
+        "expire. Once Bob has set the counter with key 2, it refuses Ann’s old key 1."
     )
-    goal = "Get two riders counted as one."
-    normal = "The lock gives Ann a turn, and then Bob. Each reads the counter and sets it one higher."
+    goal = "Get Ann’s rider counted, then erased."
+    normal = "The lock gives Ann a key, and then Bob. Each reads the counter and sets it one higher."
     normal_moves = (
-        *_turn("ann"),
+        *_routine("ann"),
         *("deliver ann>disk Write", "deliver disk>ann Written", "deliver ann>lock Release"),
-        *_turn("bob"),
+        *_routine("bob"),
         "deliver bob>disk Write",
     )
-    prelude = (*_turn("ann"), "timer lock", "deliver bob>lock", "deliver lock>bob")
-    opening = "Ann and Bob each let a rider on. Ann saw 0 and sent “Set to 1”, but her turn ran out before it arrived."
+    prelude = (*_routine("ann"), "timer lock", "deliver bob>lock", "deliver lock>bob")
+    opening = "Ann and Bob each count a rider. Ann saw 0 and sent “Set to 1”. Then her key expired, and Bob got one."
     experiments = (
         Experiment(
             "Yesterday’s key",
             "Get the counter to refuse a write.",
-            "That’s fencing: once a newer turn has written, an older one is shut out.",
+            "That’s fencing: once a newer key has written, an older one is shut out.",
             _is_refused,
         ),
         Experiment(
@@ -176,10 +203,11 @@ class _LateWrite(Tickets):
             lambda step: _is_refused(step) and _was_accepted(step),
         ),
     )
-    hint = "Ann can’t overwrite Bob, but Bob can overwrite Ann. What if he never sees her rider?"
+    hint = "Ann’s write must get in, so it has to arrive before Bob’s. When could it arrive without his noticing?"
+    on_loss = "A write that never arrives erases nobody: its sender hears no “Done!”, and can send it again."
     why = (
         "You slipped Ann’s late write in after Bob had read 0, so his “Set to 1” erased her rider: a lost update. "
-        "Refusing old turns is called fencing, and their numbers are fencing tokens. This fence went up too late."
+        "Refusing old keys is called fencing, and their numbers are fencing tokens. This fence went up too late."
     )
     boast = "Delay Ann’s write as long as you like. She can’t erase Bob’s rider."
     last_word = "I said that Ann couldn’t erase Bob’s rider. And she didn’t."
@@ -193,30 +221,9 @@ class _LateWrite(Tickets):
 
     def status(self, name: str, world: World) -> Label:
         desk: Any = world.nodes[name]
-        if name in _OTHER and _is_erased(name, world):
-            return Label("hasn’t noticed", "wait")
-        if name in _OTHER and desk.token and _wants_lock(desk):
+        if name in _OTHER and desk.token and _wants_lock(desk) and not self.is_erased(name, world):
             return Label("trying again")
-        if name in _OTHER and _has_expired(name, world):
-            return Label(f"turn {desk.token} ran out", "wait")
         return super().status(name, world)
-
-    def figure(self, name: str, world: World) -> str:
-        return super().figure(name, world) if name == "lock" else ""
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Show a desk's rider and its sum, or the riders whom the counter includes."""
-        if name == "disk":
-            return [_counted(world)]
-        if name not in _OTHER:
-            return None
-        if _is_erased(name, world):
-            return [Entry("Rider stranded", shade=4, symbol="heartbreak")]
-        if _has_written(name, world):
-            return [Entry("Rider counted", shade=2, symbol="person")]
-        if (value := self.value_read(name, world)) is not None:
-            return [Entry(f"Saw {value}, plus my rider makes {value + 1}", symbol="person")]
-        return [Entry("I have a rider to count", is_firm=False, symbol="person")]
 
     def explain(self, step: Happening) -> str:
         if isinstance(step.subject, office.Granted) and not step.is_ignored:
@@ -224,7 +231,7 @@ class _LateWrite(Tickets):
         if step.name == "disk" and (_count(step.before), _count(step.after)) == (0, 1):
             other = _OTHER[str(step.source)]
             if _can_erase(other, step.after):
-                return f"No newer turn has written, so this late write gets in. Nobody tells {other.title()}."
+                return f"No newer key has written, so this late write gets in. Nobody tells {other.title()}."
         if isinstance(step.subject, office.Count) and not step.is_ignored and step.subject.count < _count(step.after):
             return f"That answer is already stale, but {step.name.title()} won’t look again before writing."
         return super().explain(step)
@@ -247,7 +254,7 @@ class _LateWrite(Tickets):
 
     def _after_a_write(self, world: World) -> str:
         """Say whether the second desk's write would erase the rider who has been counted."""
-        first = _last_writer(world)
+        first = self.writers(world)[-1]
         second = _OTHER[first]
         counted, clerk = first.title(), second.title()
         value, answers = self.value_read(second, world), _answers(second, world)
@@ -256,7 +263,7 @@ class _LateWrite(Tickets):
         if not answers:
             return f"{counted}’s rider is counted, and {clerk}’s read will see it."
         if not _can_erase(second, world):
-            return f"{counted} wrote first, so {clerk}’s older turn is shut out."
+            return f"Nobody is erased: {clerk} will be refused, and retry."
         if _is_writing(second, world):
             return f"The count is already 1, and {clerk} says “Set to 1”…"
         if value is None:
@@ -265,18 +272,12 @@ class _LateWrite(Tickets):
 
 
 def head_count(world: World, note: str, tone: str = "good") -> Stake:
-    """Return a stake that compares the counter with the number of riders (one per desk)."""
+    """Return a stake with the number of riders (one per desk), the count and, if there are two desks, lost updates."""
+    counter: Any = world.nodes["disk"]
     riders = len(_OTHER.keys() & world.nodes.keys())
-    return Stake(note, tone, [("On the wheel", str(riders)), ("Counted", str(_count(world)))])
-
-
-def _counted(world: World) -> Entry:
-    """Return a picture of the counter's value, which names the rider if there is only one."""
-    count = _count(world)
-    if count == 1:
-        shade = 2 if office.nothing_lost(world) else 4
-        return Entry(f"1 rider: {_last_writer(world).title()}’s", shade=shade, symbol="person")
-    return Entry(_riders(count), shade=2, is_firm=bool(count), symbol="person" if count else "bench")
+    figures = [("On the wheel", str(riders)), ("Counted", str(counter.count))]
+    erased = [("Erased", str(counter.writes - counter.count))] if riders > 1 else []
+    return Stake(note, tone, figures + erased)
 
 
 def _wants_lock(desk: Any) -> bool:
@@ -293,14 +294,14 @@ def _is_writing(name: str, world: World) -> bool:
 
 
 def _answers(name: str, world: World) -> set[int]:
-    """Return the values that the counter has sent to a desk in that desk's current turn."""
+    """Return the values that the counter has sent to a desk under that desk's current key."""
     desk: Any = world.nodes[name]
     replies = [message for _, _, message in world.in_flight if isinstance(message, office.Count)]
     return {reply.count for reply in replies if reply.token == desk.token and _has_token(desk)}
 
 
 def _can_erase(name: str, world: World) -> bool:
-    """Return whether a desk has been sent a 0 in a turn newer than that of the last accepted write."""
+    """Return whether a desk has been sent a 0 under a key newer than that of the last accepted write."""
     desk: Any = world.nodes[name]
     counter: Any = world.nodes["disk"]
     return 0 in _answers(name, world) and desk.token > counter.newest
@@ -313,35 +314,20 @@ def _has_expired(name: str, world: World) -> bool:
     return desk is not None and _has_token(desk) and (lock.holder, lock.token) != (name, desk.token)
 
 
-def _last_writer(world: World) -> str:
-    counter: Any = world.nodes["disk"]
-    return next(target for _, target, message in world.in_flight if message == office.Written(counter.written))
-
-
-def _has_written(name: str, world: World) -> bool:
-    """Return whether the counter has accepted a write from this desk."""
-    return any(target == name and isinstance(message, office.Written) for _, target, message in world.in_flight)
-
-
-def _is_erased(name: str, world: World) -> bool:
-    """Return whether the other desk's write has replaced this desk's."""
-    return not office.nothing_lost(world) and name != _last_writer(world)
-
-
 def _explain_lock(step: Happening) -> str:
     old: Any = step.before.nodes["lock"]
     new: Any = step.after.nodes["lock"]
     holder = old.holder.title()
     match step.subject:
         case office.Acquire() if old.holder == step.source:
-            return f"{holder}’s turn hasn’t run out, so the lock gives {holder} turn {old.token} again."
+            return f"{holder}’s key hasn’t expired, so the lock sends key {old.token} again."
         case office.Acquire() if old.holder:
-            return f"It’s still {holder}’s turn, so {str(step.source).title()} will have to ask again when it’s over."
+            return f"{holder}’s key is still good, so {str(step.source).title()} will have to ask again later."
         case office.Acquire():
-            return f"The lock is free, so {new.holder.title()} gets turn {new.token}."
+            return f"The lock is free, so {new.holder.title()} gets key {new.token}."
         case "over" if old.holder:
-            return f"{holder}’s turn is over, but {holder} isn’t told."
-    return f"{holder} releases the lock." if old.holder != new.holder else "That turn had already ended."
+            return f"{holder}’s key has expired, but {holder} isn’t told."
+    return f"{holder} releases the lock." if old.holder != new.holder else "That key is no longer in use."
 
 
 def _explain_desk(step: Happening) -> str:
@@ -352,9 +338,9 @@ def _explain_desk(step: Happening) -> str:
         case office.Count(count=value):
             return f"{clerk} sees {value}, and won’t look again before writing."
         case office.Written():
-            return f"{clerk} has finished, and hands back the turn."
+            return f"{clerk} has finished, and hands back the key."
         case office.Refused():
-            return f"{clerk} will start again in a new turn, and read the counter first."
+            return f"{clerk} will start again with a new key, and read the counter first."
         case "again":
             return f"The lock keeps no waiting list, so {clerk} sends a new request."
     return f"{step.subject} + 1 = {step.subject + 1}, but the counter won’t change until this envelope arrives."
@@ -370,14 +356,14 @@ def _explain_counter(step: Happening) -> str:
             return f"It answers 0. Nothing has been set yet, and {clerk} is only looking."
         return "It answers 0, because no rider has been counted yet."
     if _is_refused(step):
-        return f"Boing! Turn {counter.newest} has set the counter, so turn {request.token} can’t. The fence works."
+        return f"Boing! Key {request.token} no longer works. That erases nobody, because {clerk} is told to retry."
     if request.token == counter.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= counter.count:
-        return f"Turn {request.token} is the newest, so the counter obeys, although {clerk}’s count is stale."
+        return f"Key {request.token} is the newest, so the counter obeys, although {clerk}’s count is stale."
     if _has_expired(str(step.source), step.before):
-        return f"{clerk}’s turn is over, but no newer turn has written, so the write passes the check."
-    return f"{clerk}’s rider is counted. Up goes the fence: older turns can’t set the counter now."
+        return f"{clerk}’s key has expired, but no newer key has written, so the write passes the check."
+    return f"{clerk}’s rider is counted. From now on, older keys won’t work."
 
 
 DISPLAYS: dict[str, Display] = {"a lock with fencing tokens": _LateWrite()}
