@@ -1,4 +1,4 @@
-"""The box office's third round survives a crash, and falls to duelling proposers."""
+"""The box office's later rounds survive the first round's crash, and fall to new attacks."""
 
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
@@ -8,8 +8,8 @@ BOB_ASKS, ANN_BOOKS = "deliver q>a1 Prepare", "deliver p>a1 Accept"
 BOB_BOOKS = ("deliver a1>q Promise", "deliver q>a1 Accept")
 
 
-def scene_after(*keys):
-    board = CHANGES[NAME][1].board(games.arguments(NAME))
+def scene_after(*keys, change=1):
+    board = CHANGES[NAME][change].board(games.arguments(NAME))
     return board.scene("".join(step.letters for step in board._steps_of(keys)))
 
 
@@ -30,3 +30,10 @@ def test_the_duel_is_the_only_way_to_win():
 
 def test_ann_is_still_trying_to_book_while_her_refusal_is_in_flight():
     assert "trying to book" in str(scene_after(BOB_ASKS, ANN_BOOKS)["nodes"])
+
+
+def test_asking_bob_fails_only_if_his_slip_is_still_in_flight():
+    slip, booking = BOB_BOOKS
+    crash = ("crash a1", "start a1", "deliver a1>q _Question", "deliver q>a1 _Reminder")
+    assert "keeping Ann out" in str(scene_after(slip, *crash, change=0)["nodes"])
+    assert scene_after(*crash, ANN_BOOKS, slip, booking, change=0)["won"]["harm"] == "Bob is left outside"

@@ -73,16 +73,15 @@ class _RemindingApp(Proposer):
         return super().on_message(source, message)
 
 
-def _just_restarted() -> dict[str, Any]:
-    """Return a game that starts after the restart, with Ann's booking and Bob's slip in flight."""
+def _slip_is_sent() -> dict[str, Any]:
+    """Return a game that starts with Ann's booking and Bob's slip in flight."""
     nodes: dict[str, Any] = synod(acceptors=1, acceptor=_AskingOffice, proposer=_RemindingApp)
-    office, question = nodes["a1"].on_start(None)
     start = {
         "p": nodes["p"].on_promise("a1", 1, FREE),
         "q": (nodes["q"], ()),
-        "a1": (office, (Send("q", Promise(BOBS_BALLOT, FREE)), *question)),
+        "a1": nodes["a1"].on_prepare("q", BOBS_BALLOT),
     }
-    return {"nodes": nodes, "start": start, "crashes": 0, "always": {"slip is honoured": slip_is_honoured}}
+    return {"nodes": nodes, "start": start, "always": {"slip is honoured": slip_is_honoured}}
 
 
 @dataclass(frozen=True)
@@ -156,7 +155,7 @@ class CheckingSeat(Seat):
 class _AskingSeat(CheckingSeat):
     """Shows the box office's question and Bob's answer."""
 
-    goal = "Get Bob turned away with a slip in his hand."
+    goal = "Get Ann seated, and Bob’s slip refused."
 
     def status(self, name: str, world: World) -> Label:
         office: Any = world.nodes["a1"]
@@ -171,12 +170,16 @@ class _AskingSeat(CheckingSeat):
 
     def warning(self, world: World) -> str:
         office: Any = world.nodes["a1"]
-        return "The box office is closed until Bob replies." if office.is_closed else super().warning(world)
+        return "The box office is closed until Bob replies." if office and office.is_closed else super().warning(world)
 
     def explain(self, step: Happening) -> str:
         office: Any = step.after.nodes["a1"]
         if self.harm(step.after):
             return "This time it checks the disk. “Lovely slip, sir, but we’ve sold that seat.”"
+        if step.kind is Kind.CRASH:
+            return super().explain(step)
+        if step.kind is Kind.START:
+            return "It can’t remember any promise, so it stays closed and asks Bob."
         if isinstance(step.subject, _Question):
             app: Any = step.before.nodes[step.name]
             if app.promises:
@@ -186,7 +189,7 @@ class _AskingSeat(CheckingSeat):
             if step.is_ignored:
                 return "It already has Bob’s answer."
             if office.promised > 1:
-                return "It reopens, and keeps its promise to Bob."
+                return "It reopens, and keeps its promise to Bob. Your old trick has failed."
             return "It reopens, sure that it has promised Bob nothing."
         if step.name == "a1" and office.is_closed:
             return "It takes no bookings until Bob has replied."
@@ -303,19 +306,19 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="Bob always tells the truth. What does he know, and when does he learn it?",
             why=(
                 "Bob truthfully said “I have no slip”, because his was in flight. Checking the disk prevented a "
-                "second sale, but only by breaking the promise to Bob."
+                "second sale, but the slip’s promise was broken: an older booking got in."
             ),
-            so_far="The box office sent Bob a hold slip, crashed and restarted. Ann’s booking is still in flight.",
+            so_far="The box office has promised Bob to keep Ann’s older booking out.",
             display=_AskingSeat(),
-            arguments=_just_restarted(),
+            arguments=_slip_is_sent(),
         ),
         Change(
             title="Do it by the book",
-            boast="Go on, pull the plug. This is the famous Paxos algorithm. It comes with a proof.",
+            boast="Go on, pull the plug. I have a proof that it never sells a seat twice.",
             last_word="The proof says “at most one ticket”. Zero is at most one.",
             star=0,
-            rule="Promises now go on disk. A fan might take a slip and never book, so each new slip cancels the last.",
-            so_far="Ann has joined the fan club, so she gets slips too. She is booking with slip 1, and Bob wants one.",
+            rule="Promises now go on disk. A slip still keeps older bookings out, but a newer slip cancels it.",
+            so_far="Both fans now get slips, so a silent fan can’t hog the seat. Ann is booking with slip 1.",
             hint="Bob’s slip can cancel Ann’s. What does Ann do when she hears “no”?",
             why=(
                 "Each fan’s new slip cancelled the other’s before the booking arrived. This can repeat forever, and is "

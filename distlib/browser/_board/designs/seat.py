@@ -159,7 +159,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "Save, then send, and no crash can erase a promise. Let only one fan ask for slips, and there’s no "
-            "livelock. Paxos calls that fan the leader, and elects another if he goes quiet."
+            "livelock. If that fan, the leader, goes quiet, the seat stays on hold until a new leader is picked."
         ),
         "last_word": "So a promise only counts if it’s in writing. My lawyer did mention that.",
     },
@@ -199,7 +199,7 @@ _SAVES = (
 )
 _DUELS = (
     Option("wait", "Wait before asking again", "A refused fan gives the other a whole second to book.", "timer"),
-    Option("leader", "Give slips only to Bob", "Ann can still book, unless the seat is on hold.", "crown"),
+    Option("leader", "Give slips only to Bob", "Ann takes his place only if he goes quiet.", "crown"),
 )
 
 BLUEPRINTS = {
