@@ -66,7 +66,6 @@ CARTOONS = {
     # The match
     "Bob is locked out": "locked headstone spider-web",
     "Stampede!": "bison telephone bison",
-    "Ann goes home with the lock": "locked house-with-garden zzz",
     "Bob can’t be locked out": "stopwatch unlocked soccer-ball",
     "The score is “Please hold”": "telephone violin musical-notes",
     "The goal that never was": "soccer-ball goal-net red-question-mark",
@@ -99,6 +98,7 @@ CARTOONS = {
     "Off and on again": "mobile-phone broken-heart sushi",
     # The fairground
     "Stranded on the Ferris wheel": "crescent-moon ferris-wheel owl",
+    "Checked, approved, stranded": "thumbs-up ferris-wheel owl",
     "A ghost on the Ferris wheel": "crescent-moon ghost ferris-wheel",
     "Everyone gets home": "ferris-wheel house-with-garden balloon",
     # The crown

@@ -101,7 +101,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Rider", "Lovely view. I’ve had nine hours to admire it."),
         ("Rider", "One plus one is two! I’m the other one!"),
     ],
-    "Ann goes home with the lock": [("Bob", "I’m next, though. I’ve been next since Tuesday.")],
+    "Checked, approved, stranded": [("Rider", "It’s a comfort to know that they double-checked.")],
     "A ghost on the Ferris wheel": [("Ann", "I only let one person on. So who’s the other one?")],
     "Everyone gets home": [("Bob", "Two on, two off. I almost miss the ghost.")],
     "Only the liar still has a vote": [("Mal", "It’s so sad when you can’t trust your friends.")],
