@@ -100,14 +100,21 @@ def _saving_to_both_servers() -> dict[str, Any]:
 
 
 class _ImpatientMove(TrustedSave):
-    goal = "Put both servers in charge, but give just one the essay."
-    cause = "One server says that Ann has finished. The other says that she hasn’t started."
+    goal = "Get Ann both an A and a zero."
+    cause = "Ann gets an A on one server, and a zero on the other."
     can_ann_retry = False
     timers: ClassVar = {**Essay.timers, "unfreeze": "Give up waiting"}
 
     def status(self, name: str, world: World) -> Label:
         status = super().status(name, world)
         return status._replace(text="frozen: no saves") if status.text == "frozen" else status
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        entries = super().entries(name, world)
+        server: Any = world.nodes[name]
+        if entries and server.copy.state == sharding.SERVES:
+            return [entries[0]._replace(text="Essay: A" if server.copy.text else "Blank: zero")]
+        return entries
 
     def is_redundant(self, target: str, message: Any) -> bool:
         return target == "directory" or super().is_redundant(target, message)
@@ -118,8 +125,8 @@ class _ImpatientMove(TrustedSave):
 
     def outlook(self, world: World) -> tuple[str, str]:
         if _servers_in_charge(world) > 1:
-            return "Both are in charge, but their files are the same.", "wait"
-        return "One server is in charge." if _servers_in_charge(world) else "Neither server is in charge.", "calm"
+            return "Two marks, but both are " + ("A’s." if disks_with_essay(world) else "zeros."), "wait"
+        return "Her tutor marks any server that’s in charge.", "calm"
 
     def harm(self, world: World) -> str:
         return "" if _one_version(world) else "One essay, two opinions"
@@ -128,7 +135,7 @@ class _ImpatientMove(TrustedSave):
         node: Any = step.before.nodes[step.name]
         match step.subject:
             case "unfreeze":
-                return "It has had no reply, so it assumes that the move failed, and accepts saves again."
+                return "It hasn’t heard “Got the file”, so it assumes that the move failed, and accepts saves again."
             case sharding.Write() if step.is_ignored and node.copy.state == sharding.STOPPED:
                 return "Its copy is frozen, so it ignores the save. You can resend it later."
             case sharding.Write() if step.is_ignored:
@@ -136,7 +143,7 @@ class _ImpatientMove(TrustedSave):
             case sharding.Give() if step.is_ignored:
                 return "It has already sent the file."
             case sharding.Take() if not step.before.saved["s2"]:
-                return "It saves the file, takes charge of it and tells the old server."
+                return "It saves the file, takes charge of it and replies “Got the file”."
             case sharding.Taken() if step.name == "s1" and not step.is_ignored:
                 return "It wipes its disk, which leaves only the new server in charge."
         return super().explain(step)
@@ -148,7 +155,7 @@ class _ImpatientMove(TrustedSave):
 class _SavingTwice(TrustedSave):
     """Shows the file's original contents as a rude draft, which the essay is meant to replace."""
 
-    goal = "Let Ann see “Saved”, but bring back her rude draft."
+    goal = "Trick Ann into handing in her rude draft."
     cause = "Her tutor will be reading “Why This Course Is Boring”."
     can_ann_retry = False
 
@@ -184,7 +191,7 @@ class _SavingTwice(TrustedSave):
         if disks_with_essay(world) == ("s2",) and not new_server.copy.move:
             return "The essay has arrived before the old server’s file.", "wait"
         if not disks_with_essay(world):
-            return "Her tutor must never see that draft.", "wait"
+            return "She won’t hand in until she sees “Saved”.", "wait"
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:
@@ -217,7 +224,7 @@ _HOTFIXES = (
         so_far="Ann’s file holds a rude draft. She has just sent both servers a polite essay to replace it.",
         why=(
             "The old server missed the save and sent the draft, which the new server installed over the essay. "
-            "Saving in two places is called a dual write, and nothing keeps its halves in step."
+            "That’s the risk of a dual write: its two halves can get out of step."
         ),
         hint="Suppose the file isn’t lost this time. Does it have to contain the essay?",
         display=_SavingTwice(),
@@ -229,12 +236,12 @@ _HOTFIXES = (
         last_word="Two servers in charge. In management, we call that a matrix.",
         star=2,
         rule="The old server takes no saves mid-move, unless it gives up waiting for a reply.",
-        so_far="Ann has pressed Save, and the move is about to start. The new server will reply “Got the file”.",
+        so_far="Ann has pressed Save. Her tutor gives an A for the essay, and a zero for a blank page.",
         why=(
             "The old server took silence to mean that the move had failed, but the new server took charge anyway. "
             "Both are now in charge, which is called split brain, and a save to one never reaches the other."
         ),
-        hint="If no reply comes, does that prove that the file won’t arrive? And when should Ann’s save arrive?",
+        hint="Two marks need two servers in charge. If no reply comes, does that prove that the file won’t arrive?",
         display=_ImpatientMove(),
         arguments={
             "nodes": runs.chunk(server=_ImpatientServer) | {"directory": QuietDirectory()},

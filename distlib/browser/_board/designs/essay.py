@@ -102,7 +102,7 @@ class _Handover(Essay):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, Receipt):
-            return Label("Receipt", detail="for the essay" if message.text else "for blank file", symbol="ticket")
+            return Label("Got the file", detail="with essay" if message.text else "still blank", symbol="thumb")
         return Label("Ann’s save", symbol="page") if isinstance(message, Forwarded) else super().message(message)
 
     def is_redundant(self, target: str, message: Any) -> bool:
@@ -129,9 +129,9 @@ class _Attack(NamedTuple):
 _BLANK_FILE, _FULL_FILE = "deliver s1>s2 Take(move 1, text )", "deliver s1>s2 Take(move 1, text (client"
 _BLANK_RECEIPT, _FULL_RECEIPT = "deliver s2>s1 Receipt(text )", "deliver s2>s1 Receipt(text (client"
 _SAVE, _SAVED = "deliver client>s1 Write", "deliver s1>client Answer"
-_FILE_ARRIVES = Move(_BLANK_FILE, "It installs the blank file, takes charge of it and sends a receipt.")
+_FILE_ARRIVES = Move(_BLANK_FILE, "It installs the blank file, takes charge of it and replies “Got the file”.")
 _RESENT = (
-    Move(_SAVE, "It saves the essay and sends the file again. Now it needs a receipt for the essay."),
+    Move(_SAVE, "It saves the essay and sends the file again. Now it needs a new “Got the file”."),
     Move(_SAVED),
 )
 _REDIRECTED = (
@@ -156,7 +156,7 @@ _OVERTAKEN = _Attack(
     ),
     cause="The forwarded save came too early, and the old server wiped the only copy.",
     why=(
-        "The old server promised Ann that her late save was safe, but the receipt covered only the blank file. A "
+        "The old server promised Ann that her late save was safe, but “Got the file” meant the blank one. A "
         "forwarded save can overtake the file or get lost, and the old server never checked that it had been stored."
     ),
     last_word="I didn’t lose a thing. I gave her essay express delivery.",
@@ -165,10 +165,10 @@ _DISCARDED = _Attack(
     (
         *_RESENT,
         _FILE_ARRIVES,
-        Move(_FULL_FILE, "This is a second file, so it sends a receipt and discards the file, essay and all."),
-        Move(_FULL_RECEIPT, "That’s the receipt it was waiting for, so it wipes its disk."),
+        Move(_FULL_FILE, "This is a second file, so it replies “Got the file” and discards it, essay and all."),
+        Move(_FULL_RECEIPT, "That’s the reply it was waiting for, so it wipes its disk."),
     ),
-    cause="The new server signed for the essay, and threw it away.",
+    cause="The new server said “Got the file”, and threw it away.",
     why=(
         "The late save created a second version of the file, which the new server discarded as a duplicate. "
         "Discarding is safe only if every file that the old server sends is the same."
@@ -178,7 +178,7 @@ _DISCARDED = _Attack(
 _REORDERED = _Attack(
     (
         *_RESENT,
-        Move(_FULL_FILE, "The newer file overtakes the blank one. The server installs it and sends a receipt."),
+        Move(_FULL_FILE, "The newer file overtakes the blank one. The server installs it and replies."),
         Move(_FULL_RECEIPT, "Its latest version has arrived, so it wipes its disk."),
         Move(_BLANK_FILE, "The blank file differs from what is on disk, so it overwrites Ann’s essay."),
     ),
@@ -240,7 +240,7 @@ def _draft(late_save: str, second_file: str) -> Draft:
 BLUEPRINTS = {
     "a file moves": Blueprint(
         goal="Move the file without ever losing a saved essay.",
-        premise="The old server now keeps its copy, and resends it until it gets a receipt: “Got the file”.",
+        premise="The old server now keeps its copy, and resends it until it hears “Got the file”.",
         decisions=(
             Decision(
                 "late_save",
@@ -271,7 +271,7 @@ BLUEPRINTS = {
                 "What if the new server receives a second file?",
                 (
                     Option(
-                        "discard", "Keep the first file", "It discards the second, and sends another receipt.", "ticket"
+                        "discard", "Keep the first file", "It discards the second, but replies “Got the file”.", "thumb"
                     ),
                     Option(
                         "install",

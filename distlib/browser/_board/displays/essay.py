@@ -6,13 +6,15 @@ from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
 sharding: Any = import_module("distlib.file_systems.sharding.protocol")
 
 SERVERS = ("s1", "s2")
+_SHELVES = {"s1": (-175, -65), "s2": (158, -96)}
+"""Where the essay stands in the study while each server has it."""
 
 
 def disks_with_essay(world: World) -> tuple[str, ...]:
@@ -67,12 +69,19 @@ def _is_second_promise(step: Happening) -> bool:
     return has_promised and step.name == "s2" and isinstance(step.subject, sharding.Write) and not step.is_ignored
 
 
+def _technician(world: World) -> list[Puppet]:
+    """Return the technician, who sits down with a pot of tea as soon as the file has left."""
+    if was_sent(world, sharding.Take):
+        return [Puppet(80, -77, "Technician", mood="happy", pose="sit"), Puppet(110, -97, picture="teapot", size=0.6)]
+    return [Puppet(80, -96, "Technician", pose="wave" if has_move_begun(world) else "stand")]
+
+
 class Essay(Story):
     """The story of a move, whichever rules the servers follow."""
 
     goal = "Let Ann see “Saved”, but lose her essay."
     normal = "When nothing fails, Ann saves her essay, and it moves to the new server with the file."
-    cause = "Ann is fast asleep, and neither server has her essay."
+    cause = "Ann saw “Saved”, but neither server has her essay."
     """What the stake says once the essay is gone."""
     can_ann_retry = True
     """Whether Ann's card has a button while she waits."""
@@ -101,7 +110,7 @@ class Essay(Story):
         """Return which server Ann uses, how far the move has got, or what a server may do with the file."""
         node: Any = world.nodes[name]
         if name == "client" and has_heard(world):
-            return Label("gone to bed", "good")
+            return Label("has seen “Saved”", "good")
         if name == "client":
             return Label("uses old server" if node.place == "s1" else "uses new server", self.mood(world))
         if name == "directory" and node.moved:
@@ -178,7 +187,7 @@ class Essay(Story):
         node: Any = step.after.nodes[step.name]
         match step.subject:
             case sharding.Write() | sharding.Read() if step.is_ignored:
-                return "It isn’t in charge of the file, so it doesn’t even reply. Ann will have to retry."
+                return "It isn’t in charge of the file, so it ignores the save, and promises Ann nothing."
             case sharding.Give() | sharding.Drop() if step.is_ignored:
                 return "It no longer has the file."
             case _ if step.is_ignored:
@@ -196,7 +205,7 @@ class Essay(Story):
             case sharding.Give():
                 return "It sends the file, and keeps a frozen copy that accepts no more changes."
             case sharding.Take() if step.before.saved[step.name]:
-                return "It already has the file, so it keeps its own version and acknowledges again."
+                return "It already has the file, so it keeps its own version and repeats “Got the file”."
             case sharding.Take():
                 return "With the file on its disk, it is in charge from now on."
             case sharding.Taken():
@@ -224,6 +233,20 @@ class Essay(Story):
     def stake(self, world: World) -> Stake:
         """Return a line about the essay. The cards already show what Ann believes and where the essay is."""
         return Stake(self.cause, "bad") if self.harm(world) else Stake(*self.outlook(world))
+
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Return Ann and the technician, and the essay on its way from the old server's side to the new server's."""
+        posted = [each for *_, each in world.in_flight if isinstance(each, sharding.Take) and each.text]
+        if self.harm(world) and not any(map(self.is_last_copy, posted)):
+            return ()
+        if has_heard(world):
+            ann = [Puppet(15, -78, "Ann", mood="happy", tilt=-90), Puppet(-50, -112, picture="zzz", size=0.7)]
+        else:
+            ann = [Puppet(-35, -46, "Ann", mood="worried", pose="sit")]
+        essays = [Puppet(*_SHELVES[name], picture="memo", size=0.8) for name in disks_with_essay(world)]
+        if not essays:
+            essays = [Puppet(0, -185, picture="memo", tilt=25) if posted else Puppet(5, -65, picture="memo", size=0.7)]
+        return [*ann, *essays, *(() if "directory" in self.offstage else _technician(world))]
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Say why the essay doesn't count as lost yet, in one line of a phone's screen, and return a tone to match."""
@@ -301,19 +324,14 @@ class _EagerMove(TrustedSave):
     hint = "Watch both disks during a move. Is the file always on one of them?"
     why = (
         "The old server wiped its disk as it sent the file, so the envelope that you lost held the only copy. "
-        "A sender must keep its copy until the receiver says “Got it”, which is called an acknowledgement."
+        "A sender must keep its copy until the receiver replies “Got the file”, which is called an acknowledgement."
     )
-
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Say on the technician's button what there is to move."""
-        if name == "directory" and not has_move_begun(world):
-            return "Move the essay" if disks_with_essay(world) else "Move blank page"
-        return super().action(name, timer, world)
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Say so if the move can no longer put the essay at risk."""
-        if any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight):
-            return "Only a blank page has moved. Try “Undo”.", "wait"
+        is_blank = any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight)
+        if is_blank and not disks_with_essay(world):
+            return "The file left without the essay. Try “Undo”.", "wait"
         return super().outlook(world)
 
 
