@@ -1,8 +1,10 @@
-"""The slow move's two false guarantees fall to different attacks."""
+"""The slow move's guarantees and rounds fall to different attacks."""
 
 from __future__ import annotations
 
-from tests.browser.moves import guarantees_broken
+from distlib.browser._board import games
+from distlib.browser._board.changes.puzzles import CHANGES
+from tests.browser.moves import guarantees_broken, note_and_win
 
 NAME = "a file moves slowly"
 ASK = ("timer client", "deliver client>directory")
@@ -26,3 +28,18 @@ def test_reordered_directions_break_only_the_second_guarantee():
 
 def test_a_late_save_breaks_nothing():
     assert not guarantees_broken(NAME, *MOVE, DELETE, SAVE)
+
+
+def test_a_server_that_never_freezes_loses_only_a_save_between_the_check_and_the_wipe():
+    board = CHANGES[NAME][1].board(games.arguments(NAME))
+    check, saved = "deliver directory>s1 AnyChanges", "deliver s1>client"
+    no_changes = "deliver s1>directory"
+    assert note_and_win(board, *MOVE, check, no_changes, SAVE, saved, DELETE)[1]
+    assert not note_and_win(board, *MOVE, SAVE, saved, check, *MOVE, DELETE)[1]
+    assert not note_and_win(board, *MOVE, check, no_changes, DELETE, SAVE)[1]
+
+
+def test_a_save_while_the_file_is_in_flight_starts_no_loop_if_the_server_never_freezes():
+    note, won = note_and_win(CHANGES[NAME][1].board(games.arguments(NAME)), SAVE)
+    assert "no loop" in note
+    assert not won

@@ -1,16 +1,17 @@
-"""Two shortcuts in the careful move, both of which forward Ann's save."""
+"""Two shortcuts in the careful move, both of which spare Ann from retrying her save."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Hashable
+from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.essay import NO_RETRIES, TrustingClient, runs
-from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.essay import disks_with_essay, sharding
+from distlib.browser._board.display import Happening, Label, Puppet, Stake
+from distlib.browser._board.displays.essay import disks_with_essay, old_copy_state, sharding
 from distlib.browser._board.displays.slow_move import CarefulMove
-from distlib.node import Message, Send, World
+from distlib.node import Message, Save, Send, World
 from distlib.runtimes.trace import Kind
 
 _HOPS_IN_A_LOOP = 3  # there, back and there again
@@ -40,25 +41,43 @@ class ForwardingServer(sharding.Server):  # type: ignore[misc]
 
 
 @dataclass(frozen=True)
-class OpenServer(ForwardingServer):
-    """An old server that keeps accepting writes after it has sent the chunk, and forwards each of them as well."""
+class AnyChanges(Message):
+    """Directory to old server: a request to pass on any writes that came after the chunk was sent."""
 
-    has_sent_chunk: bool = False
+
+@dataclass(frozen=True)
+class Changes(Message):
+    """Old server to new server: the chunk's contents, including those writes."""
+
+    text: Any
+
+
+@dataclass(frozen=True)
+class CaughtUp(Message):
+    """Either server to directory: the new server isn't missing any writes."""
+
+
+class _CatchingUpServer(sharding.Server):  # type: ignore[misc]
+    """A server that keeps accepting writes after it has sent the chunk, and passes them on when it is asked to."""
 
     def on_give(self, directory: str, move: int, target: str) -> Any:
-        _, effects = super().on_give(directory, move, target)
-        return OpenServer(self.copy, has_sent_chunk=True), effects[1:]  # without the Save that freezes it
+        return self, (Send(target, sharding.Take(move, self.copy.text)),)
 
-    def on_write(self, client: str, word: str) -> Any:
-        node, effects = super().on_write(client, word)
-        return node, (*effects, Send("s2", Forward(word))) if self.has_sent_chunk and node != self else effects
+    def on_any_changes(self, directory: str) -> Any:
+        return self, (Send("s2", Changes(self.copy.text)) if self.copy.text else Send(directory, CaughtUp()),)
+
+    def on_changes(self, server: str, text: Any) -> Any:
+        return self.save(self.copy._replace(text=text), Send("directory", CaughtUp()))
 
 
-class _NewServer(sharding.Server):  # type: ignore[misc]
-    """A new server that treats a forwarded write like any other."""
+class _CheckingDirectory(sharding.Directory):  # type: ignore[misc]
+    """A directory that has the old copy deleted only once the new server has caught up with it."""
 
-    def on_forward(self, server: str, word: str, hops: int) -> Any:
-        return self.on_write("client", word)
+    def on_taken(self, server: str, move: int) -> Any:
+        return self, (Send("s1", AnyChanges()),)
+
+    def on_caught_up(self, server: str) -> Any:
+        return replace(self, moved=1), (Save(1), Send("s1", sharding.Drop(1)))
 
 
 def no_forwarding_loop(world: World) -> bool:
@@ -70,16 +89,10 @@ def _hops(world: World) -> int:
     return max((message.hops for *_, message in world.in_flight if isinstance(message, Forward)), default=0)
 
 
-def _not_left_behind(world: World) -> bool:
-    """An essay that Ann believes is saved is on a disk, or is still in flight to one."""
-    return sharding.nothing_lost(world) or _hops(world) > 0
-
-
-def _after_the_file_has_arrived() -> dict[str, Any]:
-    """Return a game in which the new server has the blank chunk, and the client's write is still in flight."""
-    nodes = runs.chunk(server=OpenServer) | {"s2": _NewServer()}
-    sender, _ = nodes["s1"].on_give("directory", 1, "s2")
-    start = {"directory": (nodes["directory"], ()), "s1": (sender, ()), "s2": nodes["s2"].on_take("s1", 1, ())}
+def _with_the_file_in_flight() -> dict[str, Any]:
+    """Return a game in which the blank chunk and the client's write are both in flight."""
+    nodes = runs.chunk(server=_CatchingUpServer) | {"directory": _CheckingDirectory(), "client": TrustingClient()}
+    start = {"directory": (nodes["directory"], ()), "s1": nodes["s1"].on_give("directory", 1, "s2")}
     return {"nodes": nodes, "start": start, "messages": "multiset", "timers": 0}
 
 
@@ -100,6 +113,12 @@ class Forwarded(CarefulMove):
         stake = super().stake(world)
         return stake if no_forwarding_loop(world) else stake._replace(note="Each server leaves the essay to the other.")
 
+    def essay_puppet(self, world: World) -> Puppet:
+        """Throw a forwarded essay across the room, with another half turn for each hop."""
+        if not (hops := _hops(world)) or disks_with_essay(world):
+            return super().essay_puppet(world)
+        return Puppet(40 if hops % 2 else -40, -170, picture="memo", size=0.8, tilt=hops * 160)
+
     def outlook(self, world: World) -> tuple[str, str]:
         if disks_with_essay(world):
             return super().outlook(world)
@@ -110,7 +129,7 @@ class Forwarded(CarefulMove):
 
 
 class _Looping(Forwarded):
-    goal = "Send Ann’s essay round in circles."
+    goal = "Keep both servers busy, but save nothing."
 
     def explain(self, step: Happening) -> str:
         is_refused = not disks_with_essay(step.after)
@@ -128,38 +147,67 @@ class _Looping(Forwarded):
         return super().explain(step)
 
 
-class _LeftBehind(Forwarded):
-    goal = "Let Ann see “Saved”, then wipe out her essay."
+class _LeftBehind(CarefulMove):
+    goal = "Get Ann’s “Saved” essay thrown in the bin."
     cause = "The only copy of the essay was on the old disk."
+    can_ann_retry = False
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        return ""
+
+    def figure(self, name: str, world: World) -> str:
+        return "“Shh!”" if name == "directory" else super().figure(name, world)
+
+    def status(self, name: str, world: World) -> Label:
+        if name == "directory" and not world.saved[name]:
+            return Label("moving the file")
+        if name == "s1" and old_copy_state(world) == sharding.SERVES:
+            return Label("still takes saves", "good")
+        return Label("has the file", "good") if name == "s2" and world.saved[name] else super().status(name, world)
+
+    def message_from(self, source: str, message: Any) -> Label:
+        labels = {
+            AnyChanges: Label("Any changes?", symbol="question"),
+            Changes: Label("Ann’s essay", "good", symbol="page"),
+            CaughtUp: Label("No changes" if source == "s1" else "Got the essay", symbol="thumb"),
+            sharding.Drop: Label("Wipe your disk", symbol="ban"),
+        }
+        return labels.get(type(message)) or self.message(message)
 
     def outlook(self, world: World) -> tuple[str, str]:
         holders = disks_with_essay(world)
         if "s2" in holders:
-            return "The essay is safe on the new disk.", "good"
-        if _hops(world):
-            return "A forwarded copy could still rescue the essay.", "wait"
-        if holders:
-            return "The old disk has the essay, until it is wiped.", "wait"
-        return "Ann hasn’t seen “Saved” yet.", "wait"
+            return "It worked: the essay is safe on the new disk.", "good"
+        return "Only the old disk has the essay." if holders else "Ann hasn’t seen “Saved” yet.", "wait"
 
     def explain(self, step: Happening) -> str:
         match step.subject:
-            case Forward() if step.kind is Kind.LOSE:
-                return "The old server will never find out that this copy didn’t arrive."
             case _ if step.kind is Kind.LOSE:
                 return ""
             case sharding.Write() if not disks_with_essay(step.after):
-                return "It has deleted the file, so it only forwards the save, and promises Ann nothing."
-            case sharding.Write() if _hops(step.after):
-                return "The file has left, but it saves the essay, tells Ann that it’s safe, and forwards a copy."
-            case Forward():
-                return "It saves the essay into the file. This time, forwarding worked."
+                return "It has been wiped, so it ignores the save, and promises Ann nothing."
+            case sharding.Write() if not step.before.saved["s2"]:
+                return "It isn’t frozen, so it saves the essay itself. With nothing forwarded, there can be no loop."
+            case sharding.Write():
+                return "It saves the essay, and tells Ann that her work is safe."
+            case sharding.Take():
+                return "It installs the blank file, and tells the librarian."
+            case sharding.Taken():
+                return "Before wiping the old server, the librarian asks it whether the file has changed."
+            case AnyChanges() if disks_with_essay(step.before):
+                return "Yes, Ann has saved her essay! It passes the essay on to the new server."
+            case AnyChanges():
+                return "Its page is still blank, so it has nothing to pass on."
+            case Changes():
+                return "It adds the essay to the file, and tells the librarian."
+            case CaughtUp():
+                return "Satisfied that nothing is missing, the librarian orders the wipe."
             case sharding.Drop() if disks_with_essay(step.before) == ("s1",):
                 return "It wipes its disk, including the essay that the new server doesn’t have."
         return super().explain(step)
 
     def harm(self, world: World) -> str:
-        return "" if _not_left_behind(world) else "Left behind in the move"
+        return "Left behind in the move" if super().harm(world) else ""
 
 
 # The changes ----------------------------------------------------------------------------------------------------------
@@ -171,7 +219,7 @@ _SHORTCUTS = (
         boast="No more ignored saves, no more wrong doors. We have mail forwarding!",
         last_word="Zero downtime! Both servers have never been busier.",
         star=2,
-        rule="A server that isn’t in charge forwards Ann’s save to the other server.",
+        rule="No save is ignored: a server that isn’t in charge forwards it.",
         so_far="Ann has pressed Save, and the old server is in charge.",
         why=(
             "The essay overtook the file, so neither server was in charge, and each passed the save to the other. "
@@ -188,22 +236,18 @@ _SHORTCUTS = (
     ),
     Change(
         title="Never freeze",
-        boast="The freeze was the problem, so I took it out. Marketing is thrilled.",
-        last_word="The service was up the whole time it was losing her essay.",
+        boast="No freeze, no loop. And I always check under the bed before I move out.",
+        last_word="There were no changes. I have that in writing.",
         star=0,
-        rule="The old server never freezes. If the file has left, it still accepts Ann’s save, and forwards a copy.",
-        so_far="The new server already has the blank file. Ann doesn’t know, and is saving to the old one.",
+        rule="The old server never freezes. The librarian wipes it only after checking for changes.",
+        so_far="The blank file has just left the old server, and Ann has pressed Save.",
         why=(
-            "The old server said “Saved” although its disk was about to be wiped. The essay’s only route to the new "
-            "server was one forwarded message, and that message never arrived."
+            "You slipped the save in between the check and the wipe, so it was never passed on. "
+            "That’s called a race condition. A last check only counts if the server is frozen first."
         ),
-        hint="The file left without the essay. How else can the essay reach the new server, and can you stop it?",
+        hint="The old server answers “Any changes?” truthfully. How long does its answer stay true?",
         display=_LeftBehind(),
-        arguments={
-            **_after_the_file_has_arrived(),
-            "losses": 1,
-            "always": {"nothing lost": _not_left_behind},
-        },
+        arguments=_with_the_file_in_flight(),
     ),
 )
 

@@ -8,11 +8,26 @@ from typing import Any, NamedTuple
 
 from distlib.browser._board.changes.essay import TrustingClient, runs
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.changes.slow_move import Forwarded, ForwardingServer, OpenServer, no_forwarding_loop
+from distlib.browser._board.changes.slow_move import Forward, Forwarded, ForwardingServer, no_forwarding_loop
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Label
 from distlib.browser._board.displays.essay import disks_with_essay, sharding
 from distlib.node import Send, World
+
+
+@dataclass(frozen=True)
+class _OpenServer(ForwardingServer):
+    """An old server that keeps accepting writes after it has sent the chunk, and forwards each of them as well."""
+
+    has_sent_chunk: bool = False
+
+    def on_give(self, directory: str, move: int, target: str) -> Any:
+        _, effects = super().on_give(directory, move, target)
+        return _OpenServer(self.copy, has_sent_chunk=True), effects[1:]  # without the Save that freezes it
+
+    def on_write(self, client: str, word: str) -> Any:
+        node, effects = super().on_write(client, word)
+        return node, (*effects, Send("s2", Forward(word))) if self.has_sent_chunk and node != self else effects
 
 
 class _PromisingServer(ForwardingServer):
@@ -92,7 +107,7 @@ _LEFT_BEHIND = _Attack(
         Move("deliver s2>directory"),
         Move("deliver directory>s1 Drop", "It wipes its disk, and the only copy of the essay with it."),
     ),
-    why="That’s your own trick from round 3. “Saved” came from a server whose disk was about to be wiped.",
+    why="As in round 3, “Saved” came from a server whose disk was about to be wiped.",
     last_word="I learned that one from you.",
 )
 _EMPTY_PROMISE = _Attack(
@@ -135,7 +150,7 @@ _FOILED = _Attack(
     last_word="She thinks the Wi-Fi was slow for a moment. All that work, and no credit.",
 )
 
-_OLD_SERVERS = {"accept": OpenServer, "promise": _PromisingServer, "forward": ForwardingServer}
+_OLD_SERVERS = {"accept": _OpenServer, "promise": _PromisingServer, "forward": ForwardingServer}
 _NEW_SERVERS = {"return": ForwardingServer, "queue": _QueueingServer, "save": _HastyServer}
 _ATTACKS_ON_OLD = {"accept": _LEFT_BEHIND, "promise": _EMPTY_PROMISE}
 _ATTACKS_ON_NEW = {"return": _LOOP, "queue": _FOILED, "save": _OVERWRITTEN}

@@ -6,7 +6,7 @@ from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Puppet, Stake
 from distlib.browser._board.displays.essay import (
     SERVERS,
     Essay,
@@ -56,6 +56,12 @@ def _came_from(world: World) -> str:
     return "" if old_copy_state(world) == sharding.SERVES else getattr(world.nodes["client"], "came_from", "")
 
 
+def _needs_directions(world: World) -> bool:
+    """Return whether the file has left, and Ann has yet to be directed to either server."""
+    ann: Any = world.nodes["client"]
+    return old_copy_state(world) != sharding.SERVES and ann.place == "s1" and not (_came_from(world) or ann.written)
+
+
 def _brings_blank_file(step: Happening) -> bool:
     return isinstance(step.subject, sharding.Take) and not step.subject.text
 
@@ -86,6 +92,30 @@ class CarefulMove(Essay):
             return [entry._replace(symbol="lock") for entry in entries]
         return entries
 
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Return Ann with her essay, and the librarian. The old server's side of the library is on the left."""
+        if self.harm(world):
+            return ()
+        pose = "wave" if has_move_begun(world) else "sit"
+        librarian = Puppet(45, -65 if pose == "wave" else -46, "Librarian", mood="suspicious", pose=pose, size=0.9)
+        return [librarian, self.ann_puppet(world), self.essay_puppet(world)]
+
+    def ann_puppet(self, world: World) -> Puppet:
+        """Return Ann, who waits on the desk until she is directed to a server."""
+        ann: Any = world.nodes["client"]
+        x = 115 if ann.place == "s2" else -115 if _came_from(world) else 0
+        place = (x, 5) if x else (-40, -65)
+        if has_heard(world):
+            return Puppet(*place, "Ann", mood="happy", pose="cheer", size=0.9)
+        return Puppet(*place, "Ann", mood="worried", pose="walk" if x else "stand", size=0.9)
+
+    def essay_puppet(self, world: World) -> Puppet:
+        """Return the essay, on the shelves of the last server to save it, or else in Ann's hand."""
+        if holders := disks_with_essay(world):
+            return Puppet(165 if "s2" in holders else -165, -90, picture="memo", size=0.8)
+        ann = self.ann_puppet(world)
+        return Puppet(ann.x + 28, ann.y - 20, picture="memo", size=0.6, tilt=12)
+
 
 class _Deadline(CarefulMove):
     """Shows Ann looking for the right server, while the old one is retired and turned into a fish tank."""
@@ -99,7 +129,9 @@ class _Deadline(CarefulMove):
         if name == "s1" and old_copy_state(world) != sharding.SERVES:
             return Label("retired") if old_copy_state(world) == sharding.NONE else Label("frozen: no saves", "wait")
         if name == "client" and _came_from(world):
-            return Label("back at old server" if _came_from(world) == "s2" else "stuck at old server", "wait")
+            return Label("back at old server" if _came_from(world) == "s2" else "sent to old server", "wait")
+        if name == "client" and _needs_directions(world):
+            return Label("needs directions")
         return super().status(name, world)
 
     def figure(self, name: str, world: World) -> str:
@@ -119,6 +151,11 @@ class _Deadline(CarefulMove):
             return [Entry("Fish tank", shade=1, symbol="fish")]
         return super().entries(name, world)
 
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Let the guppy move in once the old server has been wiped."""
+        guppy = [Puppet(-180, -60, picture="tropical-fish", size=1.2)] if old_copy_state(world) == sharding.NONE else []
+        return [*super().puppets(world), *guppy]
+
     def message(self, message: Any) -> Label:
         """Say what the order to delete the file will do to the old server."""
         if isinstance(message, sharding.Drop):
@@ -126,25 +163,33 @@ class _Deadline(CarefulMove):
         return super().message(message)
 
 
-class _FedToTheFish(_Deadline):
+class _AtTheFishTank(_Deadline):
     """Shows the moment at which stale directions lead Ann to the fish tank."""
 
     def status(self, name: str, world: World) -> Label:
         """Show where Ann has ended up."""
-        labels = {"client": Label("at the fish tank", "bad"), "s1": Label("feeding time", "bad")}
+        labels = {"client": Label("at the fish tank", "bad"), "s1": Label("blowing bubbles", "bad")}
         return labels.get(name) or super().status(name, world)
 
     def figure(self, name: str, world: World) -> str:
         """Let Ann and the librarian react."""
         return {"directory": "“I said NEW!”", "client": "“Why is it wet?”"}.get(name, "")
 
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Leave the stage to the cartoon."""
+        return ()
+
     def stake(self, world: World) -> Stake:
         """Say what Ann is doing with her essay."""
-        return Stake("Ann is handing in 3,000 words to a guppy.", "bad")
+        return Stake("Ann is asking a guppy where to hand in her essay.", "bad")
 
 
 class _MissedDeadline(_Deadline):
     """Shows the moment at which stale directions call Ann away from the new server."""
+
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Leave the stage to the cartoon."""
+        return ()
 
     def stake(self, world: World) -> Stake:
         """Say that Ann has left the right server."""
@@ -155,12 +200,12 @@ class _SlowMove(_Deadline):
     title = "A file moves slowly"
     story = (
         "Ann’s essay is due at nine. She presses Save at 8:59, just as the librarian moves her file to a new server. "
-        "She can ask the librarian for directions. Once it has retired, the old server will become a fish tank. "
-        "To be safe, the old server keeps a frozen copy, which nobody can change, until the move is done."
+        "The old server ignores saves during the move, and afterwards becomes a fish tank. "
+        "Ann can ask the librarian for directions, and goes wherever the answer says."
     )
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
     prelude = ("timer directory move", "deliver directory>s1")
-    opening = "Ann’s file is moving. Meanwhile, the old server is frozen: it ignores saves."
+    opening = "Ann’s file is moving, so she needs directions. The old server is frozen: it ignores saves."
     experiments = (
         Experiment(
             "Cold shoulder",
@@ -187,14 +232,14 @@ class _SlowMove(_Deadline):
             _is_sent_to_fish_tank,
             rule="The old server will become a fish tank, but only after the librarian starts saying “Use new server”.",
             hint="The librarian’s directions are up to date when they are sent. When does Ann read them?",
-            headline="Ann’s essay feeds the fish",
+            headline="Ann is sent to the fish tank",
             why=(
                 "The librarian wrote “Use old server” before the fish moved in, and you delivered it afterwards. "
                 "An answer that has gone out of date on its way is called stale."
             ),
             last_word="It’s our new liquid-cooled storage.",
             on_loss="Lost directions send Ann nowhere. She has to read them.",
-            display=_FedToTheFish(),
+            display=_AtTheFishTank(),
         ),
         Guarantee(
             "Once Ann finds the new server, she stays.",
@@ -271,7 +316,7 @@ class _SlowMove(_Deadline):
             case sharding.At(server="s1") if old_copy_state(step.before) == sharding.SERVES:
                 return "The old server is still in charge, so these directions are right, for now."
             case sharding.At(server="s1"):
-                return "She tries the old server again. It’s frozen, but it isn’t a fish tank yet."
+                return "She goes to the old server. It’s frozen, but it isn’t a fish tank yet."
             case sharding.At():
                 return "She switches to the new server, and sends her essay there."
             case sharding.Take() if not step.before.saved["s2"]:
