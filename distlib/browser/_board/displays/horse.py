@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import REQUEST, change_in, has_sent_yes
 from distlib.browser._board.displays.story import Story
@@ -30,6 +30,15 @@ _STATUSES = {
     tpc.COMMITTED: Label("in costume", "good"),
     tpc.ABORTED: Label("has pulled out"),
 }
+_POSES = {
+    "": (140, "calm", "stand"),
+    tpc.IN_DOUBT: (85, "happy", "wave"),
+    tpc.COMMITTED: (35, "happy", "walk"),
+    tpc.ABORTED: (170, "smug", "sit"),
+}
+"""A robot's distance from the middle of the village, its mood and its pose, in each state."""
+_PROPS = {"cup": "hot-beverage", "fish": "fish", "pizza": "pizza", "tail": "tail", "head": "head"}
+"""The puppet for each picture on a robot's card."""
 
 
 def part(amount: int) -> str:
@@ -92,6 +101,38 @@ class Horse(Story):
             return [Entry(f"The {end}", shade=2, symbol="pony")]
         text = harm if harm == _HALF else f"The {end}"
         return [Entry(text, shade=2, is_firm=record.state == tpc.COMMITTED, symbol=end)]
+
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Return the mayor and the robots, who stand aside for the cartoon once the parade has a result."""
+        harm = self.harm(world)
+        is_over = bool(harm) or len(_robots_that_are(tpc.COMMITTED, world)) == len(ROBOTS)
+        is_go = state_of(MAYOR, world) == tpc.COMMITTED
+        mayor = Puppet(0, -70, "Mayor", mood="happy" if is_go else "calm", pose="cheer" if is_go else "stand", size=0.8)
+        puppets = [] if is_over else [mayor]
+        for name, side in ((RUSTY, -1), (SPARKY, 1)):
+            state = state_of(name, world)
+            distance, mood, pose = _POSES[state]
+            x = side * (195 if is_over else distance)
+            y = 5 if is_over or state == tpc.COMMITTED else -62  # on the hills, clear of the envelopes
+            if world.nodes[name] is None:
+                puppets.append(Puppet(x, y - 13, ROBOTS[name], mood="silly", tilt=side * 85))
+                continue
+            if state == tpc.COMMITTED and harm:
+                mood = "sheepish"
+            elif has_forgotten(name, world):
+                mood = "silly"
+            puppets.append(Puppet(x, y, ROBOTS[name], mood=mood, pose=pose))
+            if prop := self.prop(name, world):
+                is_worn = state == tpc.COMMITTED
+                puppets.append(Puppet(x if is_worn else x + side * 36, y, picture=prop, size=1.1 if is_worn else 0.8))
+        return puppets
+
+    def prop(self, name: str, world: World) -> str:
+        """Return the picture of what a robot is holding or wearing, if its card shows one that puppets can use."""
+        [entry] = self.entries(name, world) or ()
+        if entry.symbol in ("pony", "heads"):
+            return _PROPS[part(_record(name, world).amount)]
+        return _PROPS.get(entry.symbol, "")
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name not in ROBOTS or name in self.without_plug:
