@@ -200,8 +200,8 @@ class _SlowMove(_Deadline):
     title = "A file moves slowly"
     story = (
         "Ann’s essay is due at nine. She presses Save at 8:59, just as the librarian moves her file to a new server. "
-        "The old server ignores saves during the move, and afterwards becomes a fish tank. "
-        "Ann can ask the librarian for directions, and goes wherever the answer says."
+        "Ann can ask the librarian for directions, and goes wherever the answer says. "
+        "The librarian’s directions change before the old server is turned into a fish tank."
     )
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
     prelude = ("timer directory move", "deliver directory>s1")
