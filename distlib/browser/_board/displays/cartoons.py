@@ -49,7 +49,7 @@ CARTOONS = {
     "Round and round it goes": "memo carousel-horse dizzy",
     "Left behind in the move": "memo wastebasket delivery-truck",
     "Saved in mid-move": "delivery-truck memo hundred-points",
-    "Ann’s essay feeds the fish": "memo tropical-fish graduation-cap",
+    "Ann is sent to the fish tank": "memo tropical-fish graduation-cap",
     "Ann hands in the rude draft": "memo face-with-symbols-on-mouth teacher",
     "One essay, two opinions": "hundred-points balance-scale page-facing-up",
     # The liar
@@ -112,7 +112,7 @@ CARTOONS = {
     "Everybody stays dry": "person-cartwheeling circus-tent clapping-hands",
     # The parade
     "Half a horse": "drum tail trumpet",
-    "A parade with no horse": "drum -horse trumpet",
+    "A parade with no horse": "-head drum -tail",
     "A horse with two heads": "drum heads trumpet",
     "The horse delivers pizza": "pizza horse motor-scooter",
     "One whole horse": "drum horse trumpet",
