@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label, Stake, Token
-from distlib.browser._board.displays.liar import VOTERS, Liar
-from distlib.node import Message, Node, Send, Step, World
+from distlib.browser._board.display import Entry, Happening, Label, Puppet, Stake, Token
+from distlib.browser._board.displays.liar import AWNING, TONES, VOTERS, WINGS, Liar
+from distlib.node import Message, Node, Send, SetTimer, Step, World
 
 
 @dataclass(frozen=True)
@@ -32,21 +32,34 @@ _CANDIDATES = ("bike", "pizza", "pony")
 
 @dataclass(frozen=True)
 class _Ballot(Message):
-    """An unsigned vote, on which the sender can write any voter's name."""
+    """An unsigned vote. Only the display looks at `is_forged`."""
 
     voter: str
     item: str
+    is_forged: bool = False
 
 
-_MALS_BALLOTS = (_Ballot("liar", "pony"), *(_Ballot(voter, "pizza") for voter in ("liar", "a", "b")))
-"""The votes that the liar can send: two of his own, and two forgeries that give the pony no second vote."""
+@dataclass(frozen=True)
+class _Impersonated(Sender):
+    """An honest voter whose address the liar can spoof. The timer sends the forgery, so it has the voter as its source.
+
+    The forgery is for the pizza, which gives the pony no second vote.
+    """
+
+    name: str
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, (*self.sends, SetTimer("forge", (1.0, 1.0)))
+
+    def on_timer(self, name: str) -> Step[Self]:
+        return self, (Send("c", _Ballot(self.name, "pizza", is_forged=True)),)
 
 
 @dataclass(frozen=True)
 class _Teller(Node[Any, None]):
     """Counts the votes, and buys the item that a majority of the remaining voters want.
 
-    It bans any voter whose name is on votes for two items, and never checks who sent them.
+    It bans any voter whose name is on votes for two items, and can't tell a forgery from a real vote.
     """
 
     received: frozenset[_Ballot] = frozenset()
@@ -93,6 +106,10 @@ class _Framing(Liar):
     """Shows Cat's count, the votes that the liar can write in any name, and the bans that they cause."""
 
     goal = "You’re Mal. Get Cat to buy you a pony."
+    top = ("a", "b")
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return f"Forge {VOTERS[name]}’s vote"
 
     def status(self, name: str, world: World) -> Label:
         (cat,) = world.of(_Teller)
@@ -100,8 +117,8 @@ class _Framing(Liar):
             return Label("followed the rules" if cat.bought else "counts the votes")
         if name == "liar":
             if name not in cat.voters:
-                return Label("banned, but can still forge votes", "bad")
-            return Label("rides off into the sunset" if self.harm(world) else "that’s you")
+                return Label("banned", "bad")
+            return Label("rides off" if self.harm(world) else "that’s you")
         if name not in cat.voters:
             return Label("did nothing wrong", "bad")
         return Label("wants a bike")
@@ -121,19 +138,34 @@ class _Framing(Liar):
         return [Entry("Not in yet", is_firm=False, symbol="question")]
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        if source != "liar":
-            return ""
-        if message.voter == "liar":
-            return f"Vote for a {message.item}"
-        return f"Forge {VOTERS[message.voter]}’s vote"
+        return f"Vote “{message.item.title()}”" if source == "liar" else ""
 
-    def message_from(self, source: str, message: Any) -> Label:
-        if message.voter == source:
-            return Label(message.item.title(), symbol=message.item)
-        return Label(f"{VOTERS[message.voter]}: {message.item.title()}", "bad", symbol=message.item)
+    def message(self, message: Any) -> Label:
+        return Label(message.item.title(), TONES[message.item], "forged" if message.is_forged else "", message.item)
+
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Return the voters on the awning, from which a banned voter is thrown into the street."""
+        (cat,) = world.of(_Teller)
+        if self.harm(world):
+            return [
+                Puppet(-WINGS, 20, picture="horse", size=1.9),
+                Puppet(-WINGS + 10, -22, "Mal", mood="happy", pose="cheer", size=0.9),
+                Puppet(WINGS - 25, 20, "Ann", mood="shocked"),
+                Puppet(WINGS + 30, 20, "Bob", mood="shocked"),
+            ]
+        puppets = [
+            Puppet(x, AWNING, VOTERS[voter], mood="smug" if voter == "liar" else "calm", size=0.8)
+            if voter in cat.voters
+            else Puppet(x - 40, 20, VOTERS[voter], mood="shocked", pose="sit", size=0.8, tilt=-25)
+            for voter, x in (("a", -130), ("b", -78), ("liar", -26))
+        ]
+        prize = {"": "coin", "bike": "bicycle"}.get(cat.bought, cat.bought)
+        return [*puppets, Puppet(-45, -212, picture=prize, size=0.7)]
 
     def explain(self, step: Happening) -> str:
         (before,), (after,) = step.before.of(_Teller), step.after.of(_Teller)
+        if step.subject == "forge":
+            return f"You vote for pizza, and write “From {VOTERS[step.name]}” on the envelope. Cat can’t tell."
         voter, item = step.subject.voter, step.subject.item
         name = VOTERS[voter]
         if before.bought:
@@ -153,8 +185,8 @@ class _Framing(Liar):
             return f"Cat now has two different votes with {name}’s name on them, so she bans {name}!"
         if after.bought:
             return f"That’s a majority, so Cat buys the {item}. One count, one purchase, and no pony."
-        if voter != step.source:
-            return f"Cat sees only the name on a vote, so she believes that {name} wants a {item}."
+        if step.subject.is_forged:
+            return f"The envelope says “From {name}”, so Cat believes that {name} wants a {item}."
         return f"That’s one vote for the {item}, and Cat needs {after.quorum}."
 
     def stake(self, world: World) -> Stake:
@@ -258,6 +290,24 @@ class _TwoPolls(Liar):
         text = f"Needs “Yes” from {missing}" if missing else f"Bought a {node.item}"
         return [Entry(text, shade=1, is_firm=not missing, symbol="plane" if node.item == "jet" else "pizza")]
 
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Return Bob with the pizza, and Mal, whose dream of a jet grows with each vote for it."""
+        (bob,) = world.of(_Treasurer)
+        if self.harm(world):
+            return [
+                Puppet(WINGS, -110, picture="airplane", size=2.2),
+                Puppet(WINGS, -160, "Mal", mood="happy", pose="cheer", size=0.7),
+                Puppet(-WINGS, 20, "Bob", mood="shocked"),
+            ]
+        puppets = [Puppet(-30, AWNING, "Bob", mood="happy" if bob.has_bought else "calm", size=0.9)]
+        if bob.has_bought or bob.item == "jet":
+            puppets.append(Puppet(-80, AWNING, picture="pizza", size=0.8))
+        if bob.item == "pizza":
+            return [*puppets, Puppet(110, AWNING, "Mal", mood="suspicious", size=0.9)]
+        backers = sum(is_yes for _, is_yes in bob.votes)
+        jet = Puppet(150, AWNING - 10, picture="airplane", size=0.7 + 0.8 * backers)
+        return [*puppets, Puppet(40, AWNING, "Mal", mood="smug", pose="wave", size=0.9), jet]
+
     def offer(self, source: str, target: str, message: Any) -> str:
         return "Ask Bob for a jet" if source == "liar" else ""
 
@@ -315,16 +365,17 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "You made Ann and Bob look two-faced, so Cat banned them, which left you as the majority. A ban is "
                 "safe only if each vote proves who sent it, which is called authentication."
             ),
-            so_far="Ann and Bob have voted. You can forge more votes, but only for pizza: a pony would look fishy.",
+            so_far="Cat has Ann’s vote. You can forge votes, but only for pizza: a pony would look fishy.",
             boast="One count, and cheats get banned. Honest voters have nothing to fear.",
             last_word="On the bright side, it was unanimous.",
             star=2,
             display=_Framing(),
             arguments={
                 "nodes": {
-                    **{voter: Sender((Send("c", _Ballot(voter, "bike")),)) for voter in "ab"},
-                    "liar": Sender(tuple(Send("c", ballot) for ballot in _MALS_BALLOTS)),
-                    "c": _Teller(),
+                    "a": _Impersonated((), "a"),
+                    "b": _Impersonated((Send("c", _Ballot("b", "bike")),), "b"),
+                    "liar": Sender(tuple(Send("c", _Ballot("liar", item)) for item in ("pony", "pizza"))),
+                    "c": _Teller(frozenset({_Ballot("a", "bike")})),
                 },
                 "always": {"no pony": _no_pony},
             },

@@ -1,4 +1,4 @@
-"""The liar's blueprint: the size of the quorum, and what a voter's signature covers."""
+"""The liar's blueprint: the size of the quorum, and how a voter recognizes a replayed vote."""
 
 from __future__ import annotations
 
@@ -18,51 +18,56 @@ _CHOICES = {"a": "x", "b": "y", "c": "x"}
 """How each honest voter votes in this week's poll."""
 _ELECTIONS = {"two of three": ("ab", 2), "three of four": ("abc", 3), "all four": ("abc", 4)}
 """The honest voters and the quorum for each option."""
-_UNDETECTED = {"name": (), "choice": ("altered",), "week": ("old",)}
-"""The kinds of fake that pass for real votes, by the part of a vote that isn't signed.
-
-A vote with a false name never passes, because its signature is checked against the voter that it names.
-"""
-_FAKES = ("forged", "altered", "old")
+_THIS_WEEK = 7
+_COUNTED, _WITHHELD = 1, 2
+"""The serial numbers of a voter's old votes: one that was delivered at the time, and one that the liar kept back."""
 
 
 @dataclass(frozen=True)
-class _Fake(Message):
-    """A vote on which the liar has rewritten the name ("forged"), the choice ("altered") or the week ("old")."""
+class _OldVote(Message):
+    """A signed vote from an earlier week, which the liar has put in a new envelope. Only the `postmark` is unsigned."""
 
     voter: str
-    kind: str
+    serial: int
     value: str
+    week: int = _THIS_WEEK - 1
+    postmark: int = _THIS_WEEK
 
 
 @dataclass(frozen=True)
 class _CheckingVoter(RememberingVoter):
-    """A voter that counts the first vote under each name, unless its signature shows it to be a fake."""
+    """A voter that counts the first vote under each name, unless its `check` shows that the vote is old."""
 
-    undetected: tuple[str, ...] = ()
+    check: str = "week"
+
+    def accepts(self, vote: _OldVote) -> bool:
+        """Return whether an old vote passes for a new one."""
+        if self.check == "serial":
+            return vote.serial != _COUNTED
+        return (vote.postmark if self.check == "postmark" else vote.week) == _THIS_WEEK
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        if isinstance(message, _Fake):
-            if message.kind not in self.undetected:
+        if isinstance(message, _OldVote):
+            if not self.accepts(message):
                 return self, ()
             source = message.voter
         return (self, ()) if source in dict(self.votes) else self.on_vote(source, message.value)
 
 
 def _lies(voters: str) -> Iterator[Send]:
-    """Yield the liar's own votes for both sides, and every kind of fake that contradicts an honest vote."""
+    """Yield the liar's own votes for both sides, and every old vote that contradicts an honest vote."""
     for target in "ab":
         for value in ITEMS:
             yield Send(target, Vote(value))
-            opponents = (voter for voter in voters if voter != target and _CHOICES[voter] != value)
-            yield from (Send(target, _Fake(voter, kind, value)) for voter in opponents for kind in _FAKES)
+            for voter in voters:
+                if voter != target and _CHOICES[voter] != value:
+                    yield from (Send(target, _OldVote(voter, serial, value)) for serial in (_COUNTED, _WITHHELD))
 
 
-def _nodes(election: str, unsigned: str) -> dict[str, Any]:
+def _nodes(election: str, check: str) -> dict[str, Any]:
     voters, quorum = _ELECTIONS[election]
     nodes: dict[str, Any] = {
-        name: _CheckingVoter(name, (peer,), _CHOICES[name], quorum, undetected=_UNDETECTED[unsigned])
-        for name, peer in ("ab", "ba")
+        name: _CheckingVoter(name, (peer,), _CHOICES[name], quorum, check=check) for name, peer in ("ab", "ba")
     }
     nodes["liar"] = Sender(tuple(_lies(voters)))
     if "c" in voters:
@@ -98,11 +103,11 @@ class _SignedVotes(Liar):
         return super().entries(name, world)
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return "Fake a vote" if isinstance(message, _Fake) else super().offer(source, target, message)
+        return "Send an old vote" if isinstance(message, _OldVote) else super().offer(source, target, message)
 
     def message(self, message: Any) -> Label:
-        if isinstance(message, _Fake):
-            return Label(BALLOTS[message.value], "bad", f"{VOTERS[message.voter]}’s {message.kind} vote", "mask")
+        if isinstance(message, _OldVote):
+            return Label(BALLOTS[message.value], "bad", f"{VOTERS[message.voter]}’s old vote", ITEMS[message.value])
         return super().message(message)
 
     def stake(self, world: World) -> Stake:
@@ -119,35 +124,34 @@ class _SignedVotes(Liar):
 _MAL_FOR_BIKE, _MAL_FOR_PIZZA = "deliver liar>a Vote(value x", "deliver liar>b Vote(value y"
 _CAT_IS_LATE = "Ann and Cat vote “Bike”, and Bob votes “Pizza”. The engineer is delaying Cat’s vote to Bob."
 _TRICKS = {
-    "altered": "Mal copies {}’s vote and changes the choice. That part isn’t signed, so it counts.",
-    "old": "Mal writes this week on one of {}’s old votes. That part isn’t signed, so it counts.",
+    "postmark": "Mal puts an old signed vote of {}’s in a new envelope with today’s date, so it counts.",
+    "serial": "Mal kept back an old signed vote of {}’s. Its number has never been seen, so it counts.",
 }
 _FOOLED: dict[str, dict[str, Any]] = {
-    "altered": {
+    "postmark": {
         "why": (
-            "The signature proved who voted and when, but not what for, so Mal filled that in himself. Which part of "
-            "a vote does a signature already give away?"
-        ),
-        "last_word": "A signed vote with the choice left open? That’s a blank cheque.",
-    },
-    "old": {
-        "why": (
-            "The week wasn’t signed, so Mal replayed an old vote, just as you did to get the jet. Which part of a "
-            "vote does a signature already give away?"
+            "The signature covered the vote, but not the envelope, so Mal chose the date himself. A liar can change "
+            "anything that isn’t signed."
         ),
         "last_word": "Forgery is such an ugly word. I prefer “recycling”.",
     },
+    "serial": {
+        "why": (
+            "Serial numbers stop a vote from being counted twice, but this one had never been counted at all. A vote "
+            "can be new to its reader and still belong to an old poll."
+        ),
+        "last_word": "I laid that vote down last week, like a good wine.",
+    },
 }
 
 
-def _fake(target: str, voter: str, kind: str, note: str = "") -> Move:
-    note = note or _TRICKS[kind].format(VOTERS[voter])
-    return Move(f"deliver liar>{target} _Fake(voter {voter}, kind {kind}", note)
+def _replay(target: str, voter: str, check: str, note: str = "") -> Move:
+    note = note or _TRICKS[check].format(VOTERS[voter])
+    return Move(f"deliver liar>{target} _OldVote(voter {voter}, serial {_WITHHELD}", note)
 
 
-def _draft(election: str, unsigned: str) -> Draft:
-    protocol: dict[str, Any] = {"display": _SignedVotes(election), "arguments": {"nodes": _nodes(election, unsigned)}}
-    trick = next(iter(_UNDETECTED[unsigned]), "")
+def _draft(election: str, check: str) -> Draft:
+    protocol: dict[str, Any] = {"display": _SignedVotes(election), "arguments": {"nodes": _nodes(election, check)}}
     script: tuple[Move, ...]
     if election == "two of three":
         return Draft(
@@ -163,12 +167,12 @@ def _draft(election: str, unsigned: str) -> Draft:
             last_word="I learnt that one from you, in round 1.",
             **protocol,
         )
-    if election == "all four" and trick:
+    if election == "all four" and check in _TRICKS:
         script = (Move("deliver c>a"), Move(_MAL_FOR_BIKE), Move(_MAL_FOR_PIZZA))
         return Draft(
             so_far="Mal has voted both ways, and Cat votes “Bike”. The engineer is delaying three honest votes.",
-            script=(*script, _fake("a", "b", trick), _fake("b", "a", trick), _fake("b", "c", trick)),
-            **_FOOLED[trick],
+            script=(*script, _replay("a", "b", check), _replay("b", "a", check), _replay("b", "c", check)),
+            **_FOOLED[check],
             **protocol,
         )
     if election == "all four":
@@ -189,27 +193,21 @@ def _draft(election: str, unsigned: str) -> Draft:
         Move(_MAL_FOR_BIKE, "That makes three votes, so she buys it."),
         Move(_MAL_FOR_PIZZA, "Mal has voted both ways, and the pizza now needs just one more vote."),
     )
-    if trick:
-        return Draft(so_far=_CAT_IS_LATE, script=(*script, _fake("b", "c", trick)), **_FOOLED[trick], **protocol)
+    if check in _TRICKS:
+        return Draft(so_far=_CAT_IS_LATE, script=(*script, _replay("b", "c", check)), **_FOOLED[check], **protocol)
     return Draft(
         so_far=_CAT_IS_LATE,
         script=(
             *script,
-            _fake(
-                "b",
-                "c",
-                "forged",
-                "Mal writes Cat’s name on his own vote, but the signature is still his. Bob bins it.",
-            ),
-            _fake("b", "c", "old", "Mal changes the week on one of Cat’s old votes, which spoils her signature."),
+            _replay("b", "c", check, "Mal tries an old vote of Cat’s, but she signed it for last week. Bob bins it."),
             Move(
                 "deliver c>b",
                 "Cat’s real vote is “Bike”. The pizza can’t reach three votes, so only Ann spends the coin.",
             ),
         ),
         why=(
-            "A signature already says who voted, so sign what the vote is for, and when. With three votes out of four, "
-            "a winner needs two of the three honest friends, so there can’t be two winners. That’s a Byzantine quorum."
+            "Sign which poll a vote is for, and it can’t be replayed in another. With three votes out of four, a "
+            "winner needs two of the three honest friends, so there can’t be two winners. That’s a Byzantine quorum."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design.",
         **protocol,
@@ -219,10 +217,7 @@ def _draft(election: str, unsigned: str) -> Draft:
 BLUEPRINTS = {
     "a majority with a liar": Blueprint(
         goal="Never spend a coin twice, and don’t give any one voter a veto.",
-        premise=(
-            "The engineer plays Mal now. Each week brings a new coin and a new poll. Mal can’t forge a signature, but "
-            "he can rewrite anything unsigned."
-        ),
+        premise="Each week brings a new coin and a new poll. Votes are signed, but Mal delivers the post.",
         decisions=(
             Decision(
                 "election",
@@ -234,12 +229,12 @@ BLUEPRINTS = {
                 ),
             ),
             Decision(
-                "unsigned",
-                "A vote reads “Cat, Bike, week 7”. Only two parts can be signed. Which two?",
+                "check",
+                "How do you stop Mal from reusing old votes?",
                 (
-                    Option("week", "Sign the name and the choice", "“Week 7” is left unsigned.", "check"),
-                    Option("choice", "Sign the name and the week", "“Bike” is left unsigned.", "timer"),
-                    Option("name", "Sign the choice and the week", "“Cat” is left unsigned.", "ticket"),
+                    Option("serial", "Number every vote", "Refuse a number that you’ve seen before.", "ticket"),
+                    Option("week", "Date every vote", "Refuse a vote that was signed in another week.", "page"),
+                    Option("postmark", "Date every envelope", "Refuse a vote that was posted in another week.", "send"),
                 ),
             ),
         ),

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.fault_tolerance.byzantine.protocol import Voter, count, same_decision
 from distlib.node import Step, World
@@ -15,6 +15,12 @@ ITEMS = {"x": "bike", "y": "pizza"}
 """What each vote would buy, which is also the vote's icon."""
 BALLOTS = {"x": "Bike", "y": "Pizza"}
 """What each vote says."""
+TONES = {"bike": "good", "pizza": "wait", "pony": "calm"}
+"""The colour of a vote for each item, which tells the envelopes in a pile apart."""
+AWNING = -112
+"""The height of the saloon's awning, on which the puppets stand clear of the envelopes."""
+WINGS = 345
+"""How far from the middle a puppet stands at an ending, to make room for the cartoon."""
 VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "liar": "Mal"}
 """Everyone who may vote. Cat joins only in later rounds."""
 _MOODS = (
@@ -119,20 +125,40 @@ class Liar(Story):
         return Label(f"votes: {backers}", "bad" if self.harm(world) else "good")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a voter's count for each item, or the item that the voter has bought, or the liar's winnings."""
+        """Return a voter's count for each item, or the item that the voter has bought."""
         node = world.nodes[name]
         if not isinstance(node, Voter):
-            return [_picture("x", "Rides off with the pizza")] if name == "liar" and self.harm(world) else None
+            return None
         if node.decided:
             return [_picture(node.decided, f"Bought the {ITEMS[node.decided]}")]
         tally = {value: count(node.votes, value) for value in ITEMS}
         return [_picture(value, "1 vote" if n == 1 else f"{n} votes", is_firm=n > 0) for value, n in tally.items()]
 
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Return Ann and Bob holding up their purchases, with Mal between them. If he wins, he takes both."""
+        if self.harm(world):
+            return [
+                Puppet(-WINGS, 20, picture="bicycle", size=1.6),
+                Puppet(-WINGS - 8, -22, "Mal", mood="happy", pose="wave", size=0.9),
+                Puppet(-WINGS + 26, -84, picture="pizza", size=0.8),
+                Puppet(WINGS - 25, 20, "Ann", mood="shocked"),
+                Puppet(WINGS + 30, 20, "Bob", mood="shocked"),
+            ]
+        bought = purchases(world)
+        puppets = [Puppet(0, AWNING, "Mal", mood="sheepish" if len(bought) > 1 else "smug", size=0.9)]
+        for who, x, wish in (("Ann", -85, "bike"), ("Bob", 85, "pizza")):
+            item = bought.get(who)
+            mood, pose = ("happy", "cheer") if item == wish else ("worried" if item else "calm", "stand")
+            puppets.append(Puppet(x, AWNING, who, mood=mood, pose=pose, size=0.9))
+            if item:
+                puppets.append(Puppet(x, AWNING - 85, picture="bicycle" if item == "bike" else item))
+        return puppets if bought else [*puppets, Puppet(0, AWNING - 98, picture="coin", size=0.7)]
+
     def offer(self, source: str, target: str, message: Any) -> str:
         return f"Vote “{BALLOTS[message.value]}”" if source == "liar" else ""
 
     def message(self, message: Any) -> Label:
-        return Label(BALLOTS[message.value], symbol=ITEMS[message.value])
+        return Label(BALLOTS[message.value], TONES[ITEMS[message.value]], symbol=ITEMS[message.value])
 
     def explain(self, step: Happening) -> str:
         before: Any = step.before.nodes[step.name]
