@@ -1,4 +1,4 @@
-"""The photo's later rounds: where a tombstone has to be, and when a photo counts as newer than its tombstone."""
+"""The photo's later rounds: what can replace a tombstone, and when a photo counts as newer than its tombstone."""
 
 import pytest
 
@@ -11,19 +11,19 @@ from tests.browser.moves import note_and_win
 NAME = "back from the dead"
 
 
-def is_broken(*keys, **more):
+def is_broken(*keys):
     draft = dict(BLUEPRINTS[NAME].drafts())[keys]
-    return bool(explore(**{**games.arguments(NAME), **draft.arguments, **more}, stop_at_violation=True).violations)
+    return bool(explore(**{**games.arguments(NAME), **draft.arguments}, stop_at_violation=True).violations)
 
 
-def test_a_tombstone_on_the_phone_protects_the_phone_but_not_the_laptop():
-    assert not is_broken("a", "both", always=games.arguments(NAME)["always"])
-    assert is_broken("a", "both")
+def test_the_latest_stamp_can_replace_tombstones_only_if_stamps_never_go_back():
+    assert not is_broken("count", "latest")
+    assert is_broken("clock", "latest")
 
 
-def test_a_tombstone_on_the_laptop_is_enough_only_if_photos_travel_one_way():
-    assert not is_broken("b", "one")
-    assert is_broken("b", "both")
+@pytest.mark.parametrize("cleanup", ["acknowledged", "month"])
+def test_version_numbers_do_not_help_a_phone_that_forgets_them(cleanup):
+    assert is_broken("count", cleanup)
 
 
 def test_a_stale_sync_loses_to_a_tombstone_that_stays_forever():

@@ -7,14 +7,14 @@ from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.display import Entry, Happening, Label, Puppet, Stake
 from distlib.browser._board.displays.photo import Photo
 from distlib.file_systems.gossip import deletion
 from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
 from distlib.file_systems.gossip.protocol import UPDATE_INTERVAL, Replica
 from distlib.node import Map, SetTimer, Step, World
 
-_TAKEN = 130
+TAKEN = 130
 """The photo's timestamp in round 3. A time of day is written as its digits, so this is 1:30."""
 _READINGS = (135, 155, 115, 135, 155)
 """What the phone's clock shows at intervals of 20 minutes, on the night when it goes back from 2:00 to 1:00."""
@@ -65,7 +65,7 @@ class _WallClockReplica(Replica):
         return is_tombstone(self.data) or self.ticks == len(_READINGS) - 1
 
 
-def _photo_on_both(phone: type[Replica], time: int = 1) -> dict[str, Replica]:
+def photo_on_both(phone: type[Replica], time: int = 1) -> dict[str, Replica]:
     """Return a phone of the given class and a laptop, both of which already have the photo."""
     nodes = {"a": deletion(phone)["a"], "b": deletion()["b"]}
     return {name: replace(node, data=LwwRegister("x", time, "a"), seen=Map(a=1)) for name, node in nodes.items()}
@@ -114,7 +114,7 @@ class _Acknowledgement(SharedTombstone):
         return "The laptop has the tombstone too, so the phone drops its own. What could go wrong?"
 
 
-def _time_of_day(digits: int) -> str:
+def time_of_day(digits: int) -> str:
     return f"{digits // 100}:{digits % 100:02}"
 
 
@@ -128,53 +128,64 @@ class _Timestamps(SharedTombstone):
         node: Any = world.nodes[name]
         if timer == "wait" and node.is_too_late_to_wait:
             return ""
+        if (name, timer) == ("a", "gossip") and node.data.value:
+            return ""  # the laptop already has the photo
         return super().action(name, timer, world)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "a" and not node.covers(Map(a=2)):
-            return Label(f"{_time_of_day(node.clock)} am")
+            return Label(f"{time_of_day(node.clock)} am")
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
         (picture,) = super().entries(name, world)
-        return [picture._replace(text=f"{'Taken' if node.data.value else 'Deleted'} {_time_of_day(node.data.time)}")]
+        return [picture._replace(text=f"{'Taken' if node.data.value else 'Deleted'} {time_of_day(node.data.time)}")]
+
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Add a clock, which swells and keels over while it shows a time before the photo's."""
+        phone: Any = world.nodes["a"]
+        size, tilt = (1.7, -30) if phone.clock < TAKEN else (0.8, 0)
+        clock = Puppet(62, -65, picture="alarm-clock", size=size, tilt=tilt)
+        return super().puppets(world) if self.harm(world) else [*super().puppets(world), clock]
 
     def message(self, message: Any) -> Label:
-        return super().message(message)._replace(detail=_time_of_day(message.data.time))
+        return super().message(message)._replace(detail=time_of_day(message.data.time))
 
     def stake(self, world: World) -> Stake:
         phone: Any = world.nodes["a"]
         stake = super().stake(world)
-        return stake._replace(figures=[*stake.figures, ("Phone’s clock", _time_of_day(phone.clock))])
+        return stake._replace(figures=[*stake.figures, ("Phone’s clock", time_of_day(phone.clock))])
 
     def outlook(self, world: World) -> tuple[str, str]:
         phone: Any = world.nodes["a"]
         if phone.data.value:
+            if phone.clock < TAKEN:
+                return f"The clocks have gone back! It’s {time_of_day(phone.clock)} again.", "wait"
             is_past = phone.ticks > _READINGS.index(min(_READINGS))
             return "It’s getting late. Try “Undo”." if is_past else "Ann wants the photo gone.", "good"
-        if phone.data.time > _TAKEN:
+        if phone.data.time > TAKEN:
             return "This tombstone will always win. Try “Undo”.", "good"
-        return "The tombstone is standing guard.", "wait"
+        return f"Taken at {time_of_day(TAKEN)}, and deleted at {time_of_day(phone.data.time)}…", "wait"
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         new: Any = step.after.nodes[step.name]
         match step.subject:
             case "wait" if new.clock < old.clock:
-                return f"At 2:00 the clocks go back, so it’s now {_time_of_day(new.clock)}. An extra hour of party!"
+                return f"At 2:00 the clocks go back, so it’s now {time_of_day(new.clock)}. An extra hour of party!"
             case "wait":
-                return f"Ann dances on. It’s now {_time_of_day(new.clock)}."
+                return f"Ann dances on. It’s now {time_of_day(new.clock)}."
             case "update":
-                return f"The phone checks its clock, and writes “Deleted {_time_of_day(new.clock)}” on the tombstone."
+                return f"The phone checks its clock, and writes “Deleted {time_of_day(new.clock)}” on the tombstone."
             case str():
                 return super().explain(step)
         if step.subject.data == old.data:
             return super().explain(step)
         earlier, later = sorted((old.data, step.subject.data), key=lambda data: data.time)
         winner = "photo" if later.value else "tombstone"
-        return f"{_time_of_day(later.time)} is later than {_time_of_day(earlier.time)}, so the {winner} wins."
+        return f"{time_of_day(later.time)} is later than {time_of_day(earlier.time)}, so the {winner} wins."
 
     def harm(self, world: World) -> str:
         return super().harm(world) and "Deleted before it was taken"
@@ -196,7 +207,7 @@ _HOTFIXES = (
         ),
         hint="The laptop will have to delete its copy. Where else could you keep one until later?",
         display=_Acknowledgement(),
-        arguments={"nodes": _photo_on_both(_AcknowledgedReplica)},
+        arguments={"nodes": photo_on_both(_AcknowledgedReplica)},
     ),
     Change(
         title="Keep the tombstone forever",
@@ -211,7 +222,7 @@ _HOTFIXES = (
         ),
         hint="The photo says 1:30. Will the phone’s clock ever show an earlier time than that?",
         display=_Timestamps(),
-        arguments={"nodes": _photo_on_both(_WallClockReplica, _TAKEN)},
+        arguments={"nodes": photo_on_both(_WallClockReplica, TAKEN)},
     ),
 )
 

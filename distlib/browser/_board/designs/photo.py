@@ -1,37 +1,42 @@
-"""The photo's blueprint: which device keeps its tombstone, and which way photos are synced."""
+"""The photo's blueprint: how changes are ordered, and how tombstones are cleared out."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
-from distlib.browser._board.changes.photo import SharedTombstone, is_tombstone
+from distlib.browser._board.changes.photo import TAKEN, SharedTombstone, is_tombstone, photo_on_both, time_of_day
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Entry
-from distlib.file_systems.gossip import deletion
+from distlib.browser._board.display import Entry, Happening, Label, Puppet
 from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
-from distlib.file_systems.gossip.protocol import Replica, State, all_delivered
-from distlib.node import Map, Send, SetTimer, Step, World
+from distlib.file_systems.gossip.protocol import UPDATE_INTERVAL, Replica
+from distlib.node import Map, SetTimer, Step, World
 
 _MONTH, _MONTH_SECONDS = "month", 30 * 24 * 3600.0
+_CORRECT, _FAST_TIME, _TRUE_TIME = "correct", 131, 129
+"""The timer that corrects the phone's clock, and the time of day before and after it fires."""
 
 
 @dataclass(frozen=True)
 class _Device(Replica):
-    """A replica that discards its tombstone unless it is the `keeper`, which is a replica's name or `_MONTH`.
+    """A replica that stamps a deletion with its `clock` if it has one, and otherwise with the next version number.
 
-    With `_MONTH`, each replica discards its tombstone when a timer fires. Otherwise the replica that isn't the keeper
-    does so as soon as it knows that its peer has the tombstone too.
+    Its `cleanup` policy discards a tombstone once it is "acknowledged", or after a `_MONTH`. With "latest", it keeps
+    one stamp for the whole album. This album has only one photo, so an empty register with that stamp represents it.
     """
 
-    keeper: str = ""
-    sends_photos: bool = True
+    cleanup: str = "latest"
+    clock: int | None = None
+
+    def on_start(self, saved: Any) -> Step[Self]:
+        node, effects = super().on_start(saved)
+        return node, (*effects, SetTimer(_CORRECT, UPDATE_INTERVAL)) if self.clock else effects
 
     def store(self, data: Crdt, seen: Any) -> Step[Self]:
         node, effects = super().store(data, seen)
-        if self.keeper == _MONTH and is_tombstone(data) and not is_tombstone(self.data):
+        if self.cleanup == _MONTH and is_tombstone(data) and not is_tombstone(self.data):
             return node, (*effects, SetTimer(_MONTH, (_MONTH_SECONDS, _MONTH_SECONDS)))
         return node, effects
 
@@ -40,177 +45,162 @@ class _Device(Replica):
         return self.store(LwwRegister(), self.seen)
 
     def on_timer(self, name: str) -> Step[Self]:
+        if name == _CORRECT:
+            return replace(self, clock=_TRUE_TIME), ()
+        if name == "update" and self.clock:
+            return self.store(LwwRegister(None, self.clock, self.name), self.seen | {self.name: 2})
         return self.tidy() if name == _MONTH else super().on_timer(name)
 
-    def on_choice(self, name: str, peer: str) -> Step[Self]:
-        data: Any = self.data
-        if not data.time or (data.value and not self.sends_photos):
-            return self, ()
-        node, effects = self.tidy() if is_tombstone(data) and (self.name, self.keeper) == ("b", "a") else (self, ())
-        return node, (Send(peer, State(data, self.seen)), *effects)
-
     def on_state(self, peer: str, data: Crdt, seen: Map) -> Step[Self]:
-        is_acknowledged = is_tombstone(data) and (self.name, self.keeper) == ("a", "b")
+        is_acknowledged = is_tombstone(data) and (self.name, self.cleanup) == ("a", "acknowledged")
         return self.tidy() if is_acknowledged else super().on_state(peer, data, seen)
 
 
-def _stays_deleted_on_both(world: World) -> bool:
-    """A device that has deleted the photo never holds it again."""
-    devices: list[Any] = [*world.nodes.values()]
-    return not any(device.data.value and device.covers(Map(a=2)) for device in devices)
-
-
-class _OneTombstone(SharedTombstone):
-    """Shows any of the designs."""
+class _Stamps(SharedTombstone):
+    """Shows any of the designs, with the stamp on every photo and deletion."""
 
     triumph = "Deleted for good"
-    cause = "An old sync reached a device with no tombstone."
-    timers: ClassVar = {**SharedTombstone.timers, _MONTH: "Wait a month"}
+    timers: ClassVar = {**SharedTombstone.timers, _MONTH: "Wait a month", _CORRECT: "Set the clock"}
+
+    def __init__(self, order: str, cleanup: str) -> None:
+        self.uses_clock, self.has_tombstones = order == "clock", cleanup != "latest"
+        self.cause = "The photo looked newer than its deletion." if self.uses_clock else "The phone forgot too much."
+
+    def stamp(self, data: Any) -> str:
+        """Return a register's time of day or version number."""
+        return time_of_day(data.time) if self.uses_clock else f"#{data.time}"
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
-        if is_tombstone(node.data):
-            lifetime = {name: "forever", _MONTH: "for a month"}.get(node.keeper, "for now")
-            return [Entry(f"Kept {lifetime}", symbol="tombstone")]
-        return super().entries(name, world)
+        (picture,) = super().entries(name, world)
+        if is_tombstone(node.data) and not self.has_tombstones:
+            return [Entry(f"Latest change: {self.stamp(node.data)}", symbol="page")]
+        return [picture._replace(text=f"{picture.text} {self.stamp(node.data)}") if node.data.time else picture]
+
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        return [puppet for puppet in super().puppets(world) if self.has_tombstones or puppet.picture != "headstone"]
+
+    def message(self, message: Any) -> Label:
+        is_bare = is_tombstone(message.data) and not self.has_tombstones
+        label = Label("No photos", "good") if is_bare else super().message(message)
+        return label._replace(detail=self.stamp(message.data))
+
+    def explain(self, step: Happening) -> str:
+        return ""  # the scripts have their own notes
 
     def outlook(self, world: World) -> tuple[str, str]:
         phone: Any = world.nodes["a"]
-        laptop: Any = world.nodes["b"]
         if phone.data.value:
             return "Ann wants the photo gone.", "good"
-        if laptop.data.value:
+        if not _is_gone(world):
             return "The laptop still has its old copy.", "wait"
         return "The photo is gone from both devices.", "good"
 
-    def harm(self, world: World) -> str:
-        return "" if _stays_deleted_on_both(world) else "The photo is back"
+
+def _is_gone(world: World) -> bool:
+    """Return whether neither device has the photo."""
+    devices: list[Any] = [*world.nodes.values()]
+    return not any(device.data.value for device in devices)
 
 
-_PHOTO, _TOMBSTONE = "State(data LwwRegister(value x", "State(data LwwRegister(value nothing"
-_SHARED = (Move("timer a update"), Move("timer a gossip"), Move("deliver a>b"))
+_PHOTO, _DELETION = "State(data LwwRegister(value x", "State(data LwwRegister(value nothing"
+_SO_FAR = "Both devices have the photo. The laptop has just synced, and the engineer is holding that sync back."
+_HELD, _OLD_SYNC = Move("timer b gossip"), f"deliver b>a {_PHOTO}"
 _DELETED = (
-    Move("timer a update", "Ann deletes the photo, and a tombstone takes its place."),
-    Move("timer a gossip", "The phone sends the tombstone to the laptop."),
-    Move(f"deliver a>b {_TOMBSTONE}", "The laptop deletes its copy. Now both devices have a tombstone."),
+    _HELD,
+    Move("timer a update", "Ann deletes the photo, which is change #2."),
+    Move("timer a gossip", "The phone tells the laptop."),
+    Move(f"deliver a>b {_DELETION}", "#2 is newer than #1, so the laptop deletes its copy."),
 )
-_PHONE_TIDIES = (
-    Move("timer b gossip", "The laptop sends the tombstone back, and keeps it too."),
-    Move(f"deliver b>a {_TOMBSTONE}", "The laptop is the keeper, so the phone tidies its own tombstone away."),
-)
-_HELD_FROM_PHONE = (*_SHARED, Move("timer a gossip"), *_DELETED)
-_SO_FAR = "Both devices have the photo. The {} has synced it once more, and the engineer is holding that sync back."
-_OLD_SYNC = f"deliver a>b {_PHOTO}"
+_RETURNS = Move(_OLD_SYNC, "The old sync arrives. The phone has no record of #2, so it saves the photo.")
 
-_UNGUARDED_LAPTOP: dict[str, Any] = {
-    "so_far": _SO_FAR.format("phone"),
+_CLOCK_GOES_BACK: dict[str, Any] = {
     "script": (
-        *_HELD_FROM_PHONE,
-        Move("timer b gossip", "The phone is the keeper, so the laptop syncs and tidies its own tombstone away."),
-        Move(_OLD_SYNC, "The old sync arrives, and the laptop saves the photo. Ann is presenting from that laptop."),
+        _HELD,
+        Move(f"timer a {_CORRECT}", "The phone’s clock was two minutes fast, so the internet sets it back to 1:29."),
+        Move("timer a update", "Ann deletes the photo at 1:29."),
+        Move(_OLD_SYNC, "The old sync arrives. 1:30 is later than 1:29, so the photo wins."),
     ),
     "why": (
-        "The phone’s tombstone protects only the phone. An old sync was in flight to the laptop, which had nothing "
-        "left to block it with. A tombstone is needed wherever an old copy can arrive."
+        "Correcting a fast clock sets it back, so the deletion looked older than the photo again. A later change "
+        "must always get a higher stamp, and the time of day can’t promise that."
     ),
-    "last_word": "You guarded the phone beautifully. The lampshade is on slide four.",
+    "last_word": "It’s a very accurate clock. Now.",
 }
-_UNGUARDED_PHONE: dict[str, Any] = {
-    "so_far": _SO_FAR.format("laptop"),
-    "script": (
-        *_SHARED,
-        Move("timer b gossip"),
-        *_DELETED,
-        *_PHONE_TIDIES,
-        Move(f"deliver b>a {_PHOTO}", "The laptop’s old sync arrives, and nothing on the phone blocks it."),
-    ),
-    "why": (
-        "The laptop’s tombstone protects only the laptop. Photos travel both ways, so an old copy can arrive at "
-        "either device, and one tombstone can’t guard them both."
-    ),
-    "last_word": "Two doors and one bouncer. I learned that trick from you.",
-}
-_EXPIRED: dict[str, Any] = {
-    "so_far": _SO_FAR.format("phone"),
-    "script": (
-        *_HELD_FROM_PHONE,
-        Move(f"timer b {_MONTH}", "The engineer takes a month off, and the laptop tidies its tombstone away."),
-        Move(_OLD_SYNC, "The old sync arrives, and the laptop saves the photo. Ann is presenting from that laptop."),
-    ),
-    "why": (
-        "The old sync stayed in flight for longer than the tombstone lasted. A longer wait makes that less likely, "
-        "but the network can outwait any deadline."
-    ),
-    "last_word": "I held it for a month and a day. I’m very patient when I’m being petty.",
-}
-_GUARDED: dict[str, Any] = {
-    "so_far": _SO_FAR.format("phone"),
-    "script": (
-        *_HELD_FROM_PHONE,
-        *_PHONE_TIDIES,
-        Move(
-            _OLD_SYNC, "The tombstone blocks the old sync. The phone needs none, because no photo is ever sent there."
+_WITH_NUMBERS: dict[str, dict[str, Any]] = {
+    "acknowledged": {
+        "script": (
+            *_DELETED,
+            Move("timer b gossip", "The laptop sends the tombstone back."),
+            Move(f"deliver b>a {_DELETION}", "Both devices have the tombstone, so the phone drops its own."),
+            _RETURNS,
         ),
-    ),
-    "why": (
-        "A tombstone is needed only where an old copy can arrive. Photos now travel only to the laptop, so its "
-        "tombstone blocks them all, and the phone can safely forget. The price is that the laptop can’t restore a "
-        "photo by syncing."
-    ),
-    "last_word": "So the phone gets to tidy up after all. I’ve been saying that since round 1.",
+        "why": (
+            "Both devices had deleted the photo, but the network still had a copy. Numbers help only if the phone "
+            "has one left to compare."
+        ),
+        "last_word": "I learnt that one from you, in round 2.",
+    },
+    _MONTH: {
+        "script": (
+            *_DELETED,
+            Move(f"timer a {_MONTH}", "The engineer takes a month off, and the phone drops its tombstone."),
+            _RETURNS,
+        ),
+        "why": (
+            "The old sync stayed in flight for longer than the tombstone lasted. A longer wait makes that less "
+            "likely, but the network can outwait any deadline."
+        ),
+        "last_word": "I held it for a month and a day. I’m very patient when I’m being petty.",
+    },
+    "latest": {
+        "script": (
+            *_DELETED,
+            Move(_OLD_SYNC, "The old sync arrives. It’s #1, and the phone is on #2, so it’s ignored."),
+        ),
+        "why": (
+            "Unlike a clock, a count never goes back. Each sync carries the whole album, so one number exposes every "
+            "old sync, however many photos Ann deletes. It’s called a version number."
+        ),
+        "last_word": "So the phone gets to tidy up after all. I’ve been saying that since round 1.",
+    },
 }
 
 
-def _draft(keeper: str, direction: str) -> Draft:
+def _draft(order: str, cleanup: str) -> Draft:
+    uses_clock = order == "clock"
     nodes = {
-        name: _Device(**vars(node), keeper=keeper, sends_photos=name == "a" or direction == "both")
-        for name, node in deletion().items()
+        name: _Device(**vars(node), cleanup=cleanup, clock=_FAST_TIME if uses_clock and name == "a" else None)
+        for name, node in photo_on_both(Replica, TAKEN if uses_clock else 1).items()
     }
-    on_laptop = _UNGUARDED_PHONE if direction == "both" else _GUARDED
-    attack = {"a": _UNGUARDED_LAPTOP, "b": on_laptop, _MONTH: _EXPIRED}[keeper]
-    arguments = {"nodes": nodes, "always": {"stays deleted": _stays_deleted_on_both}}
-    return Draft(display=_OneTombstone(), arguments=arguments, **attack)
+    attack = _CLOCK_GOES_BACK if uses_clock else _WITH_NUMBERS[cleanup]
+    return Draft(display=_Stamps(order, cleanup), arguments={"nodes": nodes}, so_far=_SO_FAR, **attack)
 
 
 BLUEPRINTS = {
     "back from the dead": Blueprint(
-        goal="Keep the deleted photo off both devices.",
-        premise=(
-            "A tombstone now always beats a photo, but an old sync can still arrive late. Ann has room to keep "
-            "tombstones forever on only one device."
-        ),
+        goal="Keep the deleted photo from coming back.",
+        premise="Only the phone changes Ann’s album. Each sync carries the whole album, and may arrive late.",
         decisions=(
             Decision(
-                "keeper",
-                "Which tombstone stays forever?",
+                "order",
+                "How does a device tell which change is newer?",
                 (
-                    Option(
-                        "a",
-                        "The phone keeps its tombstone",
-                        "The laptop drops its tombstone once both have one.",
-                        "phone",
-                    ),
-                    Option(
-                        "b",
-                        "The laptop keeps its tombstone",
-                        "The phone drops its tombstone once both have one.",
-                        "laptop",
-                    ),
-                    Option(
-                        _MONTH, "Tombstones last for a month", "Both expire, but a sync takes only seconds.", "timer"
-                    ),
+                    Option("clock", "Use internet time", "It’s very accurate, and ignores summer time.", "timer"),
+                    Option("count", "Number the changes", "The phone counts them: #1, #2, #3…", "ticket"),
                 ),
             ),
             Decision(
-                "direction",
-                "Which way does Sync copy photos?",
+                "cleanup",
+                "Tombstones pile up. How do you clear them out?",
                 (
-                    Option("both", "Photos sync both ways", "Each device sends whatever it has, as before.", "link"),
-                    Option("one", "Photos sync only to the laptop", "The laptop sends back only tombstones.", "send"),
+                    Option("acknowledged", "Drop them once both agree", "Wait until the laptop has them too.", "link"),
+                    Option("latest", "Keep no tombstones", "Note the latest change, and ignore older syncs.", "page"),
+                    Option(_MONTH, "Drop them after a month", "A sync normally takes only seconds.", "tombstone"),
                 ),
             ),
         ),
         draft=_draft,
-        is_done=all_delivered,
+        is_done=_is_gone,
     )
 }

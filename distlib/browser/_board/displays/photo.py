@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.file_systems.gossip.protocol import stays_deleted
 from distlib.node import World
@@ -113,6 +113,26 @@ class Photo(Story):
             return [Entry("Tombstone", symbol="tombstone")]
         return [Entry("No photo", is_firm=False, symbol="ban")]
 
+    def puppets(self, world: World) -> Sequence[Puppet]:
+        """Return Ann beside her phone's tombstone, and the laptop's copy as a ghost that grows bolder without one."""
+        phone: Any = world.nodes["a"]
+        if self.harm(world):
+            ann = Puppet(-340, 10, "Ann", mood="shocked", pose="walk", size=1.3, tilt=-12)
+            return [ann, Puppet(-290, -70, picture="ghost", size=1.5, tilt=-20)]
+        is_unguarded = bool(phone.seen) and not phone.data.time
+        if phone.data.value:
+            puppets = [Puppet(-180, 10, "Ann", mood="sheepish", size=1.3)]
+        else:
+            puppets = [Puppet(-195, 10, "Ann", mood="happy", pose="cheer", size=1.3, tilt=-6)]
+        if _has_tombstone(world):
+            puppets.append(Puppet(-135, 12, picture="headstone", size=1.1))
+        elif is_unguarded:
+            puppets.append(Puppet(-135, 12, picture="broom", size=1.1))
+        if _has_photo("b", world):
+            y, size, tilt = (-50, 1.7, -15) if is_unguarded else (5, 1.1, 0)
+            puppets.append(Puppet(170, y, picture="ghost", size=size, tilt=tilt))
+        return puppets
+
     def disk(self, name: str, saved: Any) -> str:
         """Leave the disk off every card."""
         return ""  # nothing can crash, so the disk doesn't matter
@@ -137,7 +157,7 @@ class Photo(Story):
             case "update":
                 return "A tombstone takes its place. It says “Ann deleted this. Don’t let it back in.”"
             case "gossip" if old.data != new.data:
-                return "Step 1: tidy away all tombstones. Step 2: tell the laptop about any tombstones. None? Lovely."
+                return "It tidies the tombstone away, then sends the laptop everything that’s left: nothing."
             case "gossip" if new.data.value:
                 return "A copy of the photo is now in flight."
             case "gossip":
@@ -181,6 +201,10 @@ class _TidyPhone(Photo):
         """Return a button's label, which says so if a sync will drop the tombstone."""
         is_tidying = (name, timer) == ("a", "gossip") and _has_tombstone(world)
         return "Tidy up, then sync" if is_tidying else super().action(name, timer, world)
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        """Show the phone's empty sync, because its button has promised one."""
+        return target == "a" and super().is_redundant(target, message)
 
 
 def _explain_saving(step: Happening) -> str:
