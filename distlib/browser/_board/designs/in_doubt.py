@@ -54,7 +54,7 @@ class _Partner(tpc.Bank):  # type: ignore[misc]
 class _Notes(Wedding):
     """Shows any of the designs."""
 
-    triumph = "Safe, but it took years"
+    triumph = "Worth the wait"
 
     def message(self, message: Any) -> Label:
         return Label("Hold on", symbol="pause") if isinstance(message, _HoldOn) else super().message(message)
@@ -139,8 +139,8 @@ _TERMINATION: dict[str, Any] = {
         Move("deliver coordinator>p2 Decision", "Bob has gone grey, but he still has the ring."),
     ),
     "why": (
-        "Until Bob says “I do”, they aren’t married, so he can safely call it off. Once both have said it, they "
-        "may be married already, so they must wait, even for years. That wait is the price of two-phase commit."
+        "Until Bob says “I do”, he can safely call it off. Once both have said it, they may be married already, so "
+        "waiting is the only safe choice. That’s called blocking, and no rule for Bob can do better than yours."
     ),
     "last_word": "I came to object, and stayed for the cake.",
 }
