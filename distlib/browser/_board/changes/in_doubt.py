@@ -130,12 +130,11 @@ class _Rebound(Wedding):
         return "Call it off"
 
     def puppets(self, world: World) -> Sequence[Puppet]:
-        if not _has_married_dan(world):
+        if self.harm(world) or not _has_married_dan(world):
             return super().puppets(world)
-        x, mood, pose = (-350, "shocked", "stand") if self.harm(world) else (-170, "happy", "cheer")
-        couple = [Puppet(x + dx, 0, who, mood=mood, pose=pose, size=1.35) for who, dx in (("Ann", 28), ("Dan", -28))]
+        couple = [Puppet(x, 0, who, mood="happy", pose="cheer", size=1.35) for who, x in (("Ann", -130), ("Dan", -190))]
         bobs_side = [puppet for puppet in super().puppets(world) if puppet.x > 0]
-        return [*couple, Puppet(x, -146, picture="ring", size=0.75), *bobs_side]
+        return [*couple, Puppet(-160, -146, picture="ring", size=0.75), *bobs_side]
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == "p1" and _has_married_dan(world):

@@ -8,7 +8,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Puppet, Stake, Token
-from distlib.browser._board.displays.liar import AWNING, TONES, VOTERS, WINGS, Liar
+from distlib.browser._board.displays.liar import AWNING, TONES, VOTERS, Liar
 from distlib.node import Message, Node, Send, SetTimer, Step, World
 
 
@@ -147,12 +147,7 @@ class _Framing(Liar):
         """Return the voters on the awning, from which a banned voter is thrown into the street."""
         (cat,) = world.of(_Teller)
         if self.harm(world):
-            return [
-                Puppet(-WINGS, 20, picture="horse", size=1.9),
-                Puppet(-WINGS + 10, -22, "Mal", mood="happy", pose="cheer", size=0.9),
-                Puppet(WINGS - 25, 20, "Ann", mood="shocked"),
-                Puppet(WINGS + 30, 20, "Bob", mood="shocked"),
-            ]
+            return ()
         puppets = [
             Puppet(x, AWNING, VOTERS[voter], mood="smug" if voter == "liar" else "calm", size=0.8)
             if voter in cat.voters
@@ -294,11 +289,7 @@ class _TwoPolls(Liar):
         """Return Bob with the pizza, and Mal, whose dream of a jet grows with each vote for it."""
         (bob,) = world.of(_Treasurer)
         if self.harm(world):
-            return [
-                Puppet(WINGS, -110, picture="airplane", size=2.2),
-                Puppet(WINGS, -160, "Mal", mood="happy", pose="cheer", size=0.7),
-                Puppet(-WINGS, 20, "Bob", mood="shocked"),
-            ]
+            return ()
         puppets = [Puppet(-30, AWNING, "Bob", mood="happy" if bob.has_bought else "calm", size=0.9)]
         if bob.has_bought or bob.item == "jet":
             puppets.append(Puppet(-80, AWNING, picture="pizza", size=0.8))

@@ -19,8 +19,6 @@ TONES = {"bike": "good", "pizza": "wait", "pony": "calm"}
 """The colour of a vote for each item, which tells the envelopes in a pile apart."""
 AWNING = -112
 """The height of the saloon's awning, on which the puppets stand clear of the envelopes."""
-WINGS = 345
-"""How far from the middle a puppet stands at an ending, to make room for the cartoon."""
 VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "liar": "Mal"}
 """Everyone who may vote. Cat joins only in later rounds."""
 _MOODS = (
@@ -135,15 +133,9 @@ class Liar(Story):
         return [_picture(value, "1 vote" if n == 1 else f"{n} votes", is_firm=n > 0) for value, n in tally.items()]
 
     def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return Ann and Bob holding up their purchases, with Mal between them. If he wins, he takes both."""
+        """Return Ann and Bob holding up their purchases, with Mal between them."""
         if self.harm(world):
-            return [
-                Puppet(-WINGS, 20, picture="bicycle", size=1.6),
-                Puppet(-WINGS - 8, -22, "Mal", mood="happy", pose="wave", size=0.9),
-                Puppet(-WINGS + 26, -84, picture="pizza", size=0.8),
-                Puppet(WINGS - 25, 20, "Ann", mood="shocked"),
-                Puppet(WINGS + 30, 20, "Bob", mood="shocked"),
-            ]
+            return ()
         bought = purchases(world)
         puppets = [Puppet(0, AWNING, "Mal", mood="sheepish" if len(bought) > 1 else "smug", size=0.9)]
         for who, x, wish in (("Ann", -85, "bike"), ("Bob", 85, "pizza")):

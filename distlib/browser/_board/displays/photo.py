@@ -117,8 +117,7 @@ class Photo(Story):
         """Return Ann beside her phone's tombstone, and the laptop's copy as a ghost that grows bolder without one."""
         phone: Any = world.nodes["a"]
         if self.harm(world):
-            ann = Puppet(-340, 10, "Ann", mood="shocked", pose="walk", size=1.3, tilt=-12)
-            return [ann, Puppet(-290, -70, picture="ghost", size=1.5, tilt=-20)]
+            return ()
         is_unguarded = bool(phone.seen) and not phone.data.time
         if phone.data.value:
             puppets = [Puppet(-180, 10, "Ann", mood="sheepish", size=1.3)]

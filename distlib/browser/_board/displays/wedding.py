@@ -90,11 +90,11 @@ class Wedding(Story):
 
     def puppets(self, world: World) -> Sequence[Puppet]:
         """Return the partners, who approach the arch as they get closer to being married."""
+        if self.harm(world):
+            return ()
         puppets = []
         for name, side in (("p1", -1), ("p2", 1)):
             distance, mood, pose, overhead = _ACTING[state_of(name, world)]
-            if self.harm(world):
-                distance, mood = 310, "shocked"
             puppets.append(Puppet(side * distance, 0, COUPLE[name], mood=mood, pose=pose, size=1.35))
             if overhead:
                 puppets.append(Puppet(side * distance, -146, picture=overhead, size=0.75, tilt=side * 10))
