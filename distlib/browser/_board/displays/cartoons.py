@@ -40,7 +40,7 @@ CARTOONS = {
     "Married, and neither knows": "red-question-mark wedding red-question-mark",
     "Nobody asked Bob": "ann/happy wedding red-question-mark",
     "Ann has two husbands": "bob/suspicious ring dan/suspicious",
-    "Safe, but it took years": "ann/happy wedding bob/happy",
+    "Worth the wait": "ann/happy wedding bob/happy",
     "Ann is left at the altar": "hourglass-not-done wilted-flower spider-web",
     # The essay
     "Ann’s essay is gone": "dashing-away -memo magnifying-glass-tilted-left",
