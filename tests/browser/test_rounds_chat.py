@@ -1,28 +1,34 @@
-"""The group chat's numbered texts resist the earlier attacks, and fall to a restart that reuses a number."""
+"""The group chat's numbered texts resist the earlier attacks, and fall to a restart of either phone."""
 
 from distlib import explore
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
-from tests.browser.moves import last_frame
+from tests.browser.moves import note_and_win
 
 NAME = "everyone has acknowledged"
 NUMBERING = CHANGES[NAME][1]
+CHILLI, RETRACT = "deliver bob>ann _Order(number 1, topping Chilli", "timer bob retract"
+GOT = "deliver ann>bob _Got(number {}"
+
+
+def win_after(*keys):
+    return note_and_win(NUMBERING.board(games.arguments(NAME)), *keys)[1]
 
 
 def test_neither_overtaking_nor_duplicates_beat_numbered_texts_without_a_restart():
-    def has_kept_count(world):
-        bob = world.nodes["bob"]
-        return bob.last_sent == len(bob.held) + len(bob.delivered)
+    def have_kept_count(world):
+        ann, bob = world.nodes["ann"], world.nodes["bob"]
+        return bob.next_number == 2 + bool(bob.awaited) and (ann.expected > 1) == bool(ann.topping)
 
-    assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments}, within=has_kept_count).violations
+    assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments}, within=have_kept_count).violations
 
 
-def test_a_restart_splits_the_friends_only_if_it_comes_before_bobs_reply():
-    board = NUMBERING.board(games.arguments(NAME))
+def test_restarting_bobs_phone_burns_him_only_if_it_comes_before_his_second_text():
+    assert win_after(CHILLI, "timer bob restart", RETRACT, GOT.format(1))["harm"] == "Bob breathes fire"
+    assert not win_after(CHILLI, RETRACT, "timer bob restart", GOT.format(1))
 
-    def win_after(*keys):
-        return board.scene(last_frame(board, "deliver cat>ann", "deliver ann>bob", *keys)["run"])["won"]
 
-    reply = "deliver bob>ann Numbered(number {}, content Ack"
-    assert win_after("timer bob", "deliver cat>bob", reply.format(1))["harm"] == "Off and on again"
-    assert not win_after("deliver cat>bob", "timer bob", reply.format(2))
+def test_restarting_anns_phone_lets_a_duplicate_put_the_chilli_back():
+    both_texts = CHILLI, RETRACT, "deliver bob>ann _Order(number 2"
+    assert win_after(*both_texts, "timer ann", CHILLI, GOT.format(2))
+    assert not win_after(*both_texts, CHILLI, GOT.format(2))

@@ -1,4 +1,4 @@
-"""The group chat's blueprint: which number a phone uses after a restart, and how long it waits at a gap."""
+"""The group chat's blueprint: which number a phone uses after a restart, and what it does about a missing one."""
 
 from __future__ import annotations
 
@@ -6,15 +6,106 @@ from collections.abc import Hashable
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
-from distlib.browser._board.changes.chat import RESTART, Numbered, NumberingFriend, Numbers
+from distlib.browser._board.changes.chat import Friend
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Label, Stake
-from distlib.browser._board.displays.chat import dinner_of
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.chat import WithoutCat, dinner_of
 from distlib.consistency.broadcast.runs import RACE, group
-from distlib.node import Message, Send, SetTimer, Step, World
+from distlib.node import Effects, Map, Message, Send, SetTimer, Step, World
 
-_BACKUP, _GAP = "backup", "gap"
+_BACKUP, _GAP, _RESTART = "backup", "gap", "restart"
+
+
+@dataclass(frozen=True)
+class Numbered(Message):
+    """A message with its sender's sequence number."""
+
+    number: int
+    content: Any
+
+
+@dataclass(frozen=True)
+class _NumberingFriend(Friend):
+    """A member that numbers its messages, and reads each sender's in order. Bob's can restart, and forget its count."""
+
+    last_sent: int = 0
+    last_read: Map = Map()  # for each sender
+    on_hold: frozenset[tuple[str, Numbered]] = frozenset()
+
+    def to_others(self, message: Message) -> Effects:
+        return super().to_others(Numbered(self.last_sent + 1, message))
+
+    def counting(self, effects: Effects) -> Self:
+        """Return this member with one more number used up, if the effects send a message."""
+        return replace(self, last_sent=self.last_sent + any(isinstance(effect, Send) for effect in effects))
+
+    def expected(self, sender: str) -> int:
+        """Return the number of the next message to read from a sender."""
+        return int(self.last_read.get(sender, 0)) + 1
+
+    def on_start(self, saved: tuple[str, ...] | None) -> Step[Self]:
+        node, effects = super().on_start(saved)
+        return node.counting(effects), (*effects, SetTimer(_RESTART, (1, 1))) if self.name == "bob" else effects
+
+    def on_timer(self, timer: Hashable) -> Step[Self]:
+        return replace(self, last_sent=0), ()
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        if message.number < self.expected(source):
+            return self, ()  # a duplicate
+        return replace(self, on_hold=self.on_hold | {(source, message)}).read_on()
+
+    def read_on(self) -> Step[Self]:
+        """Read the messages on hold, as far as the first gap in each sender's numbers."""
+        for sender, message in sorted(self.on_hold, key=repr):
+            if message.number == self.expected(sender):
+                last_read = self.last_read | {sender: message.number}
+                node = replace(self, last_read=last_read, on_hold=self.on_hold - {(sender, message)})
+                node, effects = super(_NumberingFriend, node).on_message(sender, message.content)
+                node, more = node.counting(effects).read_on()
+                return node, (*effects, *more)
+        return self, ()
+
+
+class _Numbers(WithoutCat):
+    """Shows each text's number, the next number on Bob's phone, and any text that Ann has put on hold."""
+
+    def status(self, name: str, world: World) -> Label:
+        phone: Any = world.nodes[name]
+        if name == "bob" and not dinner_of(phone):
+            return Label(f"next text: #{phone.last_sent + 1}", "wait")
+        return super().status(name, world)
+
+    def text_from(self, sender: str, phone: Any) -> Entry:
+        for source, message in phone.on_hold:
+            if source == sender:
+                return Entry(f"{sender.title()}: #{message.number} on hold", is_firm=False, symbol="pause")
+        return super().text_from(sender, phone)
+
+    def message(self, message: Any) -> Label:
+        label = super().message(message.content)
+        return label._replace(text=f"#{message.number} {label.text}")
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        return "Restart phone"
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return super().is_redundant(target, message.content if isinstance(message, Numbered) else message)
+
+    def explain(self, step: Happening) -> str:
+        return super().explain(step._replace(subject=step.subject.content)) if type(step.subject) is Numbered else ""
+
+    def stake(self, world: World) -> Stake:
+        stake, ann = super().stake(world), world.nodes["ann"]
+        if gap := _gap(ann):
+            return stake._replace(note=f"Ann won’t leave without Bob’s #{gap}.")
+        return stake
+
+
+def _gap(phone: Any) -> int:
+    """Return the number of Bob's for which a phone is holding back a later text, or 0."""
+    return phone.expected("bob") if phone.on_hold else 0
 
 
 @dataclass(frozen=True)
@@ -30,13 +121,25 @@ class _LastRead(Message):
 
 
 @dataclass(frozen=True)
-class _Phone(NumberingFriend):
-    """A member that recovers its counter as `resume` says, and may time out at a gap in the numbers."""
+class _Missing(Message):
+    """A request to retransmit the message with this number."""
+
+    number: int
+
+
+@dataclass(frozen=True)
+class _Phone(_NumberingFriend):
+    """A member that recovers its counter as `resume` says, and either skips a missing number or asks for it."""
 
     resume: str = "history"
     skips_gaps: bool = False
     is_asking: bool = False
     backed_up: int = 0  # the value of `last_sent` at the latest backup
+    outbox: frozenset[Numbered] = frozenset()
+
+    def counting(self, effects: Effects) -> Self:
+        sent = {effect.message for effect in effects if isinstance(effect, Send)}
+        return replace(super().counting(effects), outbox=self.outbox | sent)
 
     def on_start(self, saved: tuple[str, ...] | None) -> Step[Self]:
         node, effects = super().on_start(saved)
@@ -46,6 +149,9 @@ class _Phone(NumberingFriend):
     def on_timer(self, timer: Hashable) -> Step[Self]:
         if timer == _BACKUP:
             return replace(self, backed_up=self.last_sent), (SetTimer(_BACKUP, (1, 1)),)
+        if timer == _GAP and not self.skips_gaps:
+            requests = [Send(sender, _Missing(self.expected(sender))) for sender, _ in self.on_hold]
+            return self, (*requests, SetTimer(_GAP, (300, 300))) if requests else ()
         if timer == _GAP:
             skipped = {sender: message.number - 1 for sender, message in self.on_hold}
             return replace(self, last_read=self.last_read | skipped).read_on()
@@ -55,12 +161,15 @@ class _Phone(NumberingFriend):
         return replace(self, last_sent=self.backed_up if self.resume == "backup" else in_history), ()
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
+        if isinstance(message, _Missing):
+            texts = sorted((text for text in self.outbox if text.number == message.number), key=repr)
+            return self, tuple(Send(source, text) for text in texts)
         if isinstance(message, _WhereWasI):
             return self, (Send(source, _LastRead(self.expected(source) - 1)),)
         if isinstance(message, _LastRead):
             return replace(self, last_sent=message.number, is_asking=False).read_on() if self.is_asking else (self, ())
         node, effects = super().on_message(source, message)
-        if self.skips_gaps and message.number > node.expected(source):
+        if message.number > node.expected(source):
             return node, (*effects, SetTimer(_GAP, (300, 300)))
         return node, effects
 
@@ -68,11 +177,11 @@ class _Phone(NumberingFriend):
         return (self, ()) if self.is_asking else super().read_on()
 
 
-class _Designs(Numbers):
+class _Designs(_Numbers):
     """Shows any of the designs."""
 
     headline = "Ann eats alone"
-    triumph = "Nobody eats alone"
+    triumph = "Pizza for two"
 
     def status(self, name: str, world: World) -> Label:
         if name == "bob" and getattr(world.nodes[name], "is_asking", False):
@@ -84,18 +193,20 @@ class _Designs(Numbers):
             return super().message(message)
         if isinstance(message, _LastRead):
             return Label(f"You sent {message.number}", symbol="phone")
+        if isinstance(message, _Missing):
+            return Label(f"Resend #{message.number}", symbol="question")
         return Label("Where was I?", symbol="question")
 
     def message_from(self, source: str, message: Any) -> Label:
         return super().message_from(source, message) if isinstance(message, Numbered) else self.message(message)
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return super().timer(name, timer) if timer == RESTART else "Back up" if timer == _BACKUP else "Stop waiting"
+        return super().timer(name, timer) if timer == _RESTART else "Back up" if timer == _BACKUP else "Time out"
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         if all(dinner_of(world.nodes[name]) == "Pizza" for name in ("ann", "bob")):
-            return stake._replace(note="Pizza for two.")
+            return stake._replace(note="Ann and Bob are at the same table.")
         return stake
 
 
@@ -129,12 +240,15 @@ _STORIES: dict[str, dict[str, Any]] = {
         "script": (
             Move(_BOB_RESTARTS, "Your trick: Bob’s phone restarts. It finds one sent text, so the next is #2."),
             Move(_BOB_REPLIES, "Bob answers “Sushi”, and leaves for pizza."),
-            Move(_REPLY.format(2), "“Got it” overtakes “Pizza”. But where’s Bob’s #1? Ann stays put."),
+            Move(_PIZZA.replace("deliver", "lose"), "The engineer loses “Pizza” altogether."),
+            Move(_REPLY.format(2), "“Got it” is #2. Where’s Bob’s #1? Ann stays put."),
+            Move("timer ann", "Ann asks for #1, and will keep asking until it comes."),
+            Move("deliver ann>bob _Missing", "Bob’s phone still has the text, and resends it."),
             Move(_PIZZA, "Here’s #1 at last. Ann reads both texts in order, and joins Bob."),
         ),
         "why": (
-            "Never reuse a sequence number, and never skip a missing one. Then each friend’s texts are read "
-            "in the order they were sent: first in, first out (FIFO)."
+            "Never reuse a sequence number, and never skip one: ask until the missing text is resent. Then each "
+            "friend’s texts are read in the order they were sent: first in, first out (FIFO)."
         ),
         "last_word": "Counting to two. I was about to suggest that myself.",
     },
@@ -157,7 +271,7 @@ def _draft(resume: str, gap: str) -> Draft:
     story = _STORIES[resume if gap == "wait" else gap]
     return Draft(
         display=_Designs(),
-        arguments={"nodes": nodes},
+        arguments={"nodes": nodes, "messages": "set"},
         so_far="Ann has seen only “Sushi”, and needs to hear from Bob. His “#1 Pizza” is in flight.",
         **{**story, "script": (*_ANN_HAS_SUSHI, *story["script"])},
     )
@@ -166,7 +280,7 @@ def _draft(resume: str, gap: str) -> Draft:
 BLUEPRINTS = {
     "everyone has acknowledged": Blueprint(
         goal="Get Ann and Bob to the same restaurant.",
-        premise="Friends read numbered texts in order. Any text may be late, and Bob’s phone may restart.",
+        premise="Friends read numbered texts in order. Any text may be late or lost, and Bob’s phone may restart.",
         decisions=(
             Decision(
                 "resume",
@@ -181,10 +295,8 @@ BLUEPRINTS = {
                 "gap",
                 "What if a number is missing?",
                 (
-                    Option("timeout", "Wait five minutes at most", "One slow text shouldn’t ruin dinner.", "timer"),
-                    Option(
-                        "wait", "Wait as long as it takes", "Later texts stay on hold, however hungry you get.", "pause"
-                    ),
+                    Option("timeout", "Skip it after five minutes", "One slow text shouldn’t ruin dinner.", "timer"),
+                    Option("wait", "Keep asking for it", "Nobody leaves until it comes, however hungry.", "pause"),
                 ),
             ),
         ),
