@@ -98,9 +98,8 @@ class _Counting(Circus):
 
 @dataclass(frozen=True)
 class Ringmaster(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator whose commit rule is set by `needs`, and whose response to a timeout is set by `silence`."""
+    """A coordinator that commits once every participant has voted yes. `silence` sets its response to a timeout."""
 
-    needs: str = "each"
     silence: str = "abort"
     voters: tuple[str, ...] = ()  # in memory: the sender of each yes that has been counted
 
@@ -109,10 +108,10 @@ class Ringmaster(tpc.Coordinator):  # type: ignore[misc]
             return self, ()
         if answer == "no":
             return self.decide(transfer, tpc.ABORTED)
-        if bank in self.voters and self.needs != "two":
+        if bank in self.voters:
             return self, ()
         node = replace(self, voters=(*self.voters, bank))
-        is_enough = bank == LOLA if self.needs == "star" else len(node.voters) == len(self.banks)
+        is_enough = len(node.voters) == len(self.banks)
         return node.decide(transfer, tpc.COMMITTED) if is_enough else (node, ())
 
     def decide(self, transfer: str, state: str) -> Any:
@@ -131,10 +130,7 @@ class RollCall(Circus):
         return "Time out" if name == RINGMASTER else super().timer(name, timer)
 
     def tally(self, ringmaster: Any) -> str:
-        if ringmaster.needs == "two":
-            return f"has counted {len(ringmaster.voters)} of 2"
-        needed = [LOLA] if ringmaster.needs == "star" else ACROBATS
-        return ", ".join(f"{ACROBATS[name]} {'✓' if name in ringmaster.voters else '?'}" for name in needed)
+        return ", ".join(f"{ACROBATS[name]} {'✓' if name in ringmaster.voters else '?'}" for name in ACROBATS)
 
 
 def _acrobats_agree(world: World) -> bool:

@@ -91,7 +91,7 @@ class Circus(Story):
         return [picture._replace(text=f"Quits if {_PARTNER[name]} says “Hurry up!”") if self.can_hurry else picture]
 
     def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return each acrobat on the ground, up a ladder or on a trapeze. The scenery itself draws one who has fallen."""
+        """Return each acrobat on the ground, up a ladder or on a trapeze. The scenery draws one who has fallen."""
         puppets = []
         for name, side in ((LOLA, -1), (HUGO, 1)):
             who, state = ACROBATS[name], state_of(name, world)
