@@ -128,12 +128,12 @@ class _Chilli(Story):
                 Puppet(185, -110, "Bob", mood="shocked", pose="cheer", tilt=12),
                 Puppet(150, -150, picture="fire", tilt=-70),
             ]
-        diner = Puppet(45 if bob.awaited else 120, 0, "Bob", mood="calm" if bob.awaited else "worried")
+        diner = Puppet(150 if bob.awaited else 185, 0, "Bob", mood="calm" if bob.awaited else "worried")
         return [
-            Puppet(-75, 0, "Ann", pose="wave"),
-            diner._replace(x=10, mood="happy", pose="cheer") if bob.is_eating else diner,
-            Puppet(-32, -62, picture="pizza"),
-            *([Puppet(-30, -88, picture="hot-pepper", size=0.9)] if ann.topping == _HOT else ()),
+            Puppet(-185, 0, "Ann", pose="wave"),
+            diner._replace(x=-95, mood="happy", pose="cheer") if bob.is_eating else diner,
+            Puppet(-142, -62, picture="pizza"),
+            *([Puppet(-140, -88, picture="hot-pepper", size=0.9)] if ann.topping == _HOT else ()),
         ]
 
     def message(self, message: Any) -> Label:

@@ -166,9 +166,9 @@ class _SecondThoughts(RollCall):
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Show the ringmaster's list for as long as he is ticking names."""
+        """Show the ringmaster's list while he is ticking names. After a fall, it would hide the custard."""
         node: Any = world.nodes[name]
-        if name != RINGMASTER or not (node.missing or state_of(name, world) == tpc.COMMITTED):
+        if name != RINGMASTER or self.victim(world) or not (node.missing or state_of(name, world) == tpc.COMMITTED):
             return super().entries(name, world)
         ticked = node.voters if node.missing else ACROBATS
         return [

@@ -100,7 +100,7 @@ _STORIES: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "The ringmaster may give up, because he has promised nothing yet. An acrobat who has called “Ready!” must "
-            "wait for the order, because it could be either one. That’s two-phase commit."
+            "wait for the order, which may be “Go!” or “It’s off”. That’s two-phase commit."
         ),
         "last_word": "It holds! Now, what do I do with 900 litres of custard?",
     },

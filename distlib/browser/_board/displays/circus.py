@@ -99,9 +99,9 @@ class Circus(Story):
                 mood = "happy" if is_caught(world) else "worried"
                 puppets.append(Puppet(side * 108, -190, who, mood=mood, pose="hang", tilt=side * 12))
             elif state == tpc.IN_DOUBT:
-                puppets.append(Puppet(side * 212, -165, who, mood="happy", pose="wave"))
+                puppets.append(Puppet(side * 200, -165, who, mood="happy", pose="wave"))
             elif state == tpc.ABORTED:
-                puppets.append(Puppet(side * 215, -60, who, mood="suspicious", pose="walk", tilt=side * 8))
+                puppets.append(Puppet(side * 198, -60, who, mood="suspicious", pose="walk", tilt=side * 8))
             elif not state:
                 puppets.append(Puppet(side * 150, -70, who))
         return puppets
