@@ -92,10 +92,10 @@ CARTOONS = {
     "Deleted before it was taken": "headstone alarm-clock snapshot",
     # The restaurant
     "Ann eats alone": "chair fork-and-knife-with-plate chair",
-    "Nobody eats alone": "ann/happy clinking-glasses bob/happy",
+    "Pizza for two": "ann/happy clinking-glasses bob/happy",
     "Two tables for one": "pizza broken-heart sushi",
     "One text, counted twice": "speech-balloon parrot speech-balloon",
-    "Off and on again": "mobile-phone broken-heart sushi",
+    "Bob breathes fire": "hot-pepper fire fire-extinguisher",
     # The fairground
     "Stranded on the Ferris wheel": "crescent-moon ferris-wheel owl",
     "Checked, approved, stranded": "thumbs-up ferris-wheel owl",

@@ -90,7 +90,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Ann", "Yes, all three plates are for me. It’s a long story."),
         ("Ann", "I’m never joining a group chat again."),
     ],
-    "Nobody eats alone": [("Bob", "Same restaurant! Now for the bill.")],
+    "Pizza for two": [("Bob", "Same restaurant! Now for the bill.")],
     "Alice pays twice": [("Alice", "I like Bob, but not twice as much.")],
     "Round and round it goes": [("Ann", "My essay has travelled more than I have.")],
     "Left behind in the move": [("Ann", "You packed the blank page and binned the essay?")],
@@ -161,7 +161,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "The horse delivers pizza": [("Mayor", "Why does the back of my horse smell of pepperoni?")],
     "One whole horse": [("Mayor", "A head at one end and a tail at the other. I could weep.")],
     "One text, counted twice": [("Ann", "I did think that Bob was repeating himself.")],
-    "Off and on again": [("Bob", "My phone’s much faster now. Where is everybody?")],
+    "Bob breathes fire": [("Bob", "On the bright side, the phone is much faster now.")],
     "Bob is left outside": [("Bob", "If I press my ear to the door, I can hear the drums.")],
     "Charged for a failed payment": [("Alice", "It says “Payment failed”. Which part? The paying worked.")],
     "Bob’s $40 is on the house": [("Bank manager", "Alice has her $40, and Bob has his. So whose did we give him?")],
@@ -181,6 +181,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
 """The (speaker, words) pairs for each headline. Games that share a headline take turns with its remarks."""
 
 _WINDFALLS = {"$40 out of thin air"}
+_BLUNDERS = {"Off, on, and in custard"}  # the speaker is the culprit, and a shocked performer is drawn in custard
 _SCHEMERS = {"Mal", "Mia"}
 _SETBACKS = {"Paid for, never sent", "“Failed”, but delivered"}
 
@@ -189,6 +190,8 @@ def _mood(speaker: str, headline: str, *, is_broken: bool) -> str:
     """Return the face that a speaker makes. Not everybody is sorry to see a protocol break."""
     if speaker in _SCHEMERS and headline not in _SETBACKS:
         return "smug" if is_broken else "suspicious"
+    if headline in _BLUNDERS:
+        return "sheepish"
     has_profited = headline in _WINDFALLS and speaker != "Bank manager"
     return "shocked" if is_broken and not has_profited else "happy"
 

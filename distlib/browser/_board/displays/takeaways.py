@@ -102,9 +102,9 @@ TAKEAWAYS = {
     ),
     "everyone has acknowledged": Takeaway(
         "Total-order broadcast",
-        "FIFO keeps one sender’s messages in order. If you also wait to hear from everyone, the group can agree "
-        "on one order for all messages, such as pizza before sushi. That’s total-order broadcast. "
-        "ZooKeeper and etcd rely on it too, but use a leader, so that one silent replica can’t hold up the rest.",
+        "Picking a restaurant was really putting texts in order: each friend sorted “Pizza” before “Sushi”, and "
+        "obeyed the first. Swap the friends for servers, and the dishes for updates to a database. If every server "
+        "applies the updates in the same order, they all hold the same data. That’s total-order broadcast.",
     ),
     "an audit without locks": Takeaway(
         "Snapshot reads",
