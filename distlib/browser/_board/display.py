@@ -79,8 +79,8 @@ class Puppet(NamedTuple):
     """A person or a thing that acts out the story in the scenery, and glides to its new place after each move.
 
     It stands on (`x`, `y`), in the coordinates of `static/board/scenery.js`, and its `tilt` is in degrees. A person is
-    named by `who`, and has a `mood` from `faces.js` and a `pose` from `puppets.js`. A thing is named by `picture`, which
-    must be a prop in one of the cartoons.
+    named by `who`, and has a `mood` from `faces.js` and a `pose` from `puppets.js`. A thing is named by `picture`,
+    which must be a prop in one of the cartoons.
     """
 
     x: int
