@@ -65,7 +65,7 @@ def _missed(world: World) -> dict[str, int]:
 
 
 def _shortfall(world: World) -> int:
-    """Return the amount that the recorded balances leave out, once every branch has one."""
+    """Return the amount that the recorded balances leave out, or 0 until every branch has counted."""
     return 0 if uncounted(world) else TOTAL - sum(_balances(world))
 
 
@@ -336,8 +336,8 @@ class _Savings(_Markers):
     )
     hint = "Can the $20 overtake Bob’s “Count!”, or the other way round?"
     why = (
-        "If the $20 arrives before Bob’s “Count!”, he didn’t count it, so Cat does. If it arrives after, he did, so "
-        "she leaves it out. The “Count!” letter is called a marker, and the whole count is a snapshot."
+        "If the $20 arrives before Bob’s “Count!”, he didn’t count it, so Cat must. If it comes after, he counted it, "
+        "so she leaves it out. The “Count!” letter is called a marker, and the whole count is a snapshot."
     )
     triumph = "They get the puppy"
     boast = "It’s three piggy banks. How hard can counting be?"

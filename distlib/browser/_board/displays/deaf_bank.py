@@ -142,7 +142,7 @@ def _explain_alice(step: Happening, before: str, after: str) -> str:
     if step.kind is Kind.CRASH:
         return "Her phone is dead, so nobody can reach her."
     if step.kind is Kind.START:
-        return "Her phone has kept her decision." if after else "She hadn’t decided, and her phone has lost the order."
+        return "Her phone saved her decision." if after else "She hadn’t decided, and her phone has lost the order."
     if step.kind is Kind.TIMER:
         return "She’ll have toast instead, so she sends “Cancel” to both of them."
     if _presumes_abort(step):

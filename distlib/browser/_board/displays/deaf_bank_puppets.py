@@ -13,7 +13,7 @@ _POSES = {tpc.COMMITTED: ("happy", "cheer"), tpc.ABORTED: ("sheepish", "stand"),
 
 
 def _heap(place: tuple[int, int], dollars: int) -> list[Puppet]:
-    """Return a heap of coins. Those beyond its value wait unseen in the vault, so that they can fly out of it."""
+    """Return a heap of coins. Unused coins are hidden in the vault, so that they can fly out later."""
     count = {0: 0, 10: 1}.get(dollars, len(_HEAP))
     coins = [Puppet(place[0] + x, place[1] + y, picture="coin", size=0.5) for x, y in _HEAP[:count]]
     return coins + [Puppet(*_VAULT, picture="coin", size=0)] * (len(_HEAP) - count)

@@ -128,7 +128,7 @@ class Horse(Story):
         return puppets
 
     def prop(self, name: str, world: World) -> str:
-        """Return the picture of what a robot is holding or wearing, if its card shows one that puppets can use."""
+        """Return the picture of what a robot is holding or wearing, if the picture on its card has a puppet."""
         [entry] = self.entries(name, world) or ()
         if entry.symbol in ("pony", "heads"):
             return _PROPS[part(_record(name, world).amount)]

@@ -76,7 +76,7 @@ class Liar(Story):
         "both. Ann and Bob keep separate counts, and each buys whichever gets two votes first."
     )
     role = "You deliver the post, and you vote too."
-    goal = "You’re Mal. Make one coin buy bike and pizza."
+    goal = "As Mal, buy a bike and a pizza with one coin."
     opening = "You are Mal, the third voter. Cast your vote, and then tap an envelope to deliver it."
     experiments = (
         Experiment(

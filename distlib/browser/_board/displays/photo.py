@@ -74,8 +74,8 @@ class Photo(Story):
     )
     hint = "You need a spare copy, and a phone with no tombstone. When does the phone tidy up?"
     why = (
-        "The phone tidied its tombstone away before it could tell the laptop. With no record of the deletion, it took "
-        "the laptop’s old copy for a new photo. Engineers call this zombie data."
+        "The phone tidied its tombstone away before it could tell the laptop. With no record of the deletion, it "
+        "mistook the laptop’s old copy for a new photo. Engineers call this zombie data."
     )
     boast = "Deleted means deleted. Nobody will ever see Ann in that lampshade again."
     last_word = "In my defence, it was a very tidy phone."
@@ -202,7 +202,7 @@ class _TidyPhone(Photo):
         return "Tidy up, then sync" if is_tidying else super().action(name, timer, world)
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        """Show the phone's empty sync, because its button has promised one."""
+        """Show the phone's empty sync, because the button says that it will sync."""
         return target == "a" and super().is_redundant(target, message)
 
 

@@ -121,7 +121,7 @@ class Locked(Scores):
             lambda step: isinstance(step.subject, site.Fill) and has_ann_walked_off(step.before),
         ),
     )
-    hint = "If you lose one of Bob’s messages, he asks again. Whom does he depend on?"
+    hint = "If you lose one of Bob’s messages, he asks again. Who is he relying on?"
     on_loss = "The score is up, so Bob can keep asking until a reply gets through."
     why = (
         "You stopped Ann, and the scoreboard won’t lend Bob the phone until she brings the score. The phone "

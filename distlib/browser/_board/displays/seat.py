@@ -45,7 +45,7 @@ class Seat(Story):
     story = (
         "Ann and Bob both want the last seat, and Bob, who is in the fan club, can ask for a hold slip. The box office "
         "saves every sale to disk before confirming it. Bob’s slip promises to keep Ann’s older booking out, so "
-        "the office accepts his without checking."
+        "the office accepts his booking without checking."
     )
     goal = "Sell the seat to both Ann and Bob."
     prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")

@@ -318,7 +318,7 @@ class _FirstRound(BikeShop):
             return super().outlook(world)
         if _is_on_its_way(world):
             return "The shop did step 1, and then step 2.", "good"
-        return "Not forgotten yet: Mia can still retry.", "wait"
+        return "The order isn’t lost yet: Mia can retry.", "wait"
 
 
 DISPLAYS: dict[str, Display] = {"a shop and its warehouse": _FirstRound()}

@@ -146,13 +146,13 @@ class _Deadline(CarefulMove):
         return {"s1": "“Let me in!”", "s2": "“You again?!”"}.get(_came_from(world), "")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Put a fish in the old server once it has been wiped."""
+        """Show the old server as a fish tank once it has been wiped."""
         if name == "s1" and old_copy_state(world) == sharding.NONE:
             return [Entry("Fish tank", shade=1, symbol="fish")]
         return super().entries(name, world)
 
     def puppets(self, world: World) -> Sequence[Puppet]:
-        """Let the guppy move in once the old server has been wiped."""
+        """Add the guppy's puppet once the old server has been wiped."""
         guppy = [Puppet(-180, -60, picture="tropical-fish", size=1.2)] if old_copy_state(world) == sharding.NONE else []
         return [*super().puppets(world), *guppy]
 

@@ -84,7 +84,7 @@ TAKEAWAYS = {
     ),
     "a short log": Takeaway(
         "Presumed abort",
-        "Like the travel agent, many real coordinators save a disk write by not logging aborts (cancellations). That "
+        "Like the travel agent, many real coordinators avoid a disk write by not logging aborts (cancellations). That "
         "is safe only if messages from a forgotten attempt can’t count in a new one, so each attempt needs a fresh "
         "transaction ID.",
     ),
@@ -102,8 +102,8 @@ TAKEAWAYS = {
     ),
     "everyone has acknowledged": Takeaway(
         "Total-order broadcast",
-        "Picking a restaurant was really putting texts in order: each friend sorted “Pizza” before “Sushi”, and "
-        "obeyed the first. Swap the friends for servers, and the dishes for updates to a database. If every server "
+        "Picking a restaurant meant putting texts in order: each friend sorted “Pizza” before “Sushi” and "
+        "went with the first. Swap the friends for servers, and the dishes for updates to a database. If every server "
         "applies the updates in the same order, they all hold the same data. That’s total-order broadcast.",
     ),
     "an audit without locks": Takeaway(

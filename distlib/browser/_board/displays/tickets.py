@@ -79,7 +79,7 @@ class Tickets(Story):
         return Label(f"has key {node.token}")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Show who has the key, the riders whom the counter includes, or a desk's rider and its sum."""
+        """Show who has the key, which riders are counted, or a desk's rider and its new count."""
         node: Any = world.nodes[name]
         if name == "lock":
             text = f"{node.holder.title()} has key {node.token}" if node.holder else "Free"
@@ -187,7 +187,7 @@ class _LateWrite(Tickets):
         Experiment(
             "Yesterday’s key",
             "Get the counter to refuse a write.",
-            "That’s fencing: once a newer key has written, an older one is shut out.",
+            "That’s fencing: a write with a newer key shuts out all older keys.",
             _is_refused,
         ),
         Experiment(
@@ -204,7 +204,7 @@ class _LateWrite(Tickets):
         ),
     )
     hint = "Ann’s write must get in, so it has to arrive before Bob’s. When could it arrive without his noticing?"
-    on_loss = "A write that never arrives erases nobody: its sender hears no “Done!”, and can send it again."
+    on_loss = "A write that never arrives erases nobody: its sender gets no “Done!” and can retry."
     why = (
         "You slipped Ann’s late write in after Bob had read 0, so his “Set to 1” erased her rider: a lost update. "
         "Refusing old keys is called fencing, and their numbers are fencing tokens. This fence went up too late."
@@ -231,7 +231,7 @@ class _LateWrite(Tickets):
         if step.name == "disk" and (_count(step.before), _count(step.after)) == (0, 1):
             other = _OTHER[str(step.source)]
             if _can_erase(other, step.after):
-                return f"No newer key has written, so this late write gets in. Nobody tells {other.title()}."
+                return f"No write has used a newer key, so this late one gets in. Nobody tells {other.title()}."
         if isinstance(step.subject, office.Count) and not step.is_ignored and step.subject.count < _count(step.after):
             return f"That answer is already stale, but {step.name.title()} won’t look again before writing."
         return super().explain(step)
@@ -263,7 +263,7 @@ class _LateWrite(Tickets):
         if not answers:
             return f"{counted}’s rider is counted, and {clerk}’s read will see it."
         if not _can_erase(second, world):
-            return f"Nobody is erased: {clerk} will be refused, and retry."
+            return f"Nobody is erased: {clerk} will be refused and will retry."
         if _is_writing(second, world):
             return f"The count is already 1, and {clerk} says “Set to 1”…"
         if value is None:
@@ -362,7 +362,7 @@ def _explain_counter(step: Happening) -> str:
     if request.count <= counter.count:
         return f"Key {request.token} is the newest, so the counter obeys, although {clerk}’s count is stale."
     if _has_expired(str(step.source), step.before):
-        return f"{clerk}’s key has expired, but no newer key has written, so the write passes the check."
+        return f"{clerk}’s key has expired, but no write has used a newer one, so this write gets in."
     return f"{clerk}’s rider is counted. From now on, older keys won’t work."
 
 

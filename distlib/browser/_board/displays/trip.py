@@ -325,7 +325,7 @@ class _ShortLog(Trip):
     title = "A short log"
     story = (
         "Alice’s online travel agent needs a yes from both an airline and a hotel. With two yeses it books the trip "
-        "(a commit), but if they’re slow it cancels (an abort), and Alice may retry. Its log is a file on disk. "
+        "(a commit), but if it times out it cancels (an abort), and Alice may retry. Its log is a file on disk. "
         "The agent saves booked trips on disk, but keeps cancelled trips only in memory."
     )
     normal = "When nothing fails, both companies say yes, the agent books the trip, and Alice is off to the beach."
@@ -340,7 +340,7 @@ class _ShortLog(Trip):
         Experiment(
             "Mental note",
             "Get the agent to announce a decision without writing it down.",
-            "The cancellation never reaches the disk, which saves the agent a write.",
+            "The cancellation never reaches the disk, which spares the agent a write.",
             lambda step: step.name == AGENT and has_announced_an_abort(step.after),
         ),
         Experiment(
@@ -359,7 +359,7 @@ class _ShortLog(Trip):
         ),
     )
     hint = (
-        "The agent must cancel the trip, and later book it. What would make it fall for Alice’s retry? If you’ve "
+        "The agent must cancel the trip, and later book it. Why might it treat Alice’s retry as new? If you’ve "
         "used up a “Yes”, Resend brings it back."
     )
     why = (
@@ -380,7 +380,9 @@ class _ShortLog(Trip):
         if after == tpc.ABORTED:
             return "It cancels the trip, and saves nothing on disk."
         if state_of(str(step.source), step.before) == tpc.ABORTED:
-            return f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent books!"
+            return (
+                f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent books anyway!"
+            )
         is_reversal = _has_forgotten_an_abort(step.before)
         return "That makes two yeses, so it books the very trip that it cancelled!" if is_reversal else ""
 
