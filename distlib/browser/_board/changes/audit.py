@@ -174,7 +174,7 @@ class _Rechecked(_Thrown):
 
 @dataclass(frozen=True)
 class TimedCrown(Crown):
-    """The crown, whose trip takes no time. The true time travels with it, because only its holder can let time pass."""
+    """The crown, which moves instantly. It carries the true time, because only its holder can advance the clocks."""
 
     minute: int
 
@@ -287,7 +287,7 @@ class _Logged(_Thrown):
         node: Any = step.after.nodes[step.name]
         if isinstance(node, _Auditor):
             return ("No crown anywhere!", "One crown, as it should be.", "Two crowns at noon!")[step.subject.total()]
-        answer = f"This guard’s log for noon says {in_words(node.crowns_at_noon)}."
+        answer = f"For noon, this guard’s logbook says {in_words(node.crowns_at_noon)}."
         if isinstance(step.subject, NoonForm):
             return answer
         if step.subject == "pass time":

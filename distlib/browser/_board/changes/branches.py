@@ -229,7 +229,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Tally the payments",
             star=1,
             rule=(
-                "Letters can now arrive in any order, so Cat can’t judge late money. Instead, Ann checks that "
+                "Letters can now arrive in any order, and nobody counts late money. Instead, Ann checks that "
                 "payments sent equal payments received."
             ),
             so_far="Ann has counted her $100. When Bob and Cat count, they’ll also report their payments so far.",

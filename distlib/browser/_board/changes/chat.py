@@ -114,7 +114,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=2,
             display=_Counting(),
             arguments={**_once_both_have_sushi(_CountingFriend), "messages": "set"},
-            so_far="Ann and Bob have both answered “Sushi” with “Got it”. Counting “Pizza”, Bob has sent two texts.",
+            so_far="Ann and Bob have both answered “Sushi” with “Got it”. Bob has sent two texts, including “Pizza”.",
         ),
         NUMBERING,
     )

@@ -1,4 +1,4 @@
-"""The group chat's second hotfix: numbered texts, with which Bob takes back an order for extra chilli."""
+"""The group chat's second hotfix: texts get sequence numbers, and Bob retracts an order for extra chilli."""
 
 from __future__ import annotations
 
@@ -188,7 +188,7 @@ def _explain_bob(step: Happening) -> str:
     if old.is_eating:
         return "His mouth is full."
     if not new.is_eating:
-        return f"That’s about the chilli. He won’t eat until Ann has got “{_MILD}”."
+        return f"That only confirms “{_HOT}” He won’t eat until Ann confirms “{_MILD}”."
     if _eats_no_chilli(step.after):
         return "That’s the number he was waiting for, and the pizza is plain. Delicious!"
     return "That’s the number he was waiting for. He takes an enormous bite."
@@ -196,12 +196,12 @@ def _explain_bob(step: Happening) -> str:
 
 NUMBERING = Change(
     title="Number the texts",
-    rule="A phone counts texts from #1 when it starts. Ann reads each number once, in order.",
+    rule="Phones number texts from #1 after every start. Ann reads each number once, in order.",
     so_far="Ann is ordering Bob’s pizza. He has texted “Chilli!”, and wants to take it back before he eats.",
     hint="Bob trusts the number on Ann’s reply. Could both of his texts get the same number?",
     why=(
         "The restart wiped a phone’s count, so the friends mixed up an old text and a new one. "
-        "These are sequence numbers, and they work only if both phones remember them."
+        "Sequence numbers like these work only if both phones remember them."
     ),
     boast="Nothing jumps the queue, and nothing counts twice. You’re out of tricks.",
     last_word="But turning it off and on again is supposed to fix things.",

@@ -126,7 +126,7 @@ class _ImpatientMove(TrustedSave):
     def outlook(self, world: World) -> tuple[str, str]:
         if _servers_in_charge(world) > 1:
             return "Two marks, but both are " + ("A’s." if disks_with_essay(world) else "zeros."), "wait"
-        return "Her tutor marks any server that’s in charge.", "calm"
+        return "Each server in charge gets its file marked.", "calm"
 
     def harm(self, world: World) -> str:
         return "" if _one_version(world) else "One essay, two opinions"
@@ -191,7 +191,7 @@ class _SavingTwice(TrustedSave):
         if disks_with_essay(world) == ("s2",) and not new_server.copy.move:
             return "The essay has arrived before the old server’s file.", "wait"
         if not disks_with_essay(world):
-            return "She won’t hand in until she sees “Saved”.", "wait"
+            return "She won’t submit until she sees “Saved”.", "wait"
         return super().outlook(world)
 
     def explain(self, step: Happening) -> str:

@@ -41,7 +41,7 @@ class _Ballot(Message):
 
 @dataclass(frozen=True)
 class _Impersonated(Sender):
-    """An honest voter whose address the liar can spoof. The timer sends the forgery, so it has the voter as its source.
+    """An honest voter whose address the liar can spoof. A timer sends the forgery, so the voter is its source.
 
     The forgery is for the pizza, which gives the pony no second vote.
     """
@@ -377,7 +377,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="Does a signed “Yes” say what it is for? “Resend” makes a duplicate of an old message.",
             needs_resend=True,
             why=(
-                "You got two votes for pizza counted for a jet. A signature proves who said “Yes”, but not what the "
+                "You passed off two pizza votes as jet votes. A signature proves who said “Yes”, but not what the "
                 "question was. Reusing an old signed message is called a replay attack."
             ),
             so_far="Ann and Cat have voted for a pizza. Once Bob has bought it, you can ask for a jet.",

@@ -214,11 +214,11 @@ _HOTFIXES = (
         boast="No more tidying. Send all the old copies you like.",
         last_word="It works perfectly on 364 nights of the year.",
         star=1,
-        rule="Tombstones now stay forever. When a tombstone meets a photo, the one with the later time wins.",
-        so_far="Both devices have the photo. Ann is still at the party, on the night when the clocks go back.",
+        rule="Tombstones now stay forever. When a tombstone meets a photo, the later timestamp wins.",
+        so_far="Both devices have the photo. Ann is still at the party, on the night the clocks go back.",
         why=(
             "You deleted the photo just after the clocks went back, so the tombstone looked older than the photo. "
-            "Letting the later time win is called “last writer wins”, and it’s only as reliable as the clock."
+            "Keeping the later one is called “last writer wins”, and it’s only as reliable as the clock."
         ),
         hint="The photo says 1:30. Will the phone’s clock ever show an earlier time than that?",
         display=_Timestamps(),

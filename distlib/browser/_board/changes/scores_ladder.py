@@ -26,14 +26,14 @@ class _Acquire(Message):
 
 @dataclass(frozen=True)
 class _Grant(Message):
-    """The grant of a lock."""
+    """A reply that grants a lock."""
 
     thing: str
 
 
 @dataclass(frozen=True)
 class _Release(Message):
-    """The return of a lock by a reader that has finished its work."""
+    """A reader's release of a lock, sent once its work is done."""
 
     thing: str
 
@@ -119,7 +119,7 @@ class _Borrowing(Scores):
         who = FANS.get(step.name) or FANS[step.source or ""]
         match step.subject:
             case _Acquire() if node.queue:
-                return f"The {thing} is lent to {FANS[node.queue[0]]}, so {who} must wait until it comes back."
+                return f"The {thing} is on loan to {FANS[node.queue[0]]}, so {who} must wait until it comes back."
             case _Acquire():
                 return f"The {thing} is free, so it goes to {who}."
             case _Grant() if node.holds:
@@ -169,7 +169,7 @@ LADDER = Change(
     so_far="The scoreboard is high up, so each fan has asked for the phone and the ladder. You can’t lose messages.",
     hint="A fan who gets both things will finish. When does a fan with only one give it back?",
     why=(
-        "You gave one fan the phone and the other the ladder. Both things are locks, and neither fan will let go "
+        "You gave one fan the phone and the other the ladder. Each acts as a lock, and neither fan will let go "
         "of one before getting the other. This is called a deadlock."
     ),
     star=1,

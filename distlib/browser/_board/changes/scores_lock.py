@@ -82,7 +82,7 @@ _TWO_LOSSES: dict[str, Any] = {
     "eventually_possible": {},
     "always": {"the cache can be filled": _can_be_filled},
 }
-"""Rules that let two messages be lost for good. Retries are limited, so the dead end is stated as an invariant."""
+"""Rules that let two messages be lost permanently. Retries are limited, so the dead end is stated as an invariant."""
 
 
 class Fetching(Scores):

@@ -301,7 +301,7 @@ class _Refunding(Story):
             case Answer():
                 return f"The shop apologizes, and refunds Mia’s ${PRICE}."
             case "retry":
-                return "No answer has come, so the shop asks again."
+                return "No answer has come, so the shop retries."
         return ""
 
     def stake(self, world: World) -> Stake:

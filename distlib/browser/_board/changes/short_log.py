@@ -321,7 +321,7 @@ class _FullFlight(Trip):
             case _ if step.kind is Kind.TIMER and step.name == HOTEL:
                 return "It’s still holding the room, so it asks what the agent has decided."
             case _ if step.name == AGENT and (before, after) == ("", tpc.ABORTED):
-                return "It cancels the trip, and this time it saves that on disk."
+                return "It cancels the trip, and this time saves the decision to disk."
             case _ if step.kind is Kind.CRASH and before:
                 return "The cancellation is safe on disk, so your old trick fails."
             case tpc.Ask() if before:
@@ -345,12 +345,12 @@ class _FullFlight(Trip):
 _SHORT_LOG = (
     Change(
         title="Never cancel",
-        rule="The agent never cancels. If request #1 is slow, it adds #2. A guest can have only one room on hold.",
+        rule="The agent never cancels. If request #1 is slow, it also sends #2. Guests can have only one room on hold.",
         so_far="Alice is driving this time, so she only needs a room. The hotel is holding one, and has said yes.",
         hint="The hotel refuses a retry while Alice has a room on hold. When does a room stop being on hold?",
         why=(
-            "You delayed #2 until room #1 was booked, and so no longer on hold. Numbering the requests kept their "
-            "yeses apart. But the agent sent #2 without cancelling #1, so both could be booked."
+            "You delayed #2 until room #1 was booked, and so no longer on hold. The numbers showed which yes was "
+            "which, but the agent sent #2 without cancelling #1, so both could be booked."
         ),
         boast="Numbered requests, and no cancellations to forget. Two fixes in one!",
         last_word="She did say that she needed to get away more.",

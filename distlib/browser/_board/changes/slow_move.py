@@ -71,7 +71,7 @@ class _CatchingUpServer(sharding.Server):  # type: ignore[misc]
 
 
 class _CheckingDirectory(sharding.Directory):  # type: ignore[misc]
-    """A directory that has the old copy deleted only once the new server has caught up with it."""
+    """A directory that orders the old copy's deletion only once the new server has caught up."""
 
     def on_taken(self, server: str, move: int) -> Any:
         return self, (Send("s1", AnyChanges()),)
@@ -243,7 +243,7 @@ _SHORTCUTS = (
         so_far="The blank file has just left the old server, and Ann has pressed Save.",
         why=(
             "You slipped the save in between the check and the wipe, so it was never passed on. "
-            "That’s called a race condition. A last check only counts if the server is frozen first."
+            "That’s called a race condition. A final check is safe only if the server is frozen first."
         ),
         hint="The old server answers “Any changes?” truthfully. How long does its answer stay true?",
         display=_LeftBehind(),

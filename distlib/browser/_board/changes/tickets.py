@@ -20,7 +20,7 @@ GHOST = "A ghost on the Ferris wheel"
 
 @dataclass(frozen=True)
 class _Check(Message):
-    """The counter's question to the lock about a write's token. It carries the write, which the reply returns."""
+    """The counter's request that the lock validate a write's token. It carries the write, which the reply echoes."""
 
     worker: str
     token: int
@@ -68,7 +68,7 @@ class _ConsultedLock(office.Lock):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class _AskingCounter(office.Disk):  # type: ignore[misc]
-    """A counter that accepts a write once the lock has approved its token. Its own two fields are ghost fields."""
+    """A counter that accepts a write once the lock has approved its token. Both added fields are ghost state."""
 
     accepted: tuple[_Check, ...] = ()
     has_shown_zero: bool = False
@@ -119,7 +119,7 @@ def _bob_is_next() -> dict[str, Any]:
 
 
 def _read_stays_true(world: World) -> bool:
-    """Ann's first write never gets in once Bob has read 0, because one of their writes would then erase the other."""
+    """Ann's first write is never accepted once Bob has read 0, because that would cause a lost update."""
     (counter,) = world.of(_AskingCounter)
     return not (counter.has_shown_zero and any(check.token == 1 for check in counter.accepted))
 
@@ -158,11 +158,11 @@ class _Asking(Tickets):
             case _Check():
                 return "Ann’s key has expired, and the lock says so. Your old trick won’t work."
             case _Verdict(is_good=False):
-                return "It refuses Ann’s late write. That erases nobody, because she is told to retry."
+                return "It refuses Ann’s late write and tells her to retry, so no rider is erased."
             case _Verdict(check) if self.harm(step.after):
                 return f"It sets the count to 1 for {check.worker.title()}, although the count was 1 already."
             case _Verdict(check) if check.token < lock.token:
-                return "That was true when the lock said it. The counter lets Ann’s write in."
+                return "The key was good when the lock answered. The counter accepts Ann’s write."
             case _Verdict(check):
                 return f"The lock approves, so {check.worker.title()}’s rider is counted."
             case office.Acquire() if lock.holder:
@@ -284,8 +284,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="The key was good. I have it in writing. I just don’t have it dated.",
             star=0,
             rule="The counter now accepts a write only if the lock says its key is good.",
-            so_far="Ann has key 1, saw 0 and sent “Set to 1”. Bob is next. This time, you can’t lose messages.",
-            hint="The lock’s answer is true when it leaves. What could Bob do before it arrives?",
+            so_far="Using key 1, Ann read 0 and sent “Set to 1”. Bob is next. This time, you can’t lose messages.",
+            hint="The lock’s answer is true when it’s sent. What could Bob do before it arrives?",
             why=(
                 "You held back “Key 1 is good” until the key had expired and Bob had read 0. Both set the count to 1, "
                 "so one erased the other’s rider. A check can go stale before it’s used: a check-then-act race."
@@ -302,8 +302,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             so_far="Bob is off today. Ann has sent “Add 1”. If she gets no reply, she asks for a key and tries again.",
             hint="Don’t let the reply reach Ann. What must happen before the lock will give her a new key?",
             why=(
-                "Ann never heard that her rider was counted, so she sent “Add 1” again with a new key. A fencing "
-                "token identifies a key, not a rider, so the counter took her retry for a second rider."
+                "Ann never heard that her rider was counted, so she sent “Add 1” again with a new key. A key is a "
+                "fencing token, not a rider’s ID, so the counter took her retry for a second rider."
             ),
             display=_Adding(),
             arguments=_ann_is_adding(),
