@@ -202,8 +202,8 @@ _FOILED = _Attack(
         "The guard signs the crown in at 12:01. At noon the Palace had no crown, so the report says “Not here”.",
     ),
     why=(
-        "One move, one timestamp: take the later one, and make busy guards wait for it. A move must never change an "
-        "answer already given. Asking everyone about one moment is called a snapshot read."
+        "One move, one timestamp: take the later one, and make busy guards await “Move it”. A move must never change "
+        "an answer already given. Asking everyone about one moment is called a snapshot read."
     ),
     last_word="One crown, no arrests, and nobody had to fib. I’m almost disappointed.",
 )

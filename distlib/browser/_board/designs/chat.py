@@ -27,7 +27,7 @@ class Numbered(Message):
 
 @dataclass(frozen=True)
 class _NumberingFriend(Friend):
-    """A member that numbers its messages, and reads each sender's in order. Bob's can restart, and forget its count."""
+    """A member that numbers its messages and reads in FIFO order. Bob's phone can restart and forget its count."""
 
     last_sent: int = 0
     last_read: Map = Map()  # for each sender
@@ -37,7 +37,7 @@ class _NumberingFriend(Friend):
         return super().to_others(Numbered(self.last_sent + 1, message))
 
     def counting(self, effects: Effects) -> Self:
-        """Return this member with one more number used up, if the effects send a message."""
+        """Return this member with its sequence number incremented, if the effects send a message."""
         return replace(self, last_sent=self.last_sent + any(isinstance(effect, Send) for effect in effects))
 
     def expected(self, sender: str) -> int:
@@ -104,13 +104,13 @@ class _Numbers(WithoutCat):
 
 
 def _gap(phone: Any) -> int:
-    """Return the number of Bob's for which a phone is holding back a later text, or 0."""
+    """Return the missing sequence number from Bob that is holding up a later text, or 0."""
     return phone.expected("bob") if phone.on_hold else 0
 
 
 @dataclass(frozen=True)
 class _WhereWasI(Message):
-    """A restarted member's request for the last of its numbers that the receiver has read."""
+    """A restarted member's request for the last sequence number the receiver read from it."""
 
 
 @dataclass(frozen=True)
@@ -229,7 +229,7 @@ _STORIES: dict[str, dict[str, Any]] = {
     },
     "backup": {
         "script": (
-            Move(_BOB_RESTARTS, "Bob’s phone restarts just after he texts “Pizza”. The latest backup is from before."),
+            Move(_BOB_RESTARTS, "Bob’s phone restarts just after he texts “Pizza”, which isn’t backed up yet."),
             Move(_BOB_REPLIES, "Bob answers “Sushi” with a second #1, and leaves for pizza."),
             Move(_REPLY.format(1), "Ann sees nothing missing, and leaves for sushi."),
         ),
@@ -258,7 +258,7 @@ _STORIES: dict[str, dict[str, Any]] = {
             Move(_REPLY.format(2), "“Got it” overtakes “Pizza”, so Ann puts it on hold."),
             Move("timer ann", "The engineer delays “Pizza” for six minutes. Ann gives up on it, and leaves for sushi."),
         ),
-        "why": "Ann knew that a text was missing, but not what it said. A text can be later than any timeout.",
+        "why": "Ann knew that a text was missing, but not what it said. A delay can outlast any timeout.",
         "last_word": "Make it ten minutes if you like. I’m free all evening.",
     },
 }

@@ -156,7 +156,7 @@ _OVERTAKEN = _Attack(
     ),
     cause="The forwarded save came too early, and the old server wiped the only copy.",
     why=(
-        "The old server promised Ann that her late save was safe, but “Got the file” meant the blank one. A "
+        "The old server promised Ann that her late save was safe, but “Got the file” meant the blank file. A "
         "forwarded save can overtake the file or get lost, and the old server never checked that it had been stored."
     ),
     last_word="I didn’t lose a thing. I gave her essay express delivery.",

@@ -138,7 +138,7 @@ _FOOLED: dict[str, dict[str, Any]] = {
     "serial": {
         "why": (
             "Serial numbers stop a vote from being counted twice, but this one had never been counted at all. A vote "
-            "can be new to its reader and still belong to an old poll."
+            "can be new to its recipient and still belong to an old poll."
         ),
         "last_word": "I laid that vote down last week, like a good wine.",
     },
@@ -206,7 +206,7 @@ def _draft(election: str, check: str) -> Draft:
             ),
         ),
         why=(
-            "Sign which poll a vote is for, and it can’t be replayed in another. With three votes out of four, a "
+            "Sign the date too, and a vote can’t be replayed in another poll. With three votes out of four, a "
             "winner needs two of the three honest friends, so there can’t be two winners. That’s a Byzantine quorum."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design.",

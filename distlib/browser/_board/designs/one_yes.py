@@ -59,7 +59,7 @@ _STORIES: dict[str, dict[str, Any]] = {
         "script": (
             Move(_LOLA_VOTES),
             Move(f"timer p1 {TRANSFER}"),
-            Move("deliver p1>p2 Ask", "The engineer copies your trick. Hugo is hurried before he’s ready, and quits."),
+            Move("deliver p1>p2 Ask", "The engineer copies your trick. Hugo is rushed before he’s ready, and quits."),
             Move(_LOLAS_YES, "The ringmaster ticks Lola’s name, and waits for Hugo."),
             Move(_TIMEOUT, "Hugo hasn’t objected, so the ringmaster shouts “Go!”"),
         ),

@@ -123,7 +123,7 @@ _CLOCK_GOES_BACK: dict[str, Any] = {
     ),
     "why": (
         "Correcting a fast clock sets it back, so the deletion looked older than the photo again. A later change "
-        "must always get a higher stamp, and the time of day can’t promise that."
+        "must always get a higher timestamp, and a wall clock can’t guarantee that."
     ),
     "last_word": "It’s a very accurate clock. Now.",
 }
@@ -136,8 +136,8 @@ _WITH_NUMBERS: dict[str, dict[str, Any]] = {
             _RETURNS,
         ),
         "why": (
-            "Both devices had deleted the photo, but the network still had a copy. Numbers help only if the phone "
-            "has one left to compare."
+            "Both devices had deleted the photo, but the network still had a copy. Version numbers help only if the "
+            "phone keeps one to compare."
         ),
         "last_word": "I learnt that one from you, in round 2.",
     },
@@ -159,7 +159,7 @@ _WITH_NUMBERS: dict[str, dict[str, Any]] = {
             Move(_OLD_SYNC, "The old sync arrives. It’s #1, and the phone is on #2, so it’s ignored."),
         ),
         "why": (
-            "Unlike a clock, a count never goes back. Each sync carries the whole album, so one number exposes every "
+            "Unlike a clock, a counter never goes back. Each sync carries the whole album, so one number exposes every "
             "old sync, however many photos Ann deletes. It’s called a version number."
         ),
         "last_word": "So the phone gets to tidy up after all. I’ve been saying that since round 1.",

@@ -125,7 +125,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "The scoreboard’s own timer stops a missing fan from blocking Bob. Checking the lease’s number, called a "
-            "fencing token, stops round 3’s old score. Two calls can still overlap, but that only annoys the reporter."
+            "fencing token, stops round 3’s stale score. Calls can still overlap, but that only annoys the reporter."
         ),
         "last_word": "Checking tickets at the door. At a football ground! Who’d have thought?",
     },

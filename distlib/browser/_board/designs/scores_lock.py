@@ -173,7 +173,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "Bob and the scoreboard each ask again after ten seconds, because the network can lose any message but "
-            "can’t stop a clock. That time limit is called a timeout. The side that waits needs the timeout."
+            "can’t stop a clock. That time limit is called a timeout. It belongs on the side that’s waiting."
         ),
         "last_word": "Keep asking until you get an answer. My five-year-old does that.",
     },

@@ -139,12 +139,12 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _BOB_BOOKS,
             Move(_ANNS_BOOKING, "Ann’s slip is void, so her booking gets a “no”."),
             Move("deliver a1>p Refusal", "Ann waits politely. The engineer holds Bob’s booking, and waits too."),
-            Move("timer p pause", "Her second is up, so she asks for a new slip."),
+            Move("timer p pause", "One second later, she asks for a new slip."),
             Move("deliver p>a1 Prepare", "Ann’s slip 3 cancels Bob’s slip 2."),
             Move(_BOBS_BOOKING, "Only now does Bob’s booking arrive. It’s his turn to wait politely."),
         ),
         "why": (
-            "Waiting makes a livelock less likely, so real systems do it, for a random time. But a booking can be "
+            "Real systems wait a random time (backoff) to make a livelock less likely. But a booking can be "
             "delayed for longer than any wait, and each fan can still cancel the other’s slip."
         ),
         "last_word": "You can wait a second. I can wait two.",
@@ -159,7 +159,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "Save, then send, and no crash can erase a promise. Let only one fan ask for slips, and there’s no "
-            "livelock. If that fan, the leader, goes quiet, the seat stays on hold until a new leader is picked."
+            "livelock. That fan is the leader. If he goes quiet, the seat stays on hold until he’s replaced."
         ),
         "last_word": "So a promise only counts if it’s in writing. My lawyer did mention that.",
     },

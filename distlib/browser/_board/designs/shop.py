@@ -211,7 +211,7 @@ def _draft(save: str, delete: str) -> Draft:
 BLUEPRINTS = {
     "a shop and its warehouse": Blueprint(
         goal="Ship every confirmed order, and give away no bikes.",
-        premise=("Retries are now safe. Give the shop a reminder: a note on disk that keeps it resending “Ship #1”."),
+        premise=("Retries are now safe. Give the shop a reminder: a note on disk to keep resending “Ship #1”."),
         decisions=(
             Decision(
                 "save",

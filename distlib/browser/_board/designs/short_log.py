@@ -81,7 +81,7 @@ def _draft(retry: str, answer: str) -> Draft:
         return draft(
             script=(
                 *_ONE_VOTE_SHORT,
-                _TIMEOUT._replace(note="It cancels #1, and asks both companies again, also as #1."),
+                _TIMEOUT._replace(note="It cancels #1, and asks both companies again, reusing #1."),
                 _down(HOTEL, "Decision", 1),
                 _down(AIRLINE, "Prepare", 1, "It hasn’t heard “Cancel”, so it says yes again."),
                 _up(AIRLINE, "Vote", 1),
@@ -113,7 +113,7 @@ def _draft(retry: str, answer: str) -> Draft:
             script=(*_ONE_VOTE_SHORT, Move(f"crash {AGENT}", "The crash erases #1, which was only in memory.")),
             why=(
                 "The hotel has promised the room, so it must hold it until it hears “Book it” or “Cancel”. After the "
-                "crash, the agent will never say either. What does a trip’s absence from the disk prove?"
+                "crash, the agent will never say either. If a trip isn’t on disk, what does that prove?"
             ),
             last_word="You can check in any time you like, but room #1 can never leave.",
         )

@@ -146,7 +146,7 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
                 *_routine("bob>disk Read", "disk>bob Count", "bob>disk Write", "disk>bob Written"),
                 *_routine("bob>lock Release"),
                 Move("timer ann"),
-                Move("deliver ann>disk Write", "Key 1 is too old by now, so the counter refuses it."),
+                Move("deliver ann>disk Write", "Key 1 is stale by now, so the counter refuses it."),
                 Move("deliver disk>ann Refused", "Ann thinks that her rider was never counted, and starts over."),
                 Move("deliver ann>lock Acquire", "She gets key 3."),
                 Move("deliver lock>ann Granted(token 3", "She starts by reading the counter."),
@@ -177,7 +177,7 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
             Move("deliver ann>disk Write(token 3", "Her rider’s name is new to the counter, so that makes 2."),
         ),
         "why": (
-            "Raise the fence as soon as a newer key reads, so that no late write can change what it saw. "
+            "Fence out old keys as soon as a newer key reads, so no late write can make that read stale. "
             "Recognize a retry by the rider’s name (a request ID), which stays the same with every key."
         ),
         "last_word": "A fence that goes all the way round. I did supply the first half.",

@@ -32,7 +32,7 @@
       this.reset();
     }
 
-    /* The guarantee that the player is dealing with. */
+    /* The guarantee that is currently on the board. */
     get current() {
       return this.isTruthShown ? this.truth : this.list[this.brokenCount];
     }
@@ -41,7 +41,7 @@
       return this.list.find(({ holds }) => holds);
     }
 
-    /* The two guarantees between which the player bets, in an order that doesn't give the answer away. */
+    /* The two guarantees that the player can bet on, in an order that doesn't give the answer away. */
     get candidates() {
       return this.list.slice(1).sort((one, other) => one.text.localeCompare(other.text));
     }

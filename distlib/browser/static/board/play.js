@@ -151,7 +151,7 @@
     }
 
     /* Whether to point out a dead end unasked. A puzzle's first round waits until the player has had a fair try, and
-     * does so whether or not it can be broken, so that the answer isn't given away. */
+     * does so whether or not the protocol can be broken, so that the answer isn't given away. */
     get watchesForDeadEnds() {
       const { run, options } = this;
       const hasTried = run.length >= (run.now.flying.length ? STEPS_BEFORE_DEAD_END : STEPS_BEFORE_QUIET_END);
@@ -447,7 +447,7 @@
       try {
         if (this.options.isPuzzle) await dsBoard.playRecovery(this);
       } finally {
-        if (this.showsGuarantees) this.awaitsApplause = true; // their star is for breaking one
+        if (this.showsGuarantees) this.awaitsApplause = true; // the star is for breaking a guarantee
         else this.report();
       }
       return undefined;

@@ -38,7 +38,7 @@
       scenery?.firstChild.append(this.layer);
     }
 
-    /* Draw a scene's puppets. One that was in the previous scene keeps its element, and so glides to its new place. */
+    /* Draw a scene's puppets. A puppet from the previous scene keeps its element, and so glides to its new place. */
     draw(puppets = []) {
       const before = this.shown;
       this.shown = new Map();

@@ -140,7 +140,7 @@ dsBoard.WORDS = {
   disproved: "False:",
   placeBet: "Next: a quick bet",
   whichGuarantee: "The engineer has two more guarantees, and only one of them is true. Which do you bet on?",
-  betLost: "*Bad luck: you bet on the false one.* Can you find out how it breaks?",
+  betLost: "*Bad luck: you bet on the false one.* Can you break it?",
   checkLast: "Check the last guarantee",
   breakLeftover: "Break the other one",
   mustHold: "Attack it as much as you like. The *model checker* can then try every other attack for you.",
@@ -205,7 +205,7 @@ dsBoard.WORDS = {
 
   // The engineer
   opponent: "The engineer",
-  secondBoast: "All right, it’s false. But you’ll never find out how.",
+  secondBoast: "All right, it’s false. But you’ll never prove it.",
   anotherSecondBoast: "Sales wrote this one. No customer has caught us out yet.",
   yetAnotherSecondBoast: "False in theory, perhaps. It would never happen in practice.",
   thirdBoast: "If this one breaks, I’m taking up pottery.",
