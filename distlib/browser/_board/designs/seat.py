@@ -159,7 +159,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "Save, then send, and no crash can erase a promise. Let only one fan ask for slips, and there’s no "
-            "livelock. That fan is the leader. If he goes quiet, the seat stays on hold until he’s replaced."
+            "livelock. That fan is the leader. If he goes quiet, real systems elect a new one."
         ),
         "last_word": "So a promise only counts if it’s in writing. My lawyer did mention that.",
     },
@@ -199,7 +199,7 @@ _SAVES = (
 )
 _DUELS = (
     Option("wait", "Wait before asking again", "A refused fan gives the other a whole second to book.", "timer"),
-    Option("leader", "Give slips only to Bob", "Ann takes his place only if he goes quiet.", "crown"),
+    Option("leader", "Give slips only to Bob", "Ann has to let him go first.", "crown"),
 )
 
 BLUEPRINTS = {
