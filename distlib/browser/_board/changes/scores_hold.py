@@ -145,7 +145,7 @@ class _Holding(Scores):
 
     def act(self, name: str, world: World) -> str:
         node = node_of(name, world)
-        return {"": node.state, SCORE: "served", _ERROR: "humming"}[node.heard]
+        return {"": str(node.state), SCORE: "served", _ERROR: "humming"}[node.heard]
 
     def has_permit(self, name: str, world: World) -> bool:
         return holder_of(world) == FANS[name] and node_of(name, world).state != "waiting"
