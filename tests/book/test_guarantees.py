@@ -51,14 +51,14 @@ def test_after_a_right_bet_the_player_can_break_the_other_guarantee_and_go_strai
     board.get_by_role("button", name="Break the other one").click()
     deliver_after_failing(board)
     expect(board.locator(".db-verdict")).to_have_text("“Failed”, but delivered")
-    expect(board.locator(".db-invitation")).to_have_text("Round 2: the engineer cuts a corner")
+    expect(board.locator(".db-invitation")).to_have_text("Round 2: break the next release")
 
 
 def test_after_a_wrong_bet_the_player_is_asked_to_break_that_guarantee_and_may_skip_it(page):
     board = open_puzzle(page, SHOP)
     lose_the_order(board)
     bet(board, rightly=False)
-    expect(board.locator(".db-remark")).to_contain_text("you bet on the false one")
+    expect(board.locator(".db-message")).to_contain_text("you bet on the false one")
     expect(board.locator(".db-wording")).to_have_text("A timeout means that Mia’s order has failed.")
     board.get_by_role("button", name="Skip").click()
     expect(board.locator(".db-headline")).to_have_text("This guarantee holds")

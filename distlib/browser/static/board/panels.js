@@ -281,8 +281,10 @@
       const guided = guidance(game);
       const shortcut = game.isDecided && !game.guarantees.brokenCount && game.rounds && el(".actions", {}, secondRound(game));
       const { bet, current } = game.guarantees;
-      const warning = game.showsGuarantees && (current.holds || current === bet) && el(".remark", {}, say(current.holds ? "mustHold" : "betLost"));
-      return guided ? [prompt, guided] : [el(".opening", {}, prompt, normal), shortcut || warning || key(game)];
+      const warning = current?.holds && el(".remark", {}, say("mustHold"));
+      if (guided) return [prompt, guided];
+      if (bet && bet === current && !bet.holds) return [el(".said.message", {}, el("b.alarm", {}, text("betLost")), " ", text("breakOrSkip")), soFar(opening)];
+      return [el(".opening", {}, prompt, normal), shortcut || warning || key(game)];
     }
     if (now.finale) {
       const isContinued = run.frames.at(-2).finale;

@@ -136,17 +136,18 @@ dsBoard.WORDS = {
   // Guarantees
   firstGuarantee: "Break the engineer’s guarantee:",
   secondGuarantee: "This guarantee is false too. Break it:",
-  thirdGuarantee: "The only true guarantee:",
+  thirdGuarantee: "Does this guarantee hold?",
   disproved: "False:",
   placeBet: "Next: a quick bet",
   whichGuarantee: "The engineer has two more guarantees, and only one of them is true. Which do you bet on?",
-  betLost: "*Bad luck: you bet on the false one.* Can you break it?",
+  betLost: "Bad luck: you bet on the false one.",
+  breakOrSkip: "Can you find out how it breaks? If you’d rather not, skip to the true one.",
   checkLast: "Check the last guarantee",
   breakLeftover: "Break the other one",
   mustHold: "Attack it as much as you like. The *model checker* can then try every other attack for you.",
   stillStanding: "It has held so far. Keep trying, or let the *model checker* try every attack for you.",
   attackingGuarantee: "A program called a model checker now tries every possible attack on this guarantee: *{text}*",
-  guaranteeSettling: "Nothing breaks this guarantee. Now watch the protocol finish the run that you started.",
+  guaranteeSettling: "Nothing breaks this guarantee. Now watch the protocol finish the job.",
   betWon: "Good bet: it holds!",
   guaranteeHolds: "This guarantee holds",
 
@@ -256,7 +257,7 @@ dsBoard.WORDS = {
 
   // The later rounds
   breakHotfix: "Round 2: break the engineer’s fix",
-  breakShortcut: "Round 2: the engineer cuts a corner",
+  breakShortcut: "Round 2: break the next release",
   breakAgain: "Round 3: break it again",
   roundTitle: "Round {number}: {title}",
   finishPuzzle: "Finish",
