@@ -59,8 +59,8 @@ class CarefulBanks(StreetBanks):
 
     title = "The stress test"
     story = (
-        "With the decision saved first, the payment survived a coordinator crash. Now you can also lose or duplicate "
-        "messages, and make any machine crash or time out."
+        "With the decision saved first, the payment survived a coordinator crash. A bank that has voted yes waits for "
+        "the decision, however long that takes."
     )
     key_sentence = 1
     goal = "Make $40 vanish again, or decide that nobody can."

@@ -43,7 +43,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "A holiday on paper": [("Alice", "I’ll lie on the confirmation and think of the sea.")],
     "A flight and a bed": [("Alice", "Wish you were here. Not the engineer.")],
     "Every dollar is safe": [
-        ("Alice", "Was something going on? I didn’t notice."),
+        ("Alice", "All that fuss, and not a dollar out of place."),
         ("Bank manager", "Another dull day, just how I like it."),
         ("Bob", "All that sabotage, and the sums still add up."),
     ],

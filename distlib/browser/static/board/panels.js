@@ -292,7 +292,7 @@
       return [el(".said", {}, view.cast.narrate(now, !now.isAftermath)), el(".remark", {}, text(request))];
     }
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
-    const closing = el(".opening", {}, el(".remark", {}, text(!game.proof ? "aftermath" : game.showsGuarantees ? "guaranteeSettling" : "settling")), skip);
+    const closing = el(".opening", {}, el(".remark", {}, text(!game.proof ? "aftermath" : game.guarantees.bet?.holds === false ? "guaranteeSettling" : "settling")), skip);
     if (game.proof) return closing; // a recovery is too quick for a caption on each step
     const { effects, done } = now.event;
     const step = !now.isAftermath && [counter(game), " "];

@@ -3,10 +3,13 @@
 "use strict";
 (() => {
   const { el, svg } = dsBoard;
-  const PICTURE_UNITS = 56;
+  const PICTURE_WIDTH = 1000; // as in scenery.js
+  const THING_SIZE = 56;
+  const [HEIGHT, FACE] = [108, 72]; // the height of a person, and of the head and shoulders
+  const REACH = 70; // a thing this close to a person moves when that person does
   const HIPS = 26; // the height at which a person's legs begin
 
-  /* The arms and the legs in each pose, as path data. A person stands on the origin, and is about 100 units tall. */
+  /* The arms and the legs in each pose, as path data. A person stands on the origin. */
   const [ARMS_DOWN, STRAIGHT_LEGS] = ["M-11-50l-8 22M11-50l8 22", "M-6-26v23h-4M6-26v23h4"];
   const POSES = {
     stand: [ARMS_DOWN, STRAIGHT_LEGS],
@@ -16,6 +19,7 @@
     cheer: ["M-11-50l-17-7l-5-17M11-50l17-7l5-17", "M-6-26l-7 23h-4M6-26l7 23h4"],
     hang: ["M-11-50l-14-12l3-42M11-50l14-12l-3-42", "M-6-26l2 23M6-26l4 12l-6 10"],
   };
+  const SEATED = ["sit", "hang"]; // the poses in which a person can't step aside
 
   const person = ({ who, mood, pose }) => {
     const [arms, legs] = POSES[pose] ?? POSES.stand;
@@ -26,7 +30,7 @@
   };
 
   const thing = ({ picture }) => {
-    const box = { x: -PICTURE_UNITS / 2, y: -PICTURE_UNITS, width: PICTURE_UNITS, height: PICTURE_UNITS };
+    const box = { x: -THING_SIZE / 2, y: -THING_SIZE, width: THING_SIZE, height: THING_SIZE };
     return svg("foreignObject", box, el("span", { "data-picture": picture }));
   };
 
@@ -35,7 +39,8 @@
     constructor(scenery) {
       this.layer = svg("g.puppets", {});
       this.shown = new Map();
-      scenery?.firstChild.append(this.layer);
+      this.picture = scenery?.firstChild;
+      this.picture?.append(this.layer);
     }
 
     /* Draw a scene's puppets. A puppet from the previous scene keeps its element, and so glides to its new place. */
@@ -46,12 +51,36 @@
         const { who, picture, x, y, size, tilt } = puppet;
         let key = who || picture;
         while (this.shown.has(key)) key += "+";
-        const element = before.get(key) ?? this.layer.appendChild(svg("g.puppet", { "data-puppet": key }));
+        const element = before.get(key)?.element ?? this.layer.appendChild(svg("g.puppet", { "data-puppet": key }));
         dsBoard.fill(element, who ? person(puppet) : thing(puppet));
         element.style.transform = `translate(${x}px, ${y}px) rotate(${tilt}deg) scale(${size})`;
-        this.shown.set(key, element);
+        this.shown.set(key, { ...puppet, element });
       }
-      for (const [key, element] of before) if (!this.shown.has(key)) element.remove();
+      for (const [key, { element }] of before) if (!this.shown.has(key)) element.remove();
+    }
+
+    /* Move each standing person whose face `mail` covers: on top of a pile of envelopes, or out from under one. */
+    dodge(mail) {
+      if (!this.picture || !this.shown.size) return;
+      const origin = mail.box(this.picture);
+      const scale = origin.width / PICTURE_WIDTH;
+      const edges = ({ x, y, width, height, side }) => {
+        const [across, down] = [(x - origin.x) / scale, (y - origin.y) / scale];
+        return { side, left: across - width / scale / 2, right: across + width / scale / 2, top: down - height / scale / 2, bottom: down + height / scale / 2 };
+      };
+      const [piles, network] = [mail.piles.map(edges), edges(mail.box(mail.network))];
+      const shiftOf = ({ x, y, size, pose }) => {
+        const crown = y - HEIGHT * size;
+        const covers = (shift) => (pile) => pile.left < x + 10 && pile.right > x - 10 && pile.top < crown + shift + FACE * size && pile.bottom > crown + shift + 10;
+        const isClear = (shift) => !piles.some(covers(shift)) && crown + shift > network.top - 10 && crown + shift + FACE * size < network.bottom;
+        if (SEATED.includes(pose) || !piles.some(covers(0))) return 0;
+        return piles.map(({ side, top, bottom }) => (side > 0 ? top - y : bottom - crown)).sort((one, other) => Math.abs(one) - Math.abs(other)).find(isClear) ?? 0;
+      };
+      const people = [...this.shown.values()].filter(({ who }) => who);
+      for (const puppet of this.shown.values()) {
+        const owner = puppet.who ? puppet : people.find(({ x, y }) => Math.abs(x - puppet.x) < REACH && Math.abs(y - HEIGHT / 2 - puppet.y) < REACH);
+        puppet.element.style.translate = `0 ${owner ? Math.round(shiftOf(owner)) : 0}px`;
+      }
     }
   };
 })();

@@ -183,6 +183,7 @@
       this.history = history;
       const resting = (message) => el(".letter", { role: "img", "aria-label": text("inFlight", this.cast.about(message)) }, this.face(message));
       this.mail.draw(flying, envelope ?? resting, { obstacle: this.todo, isLively });
+      this.puppets.dodge(this.mail);
       if (history) drawDiagram(this.diagram, this.cast, history.frames, history.index, level.offstage);
       if (mode === "play" && mood !== "fresh") this.holdHeight();
       if (this.wanted !== undefined && (!focused || !focused.isConnected || !focused.offsetParent)) this.refocus();
@@ -213,6 +214,7 @@
       this.steadier.steady();
       if (!this.todo.hidden) dsBoard.placeTodo(this, this.working, this.mail.envelopes.size > 0);
       this.mail.arrange(this.todo);
+      this.puppets.dodge(this.mail);
       if (this.history) drawDiagram(this.diagram, this.cast, this.history.frames, this.history.index, this.level.offstage);
     }
 
