@@ -215,7 +215,7 @@ _HOTFIXES = (
         last_word="It works perfectly on 364 nights of the year.",
         star=1,
         rule="Tombstones now stay forever. When a tombstone meets a photo, the later timestamp wins.",
-        so_far="Both devices have the photo. Ann is still at the party, on the night the clocks go back.",
+        so_far="Both devices have the photo. Summer time ends tonight: at 2:00, the clocks go back to 1:00.",
         why=(
             "You deleted the photo just after the clocks went back, so the tombstone looked older than the photo. "
             "Keeping the later one is called “last writer wins”, and it’s only as reliable as the clock."

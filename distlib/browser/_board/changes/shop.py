@@ -107,7 +107,7 @@ class _Swapping(Story):
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         shop: Any = world.nodes["shop"]
-        return f"Swap for a {_OTHER[shop.item]}" if timer == "swap" else f"Pay ${_PRICES[shop.item]}"
+        return "Let Mia swap" if timer == "swap" else f"Charge Mia ${_PRICES[shop.item]}"
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -322,7 +322,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="No more crashes. And lose what you like: my warehouse counts its messages.",
             last_word="We got her whole order. Just not in that order.",
             rule="The shop tells the warehouse about every swap, and nothing ships until they have all arrived.",
-            so_far="The shop now sells two things, so an order can change. Mia may swap until she pays.",
+            so_far="The shop now sells coffee and bikes. It lets Mia swap one for the other until she pays.",
             hint="Mia must pay for a coffee, but she can swap more than once. Which swap does the warehouse obey?",
             why=(
                 "Every swap arrived, but an older one came last and overwrote the newest. Counting messages catches "

@@ -211,7 +211,10 @@ def _draft(save: str, delete: str) -> Draft:
 BLUEPRINTS = {
     "a shop and its warehouse": Blueprint(
         goal="Ship every confirmed order, and give away no bikes.",
-        premise=("Retries are now safe. Give the shop a reminder: a note on disk to keep resending “Ship #1”."),
+        premise=(
+            "Crashes are back, but retries are now safe. "
+            "Give the shop a reminder: a note on disk to keep resending “Ship #1”."
+        ),
         decisions=(
             Decision(
                 "save",

@@ -258,7 +258,7 @@ class _DeafManager(PizzaOrder):
     )
     guarantees = (
         Guarantee(
-            "The bank never counts after getting “Cancel”.",
+            "The bank counts no pennies once told “Cancel”.",
             lambda step: _has_wasted_work(step.after) and not _has_wasted_work(step.before),
             hint="Letters can overtake each other on the way. What if there’s nothing to cancel yet?",
             headline="100,000 pennies for nothing",
@@ -267,7 +267,7 @@ class _DeafManager(PizzaOrder):
                 "until he has an order to cancel. When the order came, he started counting."
             ),
             last_word="He needed the exercise. Anyway, not a penny has left the bank.",
-            rule="The bank manager counts out Alice’s order in pennies. “Cancel” makes him stop.",
+            rule="Her “Cancel” makes the manager stop work.",
             on_loss="A lost “Cancel” doesn’t count. He must get it first, and then start work.",
         ),
         Guarantee(

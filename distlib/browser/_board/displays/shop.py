@@ -122,7 +122,7 @@ class BikeShop(Story):
                 "You crashed the shop between charging Mia and telling the warehouse. When she retried, it saw "
                 "“#1 paid” and assumed that the whole job was done. This is called the dual-write problem."
             ),
-            last_word="We did steps 1 and 3. Two out of three isn’t bad.",
+            last_word="We remembered to take her money. I always put the important step first.",
             on_loss="Losing a message doesn’t count: the shop did remember to send it.",
         ),
         Guarantee(

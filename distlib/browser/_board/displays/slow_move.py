@@ -199,9 +199,9 @@ class _MissedDeadline(_Deadline):
 class _SlowMove(_Deadline):
     title = "A file moves slowly"
     story = (
-        "Ann’s essay is due at nine. She presses Save at 8:59, just as the librarian moves her file to a new server. "
-        "Ann can ask the librarian for directions, and goes wherever the answer says. "
-        "The librarian’s directions change before the old server is turned into a fish tank."
+        "The librarian is moving Ann’s file to a new server, and turning the old server into a fish tank. "
+        "To save her essay, Ann asks for directions and follows them. "
+        "The directions change before the fish move in."
     )
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
     prelude = ("timer directory move", "deliver directory>s1")
@@ -230,7 +230,7 @@ class _SlowMove(_Deadline):
         Guarantee(
             "Ann is never directed to a fish tank.",
             _is_sent_to_fish_tank,
-            rule="The old server will become a fish tank, but only after the librarian starts saying “Use new server”.",
+            rule="The fish move in only after the librarian starts saying “Use new server”.",
             hint="The librarian’s directions are up to date when they are sent. When does Ann read them?",
             headline="Ann is sent to the fish tank",
             why=(
