@@ -195,10 +195,10 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the banks first",
         rule=(
-            "The coordinator now waits for both banks to say “Ready”. At lunchtime, a ready bank pays instead of "
-            "cancelling."
+            "Each bank now says “Yes” (I can pay), then “Ready” (I will pay). At lunchtime it cancels, or pays if "
+            "ready."
         ),
-        so_far="Both banks have voted yes. Alice’s bank wants lunch, but Bob’s has sandwiches and will wait.",
+        so_far="Both banks said yes. The coordinator commits once both are ready. Only Alice’s is in a hurry.",
         why=(
             "Alice’s bank was ready, so it paid at lunchtime, but the coordinator timed out and aborted. Neither knew "
             "what the other would do. This protocol, three-phase commit, is safe only if messages arrive on time."
@@ -217,7 +217,7 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Take the yes back first",
         rule="Alice’s bank may cancel only after the coordinator has counted its yes and then crossed it out.",
-        so_far="Both yes votes are in flight. Alice’s bank wants its lunch, and Bob’s still has sandwiches.",
+        so_far="Both yes votes are in flight. Alice’s bank is in a hurry for lunch, but Bob’s will wait.",
         why=(
             "The coordinator crossed out the yes and let Alice’s bank cancel, but kept counting votes. Your duplicate "
             "of that yes looked like a new vote, so the coordinator committed and Bob was paid."

@@ -349,8 +349,8 @@ _SHORT_LOG = (
         so_far="Alice is driving this time, so she only needs a room. The hotel is holding one, and has said yes.",
         hint="The hotel refuses a retry while Alice has a room on hold. When does a room stop being on hold?",
         why=(
-            "You delayed #2 until room #1 was booked, and so no longer on hold. The numbers showed which yes was "
-            "which, but the agent sent #2 without cancelling #1, so both could be booked."
+            "You delayed request #2 until the first room was booked. A booked room isn’t on hold, so the hotel "
+            "offered a second one. The agent had retried without cancelling #1, so it booked both rooms."
         ),
         boast="Numbered requests, and no cancellations to forget. Two fixes in one!",
         last_word="She did say that she needed to get away more.",

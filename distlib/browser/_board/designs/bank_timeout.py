@@ -208,7 +208,7 @@ def _draft(early: str, late: str, silence: str) -> Draft:
 BLUEPRINTS = {
     "a bank times out": Blueprint(
         goal="Let Alice’s bank back out, and lose no money.",
-        premise="When Alice’s bank withdraws its yes, the coordinator now aborts the payment. Three cases remain.",
+        premise="At lunchtime, Alice’s bank sends “Withdraw my yes”. You decide three awkward cases.",
         decisions=(
             Decision(
                 "early",

@@ -149,8 +149,9 @@ def _draft(retry: str, answer: str) -> Draft:
             _down(HOTEL, "Decision", 1, "It resells the spare room, and Alice has exactly one holiday."),
         ),
         why=(
-            "Cancelling #1 prevents round 2’s double booking, and the new number keeps #1’s old yes from counting. "
-            "A forgotten request can never be booked, so no record means “Cancel”. That’s called presumed abort."
+            "Cancelling #1 prevents a double booking. The retry is then a new attempt, so it needs a new number, or "
+            "#1’s old yes would count. A forgotten request is never booked, so no record means “Cancel”: presumed "
+            "abort."
         ),
         last_word="So I can forget cancellations if I never reuse a number. I need a holiday.",
     )
@@ -159,14 +160,14 @@ def _draft(retry: str, answer: str) -> Draft:
 BLUEPRINTS = {
     "a short log": Blueprint(
         goal="Book Alice one whole holiday, and leave no room on hold.",
-        premise="As in round 1, a crash makes the agent forget every trip that it hasn’t booked.",
+        premise="A crash makes the agent forget unbooked trips. It never forgets which numbers it has used.",
         decisions=(
             Decision(
                 "retry",
                 "Request #1 times out. How does the agent retry?",
                 (
                     Option("same", "Cancel #1, and retry as #1", "It’s the same trip, so it keeps its number.", "undo"),
-                    Option("new", "Cancel #1, and retry as #2", "A counter on disk picks the next number.", "ticket"),
+                    Option("new", "Cancel #1, and retry as #2", "A new attempt, so it gets a new number.", "ticket"),
                     Option("open", "Keep #1 open, and add #2", "A slow yes never goes to waste.", "timer"),
                 ),
             ),

@@ -208,6 +208,12 @@ class DesertPayment(Payment):
         """Return whether the board shows an ending's cartoon in this state."""
         return bool(self.harm(world))
 
+    def warning(self, world: World) -> str:
+        """Don't say that the banks must wait, because these banks can leave for lunch."""
+        if bank_states(world) == {tpc.IN_DOUBT} and state_of("coordinator", world) != tpc.ABORTED:
+            return "Both banks said yes. Lunchtime is near."
+        return super().warning(world)
+
 
 class _ImpatientBank(DesertPayment):
     title = "A bank times out"

@@ -92,7 +92,7 @@ class Tickets(Story):
             return [Entry(_riders(node.count), shade=2, is_firm=bool(node.count), symbol=symbol)]
         if self.is_erased(name, world):
             return [Entry("Rider erased", shade=4, symbol="heartbreak")]
-        if name in self.writers(world):
+        if node.done:  # a desk knows only once the counter's reply has arrived
             return [Entry("Rider counted", shade=2, symbol="person")]
         if (value := self.value_read(name, world)) is not None:
             return [Entry(f"Saw {value}, plus my rider makes {value + 1}", symbol="person")]
@@ -171,7 +171,7 @@ class _LateWrite(Tickets):
     story = (
         "Ann and Bob have each let one rider onto the Ferris wheel, and nobody goes home until every counted rider is "
         "off. To count a rider, they read the counter and set it one higher. A lock lends them numbered keys, which "
-        "expire. Once Bob has set the counter with key 2, it refuses Ann’s old key 1."
+        "expire. The counter refuses Ann’s old key 1 once Bob has set the count with key 2."
     )
     goal = "Get Ann’s rider counted, then erased."
     normal = "The lock gives Ann a key, and then Bob. Each reads the counter and sets it one higher."
@@ -343,7 +343,7 @@ def _explain_desk(step: Happening) -> str:
             return f"{clerk} will start again with a new key, and read the counter first."
         case "again":
             return f"The lock keeps no waiting list, so {clerk} sends a new request."
-    return f"{step.subject} + 1 = {step.subject + 1}, but the counter won’t change until this envelope arrives."
+    return f"{clerk} adds one rider, but the counter won’t change until this envelope arrives."
 
 
 def _explain_counter(step: Happening) -> str:

@@ -39,7 +39,7 @@ _FATES = {
     _TWICE: Entry("Paying for two", symbol="parasol"),
 }
 """Where Alice spends her holiday after each kind of harm, unless she stays at home."""
-_LUGGAGE, _CELLO = Puppet(-5, 22, picture="luggage", size=0.75), Puppet(-120, -178, picture="violin", tilt=-20)
+_LUGGAGE = Puppet(-5, 22, picture="luggage", size=0.75)
 _PLANE = Puppet(-140, -130, picture="airplane", size=1.9, tilt=25)
 
 
@@ -191,13 +191,13 @@ class Trip(Story):
         if tpc.COMMITTED in seats:
             alice = alice._replace(x=-120, y=-165, pose="sit", size=0.75)
         elif tpc.ABORTED in seats:
-            things.append(_CELLO)
+            things.append(Puppet(-120, -165, "director", mood="happy", pose="sit", size=0.75))
         for x, room in zip((85, 180), rooms or [""], strict=False):
             things.append(Puppet(x, 32, picture="bed", size=1.4))
             if room == tpc.COMMITTED:
                 luggage = luggage._replace(x=x, y=-2, tilt=-75)
             elif room == tpc.ABORTED:
-                things.append(Puppet(x, 2, picture="bouquet", size=0.8))
+                things.append(Puppet(x, 8, "queen", mood="happy", pose="sit", size=0.7))
         return [*things, alice, luggage]
 
     def is_over(self, world: World) -> bool:
@@ -304,9 +304,9 @@ def _explain_company(step: Happening, before: str, after: str) -> str:
         case tpc.Decision(state=tpc.COMMITTED):
             return "Seat 12A is Alice’s, with no refunds." if is_airline else "The sea view is Alice’s. No refunds."
         case tpc.Decision() if is_airline:
-            return "It cancels, and sells Alice’s seat to a man with a cello."
+            return "It cancels, and sells Alice’s seat to a stranger in a beret."
         case tpc.Decision():
-            return "It cancels, and gives Alice’s room to a honeymoon couple."
+            return "It cancels, and gives Alice’s room to a stranger in pearls."
     return "It finds the booking just as it left it." if step.kind is Kind.START and after else ""
 
 
