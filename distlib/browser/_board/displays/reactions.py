@@ -33,12 +33,12 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "A flight, but no bed": [
         ("Alice", "I did ask for a sea view. I didn’t mean from a bench."),
         ("Alice", "Seven nights, and I’m sharing with a seagull."),
-        ("Alice", "There’s a honeymoon going on in my room."),
+        ("Alice", "There’s a stranger in my bed."),
     ],
     "A bed, but no flight": [
         ("Alice", "My room has a lovely view, I’m told."),
         ("Alice", "It’s only 2,000 miles. I’ll swim."),
-        ("Alice", "There’s a cello in my seat."),
+        ("Alice", "There’s a stranger in my seat."),
     ],
     "A holiday on paper": [("Alice", "I’ll lie on the confirmation and think of the sea.")],
     "A flight and a bed": [("Alice", "Wish you were here. Not the engineer.")],
