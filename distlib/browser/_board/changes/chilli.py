@@ -197,11 +197,11 @@ def _explain_bob(step: Happening) -> str:
 NUMBERING = Change(
     title="Number the texts",
     rule="Phones number texts from #1 after every start. Ann reads each number once, in order.",
-    so_far="Ann is ordering Bob’s pizza. He has texted “Chilli!”, and wants to take it back before he eats.",
+    so_far="Bob regrets asking Ann for chilli on his pizza. He’ll eat once she acknowledges “No chilli”.",
     hint="Bob trusts the number on Ann’s reply. Could both of his texts get the same number?",
     why=(
-        "The restart wiped a phone’s count, so the friends mixed up an old text and a new one. "
-        "Sequence numbers like these work only if both phones remember them."
+        "After a restart, Bob’s phone reuses #1, so “Got #1” can mean either text. Ann’s phone expects #1 again, "
+        "so an old “Chilli!” looks new. These sequence numbers must survive a restart."
     ),
     boast="Nothing jumps the queue, and nothing counts twice. You’re out of tricks.",
     last_word="But turning it off and on again is supposed to fix things.",

@@ -125,8 +125,8 @@ class _ImpatientMove(TrustedSave):
 
     def outlook(self, world: World) -> tuple[str, str]:
         if _servers_in_charge(world) > 1:
-            return "Two marks, but both are " + ("A’s." if disks_with_essay(world) else "zeros."), "wait"
-        return "Each server in charge gets its file marked.", "calm"
+            return "Two grades, but both are " + ("A’s." if disks_with_essay(world) else "zeros."), "wait"
+        return "Ann gets one grade per server in charge.", "calm"
 
     def harm(self, world: World) -> str:
         return "" if _one_version(world) else "One essay, two opinions"
@@ -241,7 +241,7 @@ _HOTFIXES = (
             "The old server took silence to mean that the move had failed, but the new server took charge anyway. "
             "Both are now in charge, which is called split brain, and a save to one never reaches the other."
         ),
-        hint="Two marks need two servers in charge. If no reply comes, does that prove that the file won’t arrive?",
+        hint="Two grades need two servers in charge. If no reply comes, does that prove that the file won’t arrive?",
         display=_ImpatientMove(),
         arguments={
             "nodes": runs.chunk(server=_ImpatientServer) | {"directory": QuietDirectory()},

@@ -117,7 +117,7 @@ class Essay(Story):
             return Label("move complete", "good")
         if name == "directory":
             return Label("moving the file" if has_move_begun(world) else "in no hurry")
-        idle = "retired" if name == "s1" else "expects the file"
+        idle = "disk erased" if name == "s1" else "expects the file"
         texts = {sharding.SERVES: "in charge", sharding.STOPPED: "frozen", sharding.NONE: idle}
         return Label(texts[node.copy.state], sharding.TONES[node.copy.state])
 
@@ -201,7 +201,7 @@ class Essay(Story):
             case sharding.Answer():
                 return "Her screen says “Saved”, so she throws away her notes and goes to bed."
             case sharding.Give() if node.copy.state == sharding.NONE:
-                return "It sends the file to its new home, and retires."
+                return "It sends the file to the new server, and erases its own disk."
             case sharding.Give():
                 return "It sends the file, and keeps a frozen copy that accepts no more changes."
             case sharding.Take() if step.before.saved[step.name]:
@@ -331,7 +331,7 @@ class _EagerMove(TrustedSave):
         """Say so if the move can no longer put the essay at risk."""
         is_blank = any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight)
         if is_blank and not disks_with_essay(world):
-            return "The file left without the essay. Try “Undo”.", "wait"
+            return "Losing a blank file won’t hurt Ann. Try “Undo”.", "wait"
         return super().outlook(world)
 
 

@@ -30,13 +30,12 @@ _STATUSES = {
     tpc.COMMITTED: Label("in costume", "good"),
     tpc.ABORTED: Label("has pulled out"),
 }
-_POSES = {
-    "": (140, "calm", "stand"),
-    tpc.IN_DOUBT: (85, "happy", "wave"),
-    tpc.COMMITTED: (35, "happy", "walk"),
-    tpc.ABORTED: (170, "smug", "sit"),
-}
-"""A robot's distance from the middle of the village, its mood and its pose, in each state."""
+_ROAD = -30
+"""The x coordinate of the village's road."""
+_POSES = {"": (85, "stand"), tpc.IN_DOUBT: (65, "wave"), tpc.COMMITTED: (50, "walk"), tpc.ABORTED: (130, "sit")}
+"""A robot's distance from the middle of the road, and its pose, in each state."""
+_MOODS = {"good": "happy", "bad": "shocked", "wait": "worried"}
+"""The face that a card shows for each tone of its status."""
 _PROPS = {"cup": "hot-beverage", "fish": "fish", "pizza": "pizza", "tail": "tail", "head": "head"}
 """The puppet for each picture on a robot's card."""
 
@@ -103,25 +102,19 @@ class Horse(Story):
         return [Entry(text, shade=2, is_firm=record.state == tpc.COMMITTED, symbol=end)]
 
     def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return the mayor and the robots, who stand aside for the cartoon once the parade has a result."""
-        harm = self.harm(world)
-        is_over = bool(harm) or len(_robots_that_are(tpc.COMMITTED, world)) == len(ROBOTS)
+        """Return the mayor on the road and a robot on each side, with the same faces as their cards."""
+        tones = {name: "bad" if node is None else self.status(name, world).tone for name, node in world.nodes.items()}
+        moods = {name: _MOODS.get(tone, "calm") for name, tone in tones.items()}
         is_go = state_of(MAYOR, world) == tpc.COMMITTED
-        mayor = Puppet(0, -70, "Mayor", mood="happy" if is_go else "calm", pose="cheer" if is_go else "stand", size=0.8)
-        puppets = [] if is_over else [mayor]
+        puppets = [Puppet(_ROAD, 10, "Mayor", mood=moods[MAYOR], pose="cheer" if is_go else "stand", size=0.8)]
         for name, side in ((RUSTY, -1), (SPARKY, 1)):
             state = state_of(name, world)
-            distance, mood, pose = _POSES[state]
-            x = side * (195 if is_over else distance)
-            y = 5 if is_over or state == tpc.COMMITTED else -62  # on the hills, clear of the envelopes
+            distance, pose = _POSES[state]
+            x, y = _ROAD + side * distance, 20
             if world.nodes[name] is None:
-                puppets.append(Puppet(x, y - 13, ROBOTS[name], mood="silly", tilt=side * 85))
+                puppets.append(Puppet(x, y - 13, ROBOTS[name], mood=moods[name], tilt=side * 85))
                 continue
-            if state == tpc.COMMITTED and harm:
-                mood = "sheepish"
-            elif has_forgotten(name, world):
-                mood = "silly"
-            puppets.append(Puppet(x, y, ROBOTS[name], mood=mood, pose=pose))
+            puppets.append(Puppet(x, y, ROBOTS[name], mood=moods[name], pose=pose))
             if prop := self.prop(name, world):
                 is_worn = state == tpc.COMMITTED
                 puppets.append(Puppet(x if is_worn else x + side * 36, y, picture=prop, size=1.1 if is_worn else 0.8))
