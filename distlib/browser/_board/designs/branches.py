@@ -166,7 +166,7 @@ BLUEPRINTS = {
         ),
         decisions=(
             Decision("early", "What if stamped money reaches Cat before she has counted?", _EARLY),
-            Decision("finish", "Bob says he mailed one payment before counting. What should Ann do?", _FINISH),
+            Decision("finish", "Bob says he paid Cat once before counting. What should Ann do?", _FINISH),
         ),
         draft=_draft,
         is_done=_is_final,

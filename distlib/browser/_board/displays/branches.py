@@ -311,7 +311,7 @@ class _Savings(_Markers):
             headline="Ann settles for a guppy",
             why=(
                 "Bob counted after the $20 left, and Cat counted before it arrived. The counts missed it because it "
-                "was “in flight”. To fix that, Cat needs a box for money that arrives late, after her count."
+                "was “in flight”. The fix is for Cat to add money that arrives late, unless Bob has counted it."
             ),
             last_word="Fine, Cat can have a box. Does the guppy fetch?",
             display=_WithoutLateMoney(),

@@ -36,7 +36,7 @@ _POSES = {"": (85, "stand"), tpc.IN_DOUBT: (65, "wave"), tpc.COMMITTED: (50, "wa
 """A robot's distance from the middle of the road, and its pose, in each state."""
 _MOODS = {"good": "happy", "bad": "shocked", "wait": "worried"}
 """The face that a card shows for each tone of its status."""
-_PROPS = {"cup": "hot-beverage", "fish": "fish", "pizza": "pizza", "tail": "tail", "head": "head"}
+_PROPS = {"cup": "hot-beverage", "fish": "tropical-fish", "pizza": "pizza", "tail": "tail", "head": "head"}
 """The puppet for each picture on a robot's card."""
 
 

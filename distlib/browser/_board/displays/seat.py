@@ -44,7 +44,7 @@ class Seat(Story):
     title = "A promise in memory"
     story = (
         "Ann and Bob both want the last seat, and Bob, who is in the fan club, can ask for a hold slip. The box office "
-        "saves every sale to disk before confirming it. Bob’s slip promises to keep Ann’s older booking out, so "
+        "saves every sale to disk before confirming it. Bob’s slip promises to shut out any earlier booking, so "
         "the office accepts his booking without checking."
     )
     goal = "Sell the seat to both Ann and Bob."

@@ -237,7 +237,7 @@ class _ColdFeet(Wedding):
     plays_on = True
     story = (
         "Ann and Bob are marrying by post. Once the registrar has an “I do” from each of them, she replies “Married”. "
-        "While waiting, a partner calls it off on hearing that the other has had no reply either."
+        "A partner who is still waiting calls the wedding off if the other writes “No reply yet”."
     )
     normal = "Both say “I do”, the registrar replies “Married”, and there is cake."
     boast = "If neither of them has heard of a marriage, there isn’t one. They’d know!"
@@ -273,7 +273,7 @@ class _ColdFeet(Wedding):
     )
     hint = "Suppose neither of them has heard from the registrar. Does that mean that they aren’t married?"
     why = (
-        "Neither had heard from the registrar, but her “Married” can be in the post without anybody knowing. "
+        "“No reply yet” proves nothing, because the registrar’s “Married” may be in the post. "
         "A partner who has said yes and doesn’t know the outcome is “in doubt”, and has to keep waiting."
     )
 
