@@ -96,7 +96,7 @@ dsBoard.WORDS = {
   keyLose: "Tap {symbol} to lose a message.",
   keyCrash: "Tap {symbol} to cause a crash.",
   keyButtons: "The yellow buttons are moves too.",
-  keyResend: "Resend duplicates a message that has arrived.",
+  keyResend: "Resend sends an earlier message again.",
   quietOrResend: "Nothing is in flight. You can use the buttons on the cards, or *resend* an earlier message.",
   quiet: "Nothing is in flight. You can use the buttons on the cards, or undo a move.",
   quietWhileDown: "Nothing is in flight, and {node} is still down. What will happen after a restart?",
