@@ -12,7 +12,7 @@ from distlib.browser._board.displays.scores_puppets import GRASS, SIDES, actor, 
 from distlib.browser._board.displays.scores_story import FANS, SCORE, Scores, node_of, scoreboard
 from distlib.node import Message, Node, Send, World
 
-_THINGS = {"cache": "ladder", "database": "phone"}
+_THINGS = {"cache": "phone", "database": "ladder"}
 """The lock that each server lends."""
 _OTHER = {"ladder": "phone", "phone": "ladder"}
 
@@ -166,7 +166,7 @@ LADDER = Change(
     boast="I’ve banned lost messages and going home. What else could possibly go wrong?",
     last_word="Nothing was lost, and nobody left. In fact, nobody will ever leave.",
     rule="To post the score, a fan borrows the phone and the ladder, then returns both.",
-    so_far="The scoreboard is high up, so each fan has asked for the phone and the ladder. You can’t lose messages.",
+    so_far="The scoreboard is high up, so each fan wants its phone and the reporter’s ladder. You can’t lose messages.",
     hint="A fan who gets both things will finish. When does a fan with only one give it back?",
     why=(
         "You gave one fan the phone and the other the ladder. Each acts as a lock, and neither fan will let go "

@@ -309,8 +309,8 @@ _SHORTCUTS = (
         so_far=f"Bob is off making tea. Ann heard {OLD} under lease 1, and sent it in. Then somebody scored!",
         hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
         why=(
-            "Ann’s old score was from lease 1, but she held lease 2 by the time it arrived, and the scoreboard checked "
-            "only her name. A cached value that is out of date is called stale."
+            "The scoreboard put Ann’s name on lease 2 as soon as she asked again. It checks only the name, so it took "
+            "her old score from lease 1. A cached value that is out of date is called stale."
         ),
         star=1,
         display=_Stale(),

@@ -125,7 +125,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "The scoreboard’s own timer stops a missing fan from blocking Bob. Checking the lease’s number, called a "
-            "fencing token, stops round 3’s stale score. Calls can still overlap, but that only annoys the reporter."
+            "fencing token, stops round 3’s stale score."
         ),
         "last_word": "Checking tickets at the door. At a football ground! Who’d have thought?",
     },
@@ -143,7 +143,10 @@ def _draft(starts: str, checks: str) -> Draft:
 BLUEPRINTS = {
     "a page for two, for a while": Blueprint(
         goal="Get Bob the score, and never let an old score stick.",
-        premise="Overlapping calls are fine now. But fans may leave, messages get lost, and a goal cancels the lease.",
+        premise=(
+            "Calls may still overlap: that’s the price of never locking Bob out. Fans may leave, messages get lost, "
+            "and a goal cancels the lease."
+        ),
         decisions=(
             Decision(
                 "starts",

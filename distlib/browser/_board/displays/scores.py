@@ -134,7 +134,7 @@ class Locked(Scores):
         if not holder_of(world):
             return super().outlook(world)
         if node_of("r2", world).state == "away":
-            return "Bob can’t be turned away until he asks for the score."
+            return "Bob hasn’t asked for the score yet."
         return "Bob has asked. What will the scoreboard tell him?"
 
     def act(self, name: str, world: World) -> str:
@@ -257,8 +257,8 @@ class Leased(Scores):
             hint="Bob can’t get the lease while Ann has it. If her time runs out, does she hang up?",
             headline="Stampede!",
             why=(
-                "A lease expired, but its holder wasn’t told and carried on. When a website’s cache (the scoreboard) "
-                "lets a crowd through to its database (the reporter), that’s a cache stampede."
+                "A lease expired, but its holder wasn’t told, so both fans called. On a busy website, thousands get "
+                "past the cache (the scoreboard) to the database (the reporter) this way: a cache stampede."
             ),
             last_word="Only one of them had the lease. The other merely believed it.",
             rule="Only one fan at a time gets a lease to call.",
