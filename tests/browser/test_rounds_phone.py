@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
-from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from tests.browser.moves import last_frame, note_and_win
 
 NAME = "a page for two"
@@ -36,8 +35,3 @@ def test_a_lost_call_does_no_harm_once_the_scoreboard_retries():
     note, won = note_and_win(CHANGES[NAME][0].board(games.arguments(NAME)), "lose cache>database")
     assert "call again" in note
     assert not won
-
-
-def test_only_a_timeout_on_each_waiting_side_gets_bob_the_score():
-    designs = BLUEPRINTS[NAME].level(games.arguments(NAME))["designs"]
-    assert [design["keys"] for design in designs if design["verdict"] == "holds"] == [("retry", "poll")]

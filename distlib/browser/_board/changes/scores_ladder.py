@@ -12,34 +12,34 @@ from distlib.browser._board.displays.scores_puppets import GRASS, SIDES, actor, 
 from distlib.browser._board.displays.scores_story import FANS, SCORE, Scores, node_of, scoreboard
 from distlib.node import Message, Node, Send, World
 
-_THINGS = {"cache": "phone", "database": "ladder"}
+THINGS = {"cache": "phone", "database": "ladder"}
 """The lock that each server lends."""
 _OTHER = {"ladder": "phone", "phone": "ladder"}
 
 
 @dataclass(frozen=True)
-class _Acquire(Message):
+class Acquire(Message):
     """A request for a lock."""
 
     thing: str
 
 
 @dataclass(frozen=True)
-class _Grant(Message):
+class Grant(Message):
     """A reply that grants a lock."""
 
     thing: str
 
 
 @dataclass(frozen=True)
-class _Release(Message):
+class Release(Message):
     """A reader's release of a lock, sent once its work is done."""
 
     thing: str
 
 
 @dataclass(frozen=True)
-class _Lender(Node[Any, Any]):
+class Lender(Node[Any, Any]):
     """A server that grants its lock in the order in which the requests arrive."""
 
     queue: tuple[str, ...] = ()  # starts with the holder
@@ -48,9 +48,9 @@ class _Lender(Node[Any, Any]):
         return self, ()
 
     def on_message(self, source: str, message: Any) -> Any:
-        queue = (*self.queue, source) if isinstance(message, _Acquire) else self.queue[1:]
+        queue = (*self.queue, source) if isinstance(message, Acquire) else self.queue[1:]
         has_new_holder = queue and queue[:1] != self.queue[:1]
-        return replace(self, queue=queue), (Send(queue[0], _Grant(message.thing)),) if has_new_holder else ()
+        return replace(self, queue=queue), (Send(queue[0], Grant(message.thing)),) if has_new_holder else ()
 
 
 @dataclass(frozen=True)
@@ -61,33 +61,33 @@ class _Reader(Node[Any, Any]):
     holds: str = ""
 
     def on_start(self, saved: Any) -> Any:
-        return _Reader(), tuple(Send(lender, _Acquire(thing)) for lender, thing in _THINGS.items())
+        return _Reader(), tuple(Send(lender, Acquire(thing)) for lender, thing in THINGS.items())
 
     def on_message(self, source: str, message: Any) -> Any:
         if not self.holds:
             return replace(self, holds=message.thing), ()
-        return _Reader("served"), tuple(Send(lender, _Release(thing)) for lender, thing in _THINGS.items())
+        return _Reader("served"), tuple(Send(lender, Release(thing)) for lender, thing in THINGS.items())
 
 
-def _has_no_deadlock(world: World) -> bool:
+def has_no_deadlock(world: World) -> bool:
     """The readers don't each hold one lock while queuing for the other."""
     is_each_holding = all(node_of(name, world).holds for name in FANS)
-    return not (is_each_holding and all(len(node_of(name, world).queue) == len(FANS) for name in _THINGS))
+    return not (is_each_holding and all(len(node_of(name, world).queue) == len(FANS) for name in THINGS))
 
 
 def _is_posted(world: World) -> bool:
     return any(node_of(name, world).state == "served" for name in FANS)
 
 
-class _Borrowing(Scores):
+class Borrowing(Scores):
     """Shows two fans who share one phone and one ladder."""
 
     goal = "Leave both fans waiting forever."
 
     def status(self, name: str, world: World) -> Label:
         node = node_of(name, world)
-        if name in _THINGS:
-            thing = _THINGS[name]
+        if name in THINGS:
+            thing = THINGS[name]
             return Label(f"{thing} lent to {FANS[node.queue[0]]}" if node.queue else f"lends the {thing}")
         if node.state == "served":
             return Label("has the score", "good")
@@ -98,9 +98,9 @@ class _Borrowing(Scores):
         node = node_of(name, world)
         if name == "cache" and _is_posted(world):
             return scoreboard(SCORE)
-        if name in _THINGS and not node.queue:
-            return [Entry(f"The only {_THINGS[name]}", shade=2, symbol=_THINGS[name])]
-        if name in _THINGS:
+        if name in THINGS and not node.queue:
+            return [Entry(f"The only {THINGS[name]}", shade=2, symbol=THINGS[name])]
+        if name in THINGS:
             text = f"{FANS[node.queue[1]]} is next" if node.queue[1:] else "No queue"
             return [Entry(text, shade=2, symbol="bench")]
         if node.holds:
@@ -111,22 +111,22 @@ class _Borrowing(Scores):
         return [Entry(text, shade=[*FANS].index(name), symbol=symbol)]
 
     def message(self, message: Any) -> Label:
-        texts = {_Acquire: "{}, please", _Grant: "the {}", _Release: "{} back"}
+        texts = {Acquire: "{}, please", Grant: "the {}", Release: "{} back"}
         return Label(texts[type(message)].format(message.thing).capitalize(), symbol=message.thing)
 
     def explain(self, step: Happening) -> str:
         node, thing = node_of(step.name, step.before), step.subject.thing
         who = FANS.get(step.name) or FANS[step.source or ""]
         match step.subject:
-            case _Acquire() if node.queue:
+            case Acquire() if node.queue:
                 return f"The {thing} is on loan to {FANS[node.queue[0]]}, so {who} must wait until it comes back."
-            case _Acquire():
+            case Acquire():
                 return f"The {thing} is free, so it goes to {who}."
-            case _Grant() if node.holds:
+            case Grant() if node.holds:
                 return f"That’s both! {who} phones, chalks up {SCORE}, and sends everything back."
-            case _Grant() if thing == "ladder":
+            case Grant() if thing == "ladder":
                 return f"{who} climbs up, but has no score to post without the phone."
-            case _Grant():
+            case Grant():
                 return f"{who} keeps the phone, but can’t reach the scoreboard without the ladder."
         return f"The {thing} goes to {FANS[node.queue[1]]}, who is next." if node.queue[1:] else f"The {thing} is free."
 
@@ -153,12 +153,14 @@ class _Borrowing(Scores):
         held = {node_of(name, world).holds for name in FANS}
         if "ladder" not in held:
             puppets.append(Puppet(-25, GRASS, picture="ladder", size=1.7))
-        if "phone" not in held:
+        if callers := [who for name, who in FANS.items() if node_of(name, world).state == "calling"]:
+            puppets.append(Puppet(SIDES[callers[0]] * 180 + 34, GRASS - 146, picture="mobile-phone", size=0.75))
+        elif "phone" not in held:
             puppets.append(Puppet(40, GRASS, picture="mobile-phone", size=0.75))
         return aside(puppets) if self.harm(world) else puppets
 
     def harm(self, world: World) -> str:
-        return "" if _has_no_deadlock(world) else "Stuck up a ladder"
+        return "" if has_no_deadlock(world) else "Stuck up a ladder"
 
 
 LADDER = Change(
@@ -173,11 +175,11 @@ LADDER = Change(
         "of one before getting the other. This is called a deadlock."
     ),
     star=1,
-    display=_Borrowing(),
+    display=Borrowing(),
     arguments={
-        "nodes": {"r1": _Reader(), "r2": _Reader(), "cache": _Lender(), "database": _Lender()},
+        "nodes": {"r1": _Reader(), "r2": _Reader(), "cache": Lender(), "database": Lender()},
         "messages": "multiset",
-        "always": {"no deadlock": _has_no_deadlock},
+        "always": {"no deadlock": has_no_deadlock},
         "eventually_possible": {},
     },
 )

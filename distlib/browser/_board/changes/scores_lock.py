@@ -1,4 +1,4 @@
-"""The hotfixes for the cache whose lock never expires, and the nodes that the first shares with the blueprint."""
+"""The hotfixes for the cache whose lock never expires."""
 
 from __future__ import annotations
 
@@ -25,25 +25,22 @@ class Receipt(Message):
 
 @dataclass(frozen=True)
 class Database(Node[Any, Any]):
-    """A database that answers every query immediately, and may acknowledge it too."""
+    """A database that answers every query immediately, after acknowledging it."""
 
-    acknowledges: bool = False
     running: ClassVar = ()
 
     def on_start(self, saved: Any) -> Any:
         return self, ()
 
     def on_fetch(self, cache: str, page: str) -> Any:
-        receipt = (Send(cache, Receipt()),) if self.acknowledges else ()
-        return self, (*receipt, Send(cache, site.Row(page)))
+        return self, (Send(cache, Receipt()), Send(cache, site.Row(page)))
 
 
 @dataclass(frozen=True)
 class Cache(site.Cache):  # type: ignore[misc]
-    """A cache that fetches the score itself, and may retry an unacknowledged query."""
+    """A cache that fetches the score itself, and retries an unacknowledged query."""
 
     pages: frozenset[str] = frozenset()
-    resends: bool = True
     holder: str = ""  # "cache" while it is fetching
     is_acknowledged: bool = False
 
@@ -64,7 +61,7 @@ class Cache(site.Cache):  # type: ignore[misc]
 
     def query(self) -> tuple[Any, ...]:
         """Return the effects that query the database."""
-        return (_QUERY, site.timer("resend", 1.0)) if self.resends else (_QUERY,)
+        return _QUERY, site.timer("resend", 1.0)
 
 
 def _can_be_filled(world: World) -> bool:
@@ -175,7 +172,7 @@ class _Retrying(Fetching):
 
 def _with_retries() -> dict[str, Any]:
     """Return a game in which Bob has been told to wait, and the cache has just sent its query."""
-    nodes = {"r2": runs.StubbornReader(), "cache": Cache(), "database": Database(acknowledges=True)}
+    nodes = {"r2": runs.StubbornReader(), "cache": Cache(), "database": Database()}
     start = {
         "r2": runs.StubbornReader(state="waiting").on_wait("cache"),
         "cache": Cache(holder="cache").on_timer("resend"),

@@ -1,222 +1,262 @@
-"""The blueprint for a cache that fetches the score itself: how the cache and Bob each recover from a lost message."""
+"""The blueprint for two fans who share two locks: how they avoid a deadlock, and how they recover from a lost call."""
 
 from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, ClassVar
 
-from distlib.browser._board.changes.scores import PAGE, game
-from distlib.browser._board.changes.scores_lock import Cache, Database, Fetching, Receipt
+from distlib.browser._board.changes.scores import PAGE
+from distlib.browser._board.changes.scores_ladder import (
+    THINGS,
+    Acquire,
+    Borrowing,
+    Grant,
+    Lender,
+    Release,
+    has_no_deadlock,
+)
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Entry
-from distlib.browser._board.displays.scores_nodes import runs, site
-from distlib.browser._board.displays.scores_story import CHAIR, node_of
-from distlib.node import CancelTimer, Send, World
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.scores_nodes import site
+from distlib.browser._board.displays.scores_story import FANS, SCORE, Scores, node_of
+from distlib.node import CancelTimer, Node, Send, World
 
 _MOST_CALLS = 3
+_LENDERS = {thing: lender for lender, thing in THINGS.items()}
 
 
 @dataclass(frozen=True)
-class _Cache(Cache):
-    """A cache that retries its query, or sends it once and acknowledges the result. It may push the result to Bob."""
+class _Reader(Node[Any, Any]):
+    """A reader that acquires both locks, queries the database, and releases the locks once it has the answer."""
 
-    pushes: bool = False
-    is_limited: bool = False  # to `_MOST_CALLS` queries
-    retries: int = 0
+    first: str  # the lock that it acquires first, or "" if it asks for both simultaneously
+    redials: int | None  # how many retries it has left, or None if there is no limit
+    is_late: bool = False
+    state: str = "waiting"  # then "calling" and "served"
+    holds: str = ""
 
-    def on_timer(self, resend: str) -> Any:
-        node = replace(self, retries=self.retries + 1) if self.is_limited else self
-        node = replace(node, resends=node.retries + 1 < _MOST_CALLS)
-        return node, node.query()
-
-    def on_row(self, database: str, page: str) -> Any:
-        node, effects = super().on_row(database, page)
-        receipt = () if self.resends or self.is_limited else (Send(database, Receipt()),)
-        push = (Send("r2", site.Hit()),) if self.pushes and not self.pages else ()
-        return node, (*effects, *receipt, *push)
-
-
-@dataclass(frozen=True)
-class _RepeatingDatabase(Database):
-    """A database that resends its result until it is acknowledged."""
-
-    is_repeating: bool = False
-
-    def on_fetch(self, cache: str, page: str) -> Any:
-        return self.on_timer("slice")
+    def on_start(self, saved: Any) -> Any:
+        return (self, (site.timer("come", 1.0),)) if self.is_late else self.on_timer("come")
 
     def on_timer(self, name: Hashable) -> Any:
-        return replace(self, is_repeating=True), (Send("cache", site.Row(PAGE)), site.timer(name, 1.0))
+        if name == "resend":
+            return replace(self, redials=self.redials and self.redials - 1).call()
+        return self, tuple(Send(_LENDERS[thing], Acquire(thing)) for thing in _LENDERS if self.first in (thing, ""))
 
-    def on_receipt(self, cache: str) -> Any:
-        return replace(self, is_repeating=False), (CancelTimer("slice"),)
-
-
-@dataclass(frozen=True)
-class _TrustingReader(runs.PatientReader):  # type: ignore[misc]
-    """A reader that asks only once."""
-
-    def on_wait(self, cache: str) -> Any:
+    def on_message(self, source: str, message: Any) -> Any:
+        match message:
+            case Grant(thing=thing) if self.state == "waiting" and not self.holds:
+                rest = (Send(_LENDERS[other], Acquire(other)) for other in _LENDERS if other != thing)
+                return replace(self, holds=thing), tuple(rest) if self.first else ()
+            case Grant(thing=thing) if self.state == "waiting" and thing != self.holds:
+                return replace(self, state="calling", holds="ladder").call()
+            case site.Row() if self.state == "calling":
+                releases = (Send(lender, Release(thing)) for lender, thing in THINGS.items())
+                return replace(self, state="served", holds=""), (CancelTimer("resend"), *releases)
         return self, ()
 
+    def call(self) -> Any:
+        """Query the database, and set a timeout if any retries are left."""
+        timeout = () if self.redials == 0 else (site.timer("resend", 1.0),)
+        return self, (Send("database", site.Fetch(PAGE)), *timeout)
+
 
 @dataclass(frozen=True)
-class _PromptedReader(runs.PatientReader):  # type: ignore[misc]
-    """A reader that asks again whenever it is told to wait."""
+class _Server(Lender):
+    """A lender that ignores duplicates and answers queries. It may resend its answer until the lock is released."""
 
-    def on_wait(self, cache: str) -> Any:
-        return self.on_timer("again")
+    repeats: bool = False
+    caller: str = ""  # the reader to which it is resending
+    finished: frozenset[str] = frozenset()
 
+    def on_timer(self, name: Hashable) -> Any:
+        return self, (Send(self.caller, site.Row(PAGE)), site.timer(name, 1.0)) if self.caller else ()
 
-def _is_in_flight(world: World, *kinds: type) -> bool:
-    return any(isinstance(message, kinds) for *_, message in world.in_flight)
-
-
-def _cache_can_be_filled(world: World) -> bool:
-    """A cache that is fetching the score will retry, or its query is still in flight or being answered."""
-    nodes: Any = world.nodes
-    cache, database = nodes["cache"], nodes["database"]
-    is_answering = getattr(database, "is_repeating", False)
-    return not cache.holder or cache.resends or is_answering or _is_in_flight(world, site.Fetch, site.Row)
-
-
-def _bob_can_be_served(world: World) -> bool:
-    """Bob has the score, will retry, or can still expect a message that lets him make progress."""
-    bob: Any = world.nodes["r2"]
-    needs_nothing = bob.state == "served" or isinstance(bob, runs.StubbornReader)
-    if isinstance(bob, _TrustingReader):
-        is_owed = node_of("cache", world).holder
-        return needs_nothing or bool(is_owed) or _is_in_flight(world, site.Get, site.Hit)
-    return needs_nothing or _is_in_flight(world, site.Get, site.Wait, site.Hit)
+    def on_message(self, source: str, message: Any) -> Any:
+        if source in self.finished or (isinstance(message, Acquire) and source in self.queue):
+            return self, ()
+        if isinstance(message, site.Fetch) and self.repeats:
+            return replace(self, caller=source).on_timer("slice")
+        if isinstance(message, site.Fetch):
+            return self, (Send(source, site.Row(PAGE)),)
+        node, effects = super().on_message(source, message)
+        is_release = isinstance(message, Release)
+        return replace(node, caller="", finished=self.finished | {source}) if is_release else node, effects
 
 
+def _calls_can_be_answered(world: World) -> bool:
+    """A reader that is calling will retry, or its query is still in flight or being answered."""
+    has_stopped = any(node_of(name, world).state == "calling" and node_of(name, world).redials == 0 for name in FANS)
+    is_in_flight = any(isinstance(message, site.Fetch | site.Row) for *_, message in world.in_flight)
+    return not has_stopped or is_in_flight or bool(node_of("database", world).caller)
+
+
+_ALL_FAULTS: dict[str, Any] = {
+    "always": {"no deadlock": has_no_deadlock},
+    "eventually_possible": {"nobody waits": lambda world: all(node_of(name, world).state == "served" for name in FANS)},
+}
+"""The claims that a design must meet on the first round's network."""
 _LOSSES: dict[str, Any] = {
     "messages": "multiset",
     "losses": _MOST_CALLS,
-    "timers": {"cache": _MOST_CALLS - 1, "r2": 0, "database": 2},
+    "timers": {"r1": 0, "r2": _MOST_CALLS - 1, "database": 0},
     "eventually_possible": {},
-    "always": {"the cache can be filled": _cache_can_be_filled, "Bob can be served": _bob_can_be_served},
+    "always": {"calls can be answered": _calls_can_be_answered},
 }
-"""Settings that make message loss permanent. Retries are bounded, so invariants are used to detect dead ends."""
+"""Settings that make message loss permanent. Retries are bounded, so an invariant is used to detect dead ends."""
+_NO_LOSSES: dict[str, Any] = {**_LOSSES, "losses": 0, "always": _ALL_FAULTS["always"]}
 
 
-class _Designed(Fetching):
+class _Designed(Borrowing):
     """Shows any of the designs."""
 
     triumph = "Pestering pays"
-    when_stuck = "Nothing will ever bring Bob the score."
+    timers: ClassVar = {**Scores.timers, "come": "Wait 10 seconds", "resend": "Call again"}
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        return self.timer(name, timer)
+
+    def status(self, name: str, world: World) -> Label:
+        if name in FANS and node_of(name, world).state == "calling":
+            return Label("waits forever", "bad") if self.harm(world) else Label("has both", "wait")
+        return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        return [CHAIR] if name == "r2" and self.harm(world) else super().entries(name, world)
+        if name in FANS and node_of(name, world).state == "calling":
+            return [Entry("Calling the reporter", shade=[*FANS].index(name), symbol="phone")]
+        return super().entries(name, world)
+
+    def message(self, message: Any) -> Label:
+        is_call = isinstance(message, site.Fetch | site.Row)
+        return Scores.message(self, message) if is_call else super().message(message)
+
+    def explain(self, step: Happening) -> str:
+        is_loan = isinstance(step.subject, Acquire | Grant | Release)
+        return super().explain(step) if is_loan and not step.is_ignored else ""
+
+    def stake(self, world: World) -> Stake:
+        if not _calls_can_be_answered(world):
+            return Stake("Bob is waiting for an answer that will never come.", "bad")
+        if node_of("r2", world).state == "served":
+            return Stake("The score is up, and it’s Ann’s turn.")
+        return (
+            Stake("Bob needs an answer.", "wait") if node_of("r2", world).state == "calling" else super().stake(world)
+        )
 
     def harm(self, world: World) -> str:
-        if not _cache_can_be_filled(world):
-            return "The phone never rings"
-        return "" if _bob_can_be_served(world) else "Bob is the last to know"
+        return super().harm(world) if _calls_can_be_answered(world) else "The phone never rings"
 
 
-_ASKS = Move("deliver r2>cache Get", "It has no score, so it says “Wait” and calls the reporter.")
+_BOB_BORROWS = tuple(map(Move, ("deliver r2>cache", "deliver cache>r2", "deliver r2>database")))
+_BOB_CALLS = (*_BOB_BORROWS, Move("deliver r1>cache"), Move("deliver database>r2"))
+_LOSE, _REDIAL = "lose r2>database Fetch", "timer r2 resend"
+_CALLING = "No deadlock: Bob got both things while Ann queued for the phone. He is calling the reporter."
 
 _ENDINGS: dict[str, dict[str, Any]] = {
+    "head start": {
+        "so_far": "Ann has asked for both things. Bob is counting to ten.",
+        "script": (
+            Move("deliver r1>cache", "Ann gets the phone, but the engineer delays her request for the ladder."),
+            Move("deliver cache>r1"),
+            Move("timer r2 come", "Ten! Bob asks for both things."),
+            *map(Move, ("deliver r2>database", "deliver database>r2", "deliver r2>cache", "deliver r1>database")),
+        ),
+        "why": "Ann’s request for the ladder took longer than her head start. A delay only makes a deadlock rarer.",
+        "last_word": "Ten seconds? I can sit on an envelope for eleven.",
+    },
+    "opposite": {
+        "so_far": "Ann has asked for the phone, and Bob for the ladder.",
+        "script": (
+            Move("deliver r1>cache", "No queue! The phone goes to Ann."),
+            *map(Move, ("deliver r2>database", "deliver cache>r1", "deliver database>r2")),
+            *map(Move, ("deliver r1>database", "deliver r2>cache")),
+        ),
+        "why": "Each fan got one thing immediately, and then queued for the thing that the other held. Deadlock again!",
+        "last_word": "I didn’t even have to delay anything.",
+    },
     "repeat": {
-        "script": (_ASKS, Move("lose cache>database Fetch", "The reporter has no idea that anybody wants the score.")),
+        "so_far": _CALLING,
+        "script": (*_BOB_CALLS[:-1], Move("deliver database>r2", "Bob dials."), Move(_LOSE, "Nothing rings.")),
         "why": "The reporter would have repeated any answer, but never heard the question. The only call was lost.",
         "last_word": "You guarded the way back, so I waited on the way there.",
     },
     "thrice": {
+        "so_far": _CALLING,
         "script": (
-            _ASKS,
-            Move("lose cache>database Fetch", "That’s one."),
-            Move("timer cache resend", "The scoreboard calls again."),
-            Move("lose cache>database Fetch", "That’s two."),
-            Move("timer cache resend", "Third time lucky?"),
-            Move("lose cache>database Fetch", "No."),
+            *_BOB_CALLS,
+            Move(_LOSE, "That’s one."),
+            Move(_REDIAL, "Bob calls again."),
+            Move(_LOSE, "That’s two."),
+            Move(_REDIAL, "Third time lucky?"),
+            Move(_LOSE, "No."),
         ),
-        "why": "All three calls were lost. The scoreboard then gave up, and nothing ever made it start again.",
+        "why": "All three calls were lost. Bob then stopped calling, and nothing ever made him start again.",
         "last_word": "Thank you for telling me the number. I can count to three.",
     },
-    "push": {
+    "retry": {
+        "so_far": "Both fans have asked for the phone. Bob got it, and has asked for the ladder.",
         "script": (
-            _ASKS,
-            Move("deliver cache>r2 Wait", "Bob relaxes. The scoreboard will let him know."),
-            Move("deliver cache>database Fetch"),
-            Move("deliver database>cache Row", "It posts the score, and sends Bob the news."),
-            Move("lose cache>r2 Hit", "The scoreboard thinks that Bob knows."),
-        ),
-        "why": "The news was lost. To Bob, a lost message looks just like a slow one, so he kept waiting.",
-        "last_word": "Don’t call us, we’ll call you. A classic.",
-    },
-    "prompt": {
-        "script": (
-            _ASKS,
-            Move("deliver cache>r2 Wait", "That’s his cue, so he asks again."),
-            Move("deliver r2>cache Get"),
-            Move("lose cache>r2 Wait", "Without a “Wait”, Bob has no cue to ask again."),
-        ),
-        "why": "Bob retried only when he got a reply, so one lost reply silenced him for good.",
-        "last_word": "He only speaks when he’s spoken to. Lovely manners.",
-    },
-    "none": {
-        "so_far": "The scoreboard has told Bob to wait, and has called the reporter.",
-        "script": (
-            Move(_ASKS.key),
-            Move("lose cache>r2 Wait", "The engineer starts with Bob’s reply."),
-            Move("lose cache>database Fetch", "The call is lost too. Nothing is in flight."),
-            Move("timer cache resend", "Ten seconds have passed, and the scoreboard is still blank."),
-            Move("deliver cache>database Fetch"),
-            Move("deliver database>cache Row"),
-            Move("timer r2 again", "Bob has heard nothing, but his watch still works."),
-            Move("deliver r2>cache Get"),
-            Move("deliver cache>r2 Hit"),
+            *_BOB_BORROWS[:-1],
+            Move("deliver r1>cache", "Your old trick fails: Ann won’t ask for the ladder until she has the phone."),
+            Move("deliver r2>database"),
+            Move("deliver database>r2", "That’s both! Bob calls the reporter."),
+            Move(_LOSE, "The engineer loses the call instead."),
+            Move(_REDIAL, "Ten seconds pass without an answer, so Bob calls again."),
+            Move("deliver r2>database Fetch", "The reporter picks up, and sends the answer."),
+            Move("deliver database>r2 Row", f"Bob chalks up {SCORE}, and sends everything back."),
         ),
         "why": (
-            "Bob and the scoreboard each ask again after ten seconds, because the network can lose any message but "
-            "can’t stop a clock. That time limit is called a timeout. It belongs on the side that’s waiting."
+            "If everybody takes the locks in the same order, no two can end up waiting for each other. That’s called "
+            "a global lock order. And a caller who retries until the answer arrives can survive any lost call."
         ),
-        "last_word": "Keep asking until you get an answer. My five-year-old does that.",
+        "last_word": "Form a queue, and keep asking. My five-year-old does half of that.",
     },
 }
 """Each attack and its explanation, keyed by the option that it targets."""
 
-_READERS = {"prompt": _PromptedReader, "push": _TrustingReader, "poll": runs.StubbornReader}
+_FIRSTS = {"head start": ("", ""), "opposite": ("phone", "ladder"), "same": ("phone", "phone")}
+_REDIALS = {"repeat": 0, "retry": None, "thrice": _MOST_CALLS - 1}
 
 
-def _draft(calling: str, waiting: str) -> Draft:
+def _draft(order: str, calling: str) -> Draft:
+    ann, bob = (_Reader(first, _REDIALS[calling]) for first in _FIRSTS[order])
     nodes = {
-        "r2": _READERS[waiting](),
-        "cache": _Cache(resends=calling != "repeat", is_limited=calling == "thrice", pushes=waiting == "push"),
-        "database": _RepeatingDatabase() if calling == "repeat" else Database(),
+        "r1": ann,
+        "r2": replace(bob, is_late=order == "head start"),
+        "cache": _Server(),
+        "database": _Server(repeats=calling == "repeat"),
     }
-    target = next((option for option in (calling, waiting) if option in _ENDINGS), "none")
-    arguments = game(nodes, "r2", **({} if target == "none" else _LOSSES))
-    return Draft(
-        display=_Designed(), arguments=arguments, **{"so_far": "Bob has asked for the score.", **_ENDINGS[target]}
-    )
+    target = calling if order == "same" else order
+    rules = _NO_LOSSES if order != "same" else _ALL_FAULTS if calling == "retry" else _LOSSES
+    arguments = {"nodes": nodes, **rules}
+    return Draft(display=_Designed(), arguments=arguments, **_ENDINGS[target])
 
 
 BLUEPRINTS = {
     "a page for two": Blueprint(
-        goal="Get Bob the score.",
-        premise="Ann has gone home. The scoreboard tells Bob “Wait”, and calls the reporter. Any message may be lost.",
+        goal="Get Bob the score, with no deadlock.",
+        premise="Each fan borrows the phone and the ladder, then calls. Nobody leaves, but calls and answers get lost.",
         decisions=(
             Decision(
-                "calling",
-                "How does the score reach the scoreboard?",
+                "order",
+                "How do the fans borrow the two things?",
                 (
-                    Option("repeat", "The reporter repeats the answer", "The one who knows keeps talking.", "check"),
-                    Option("retry", "The scoreboard keeps calling", "It redials every ten seconds.", "phone"),
-                    Option("thrice", "The scoreboard tries three calls", "Any more would be rude.", "ban"),
+                    Option(
+                        "opposite", "Ann starts with the phone, Bob the ladder", "Neither queues at first.", "ladder"
+                    ),
+                    Option("same", "Both start with the phone", "One queues while the ladder stands idle.", "phone"),
+                    Option("head start", "Ann gets a head start", "She asks for both ten seconds before Bob.", "timer"),
                 ),
             ),
             Decision(
-                "waiting",
-                "How does the score reach Bob?",
+                "calling",
+                "How does the score reach the caller?",
                 (
-                    Option("prompt", "Bob asks after every “Wait”", "He never wastes a second.", "bolt"),
-                    Option("push", "The scoreboard sends Bob the news", "He needs to ask only once.", "send"),
-                    Option("poll", "Bob asks every ten seconds", "He may get the score a little late.", "timer"),
+                    Option("repeat", "The reporter repeats the answer", "The one who knows keeps talking.", "check"),
+                    Option("thrice", "The fan tries three calls", "Any more would be rude.", "ban"),
+                    Option("retry", "The fan keeps calling", "The fan redials every ten seconds.", "phone"),
                 ),
             ),
         ),
