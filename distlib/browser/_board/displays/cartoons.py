@@ -76,7 +76,6 @@ CARTOONS = {
     "Bob queues behind Bob": "bob/suspicious hourglass-not-done bob/happy",
     "Pestering pays": "mobile-phone trophy soccer-ball",
     "The phone never rings": "spider-web telephone zzz",
-    "Bob is the last to know": "soccer-ball snail newspaper",
     "Stuck at 1–1": "soccer-ball ice megaphone",
     # The shop
     "A free bike": "-dollar-banknote bicycle ribbon",

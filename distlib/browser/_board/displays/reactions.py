@@ -169,7 +169,6 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "The puppy comes home": [("Bob", "Exactly $300. Who’s walking him?")],
     "Pestering pays": [("Bob", "Is it in yet? Is it in yet? Oh, 2–1!")],
     "The phone never rings": [("Reporter", "What a match! Odd that nobody has asked.")],
-    "Bob is the last to know": [("Bob", "No news is good news. Isn’t it?")],
     "Stuck at 1–1": [("Reporter", "I lost my voice shouting “Goal!”, and for what?")],
     "“Cancelled”, but Alice paid": [("Alice", "If it was cancelled, why is Bob thanking me?")],
     "Safe, but Bob has a veto": [("Mal", "I can’t spend it twice. I can’t even spend it once.")],

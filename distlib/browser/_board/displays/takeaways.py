@@ -57,7 +57,7 @@ TAKEAWAYS = {
         "Cache stampedes",
         "When a popular page drops out of a cache, thousands of readers may rush to the database together. Letting one "
         "reader fetch it protects the database, but everybody else then depends on that reader. Either give its lock "
-        "an expiry time or, as you did, have the cache fetch the page itself and retry.",
+        "an expiry time or have the cache fetch the page itself. With several locks, always take them in one order.",
     ),
     "a page for two, for a while": Takeaway(
         "Leases",
