@@ -198,7 +198,7 @@ _A_BANK_TIMES_OUT = (
             "Each bank now says “Yes” (I can pay), then “Ready” (I will pay). At lunchtime it cancels, or pays if "
             "ready."
         ),
-        so_far="Both banks said yes. The coordinator commits once both are ready. Only Alice’s is in a hurry.",
+        so_far="Both banks said yes. The coordinator commits once both are ready. Alice’s bank wants its lunch.",
         why=(
             "Alice’s bank was ready, so it paid at lunchtime, but the coordinator timed out and aborted. Neither knew "
             "what the other would do. This protocol, three-phase commit, is safe only if messages arrive on time."

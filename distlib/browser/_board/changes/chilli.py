@@ -200,8 +200,8 @@ NUMBERING = Change(
     so_far="Bob regrets asking Ann for chilli on his pizza. He’ll eat once she acknowledges “No chilli”.",
     hint="Bob trusts the number on Ann’s reply. Could both of his texts get the same number?",
     why=(
-        "After a restart, Bob’s phone reuses #1, so “Got #1” can mean either text. Ann’s phone expects #1 again, "
-        "so an old “Chilli!” looks new. These sequence numbers must survive a restart."
+        "A restart resets a phone’s count. Bob’s would then reuse #1, and Ann’s would take an old text for a "
+        "new one. These sequence numbers must survive a restart."
     ),
     boast="Nothing jumps the queue, and nothing counts twice. You’re out of tricks.",
     last_word="But turning it off and on again is supposed to fix things.",
