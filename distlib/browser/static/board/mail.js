@@ -32,7 +32,7 @@
       this.wires = svg("svg.wires", { "aria-hidden": true });
       this.envelopes = new Map();
       this.receivers = new Set();
-      this.piles = []; // the boxes of the trays or, if there are none, of the envelopes
+      this.piles = []; // the trays that are on the stage
       this.order = []; // the messages' ids, oldest first
       stage.prepend(this.wires);
     }
@@ -251,7 +251,7 @@
       const placed = [...(slots?.keys() ?? [])];
       this.wires.replaceChildren(...placed.map((envelope) => this.wire(envelope, obstacle.hidden ? undefined : this.box(obstacle))));
       const trays = this.trays(slots);
-      this.piles = trays.length ? trays : placed.map(({ slot }) => slot);
+      this.piles = trays;
       this.wires.append(...trays.map((tray) => tray.draw(this.cast)));
       for (const envelope of placed) {
         const others = [...placed.filter((other) => other !== envelope).map(({ slot }) => slot), ...trays.filter(({ to }) => to !== envelope.message.to)];

@@ -59,7 +59,7 @@
       for (const [key, { element }] of before) if (!this.shown.has(key)) element.remove();
     }
 
-    /* Move each standing person whose face `mail` covers: on top of a pile of envelopes, or out from under one. */
+    /* Move each standing person whose face one of `mail`'s trays covers: on top of that tray, or out from under it. */
     dodge(mail) {
       if (!this.picture || !this.shown.size) return;
       const origin = mail.box(this.picture);
