@@ -240,11 +240,11 @@ class StreetBanks(Banks):
                 mood, pose = "shocked", "cheer"
             elif has_paid and is_paid:
                 mood, pose = "happy", "wave"
-            puppets.append(Puppet(side * 195, -4, OWNERS[bank], mood=mood, pose=pose))
+            puppets.append(Puppet(side * 135, -4, OWNERS[bank], mood=mood, pose=pose))
         if has_paid and not is_paid:
             return puppets if self.harm(world) else [*puppets, Puppet(0, -70, picture="money-bag", tilt=20)]
         owners = [side for side, has_money in ((-1, not has_paid), (1, is_paid)) if has_money]
-        return [*puppets, *(Puppet(side * 145, -4, picture="money-bag") for side in owners)]
+        return [*puppets, *(Puppet(side * 85, -4, picture="money-bag") for side in owners)]
 
 
 class HastyBanks(StreetBanks):

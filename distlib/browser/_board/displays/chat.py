@@ -128,15 +128,15 @@ class Chat(Story):
         return bool(self.harm(world)) and len(_diners(world, dinner)) == 1
 
     def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return Ann and Bob, who dream of a dish at opposite ends of the street, and then walk to its restaurant."""
+        """Return Ann and Bob, who dream of a dish in the middle of the street, and then walk to its restaurant."""
         puppets = []
         for name, side in (("ann", 1), ("bob", -1)):
             phone, who = world.nodes[name], name.title()
             author = _favourite(phone)
             dish, way = DISHES.get(author, "").lower(), -1 if author == "bob" else 1
             if not dinner_of(phone):
-                puppets.append(Puppet(side * 190, 10, who))
-                puppets += [Puppet(side * 190, -98, picture=dish, size=0.6)] if dish else []
+                puppets.append(Puppet(side * 45, 10, who))
+                puppets += [Puppet(side * 45, -98, picture=dish, size=0.6)] if dish else []
                 continue
             is_stood_up = bool(self.harm(world))
             x, y = way * 110 + side * 34, 10

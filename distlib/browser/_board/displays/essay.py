@@ -73,7 +73,7 @@ def _technician(world: World) -> list[Puppet]:
     """Return the technician, who sits down with a pot of tea as soon as the file has left."""
     if was_sent(world, sharding.Take):
         return [Puppet(80, -77, "Technician", mood="happy", pose="sit"), Puppet(110, -97, picture="teapot", size=0.6)]
-    return [Puppet(80, -96, "Technician", pose="wave" if has_move_begun(world) else "stand")]
+    return [Puppet(170, 10, "Technician", pose="wave" if has_move_begun(world) else "stand")]
 
 
 class Essay(Story):

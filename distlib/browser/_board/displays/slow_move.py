@@ -97,14 +97,14 @@ class CarefulMove(Essay):
         if self.harm(world):
             return ()
         pose = "wave" if has_move_begun(world) else "sit"
-        librarian = Puppet(45, -65 if pose == "wave" else -46, "Librarian", mood="suspicious", pose=pose, size=0.9)
+        librarian = Puppet(45, 14 if pose == "wave" else -46, "Librarian", mood="suspicious", pose=pose, size=0.9)
         return [librarian, self.ann_puppet(world), self.essay_puppet(world)]
 
     def ann_puppet(self, world: World) -> Puppet:
-        """Return Ann, who waits on the desk until she is directed to a server."""
+        """Return Ann, who waits by the desk until she is directed to a server."""
         ann: Any = world.nodes["client"]
         x = 115 if ann.place == "s2" else -115 if _came_from(world) else 0
-        place = (x, 5) if x else (-40, -65)
+        place = (x or -40, 14)
         if has_heard(world):
             return Puppet(*place, "Ann", mood="happy", pose="cheer", size=0.9)
         return Puppet(*place, "Ann", mood="worried", pose="walk" if x else "stand", size=0.9)

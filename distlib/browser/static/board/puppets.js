@@ -6,7 +6,7 @@
   const PICTURE_WIDTH = 1000; // as in scenery.js
   const THING_SIZE = 56;
   const [HEIGHT, FACE] = [108, 72]; // the height of a person, and of the head and shoulders
-  const REACH = 70; // a thing this close to a person moves when that person does
+  const REACH = 70; // a thing moves aside with the nearest person who is this close
   const HIPS = 26; // the height at which a person's legs begin
 
   /* The arms and the legs in each pose, as path data. A person stands on the origin. */
@@ -19,7 +19,6 @@
     cheer: ["M-11-50l-17-7l-5-17M11-50l17-7l5-17", "M-6-26l-7 23h-4M6-26l7 23h4"],
     hang: ["M-11-50l-14-12l3-42M11-50l14-12l-3-42", "M-6-26l2 23M6-26l4 12l-6 10"],
   };
-  const SEATED = ["sit", "hang"]; // the poses in which a person can't step aside
 
   const person = ({ who, mood, pose }) => {
     const [arms, legs] = POSES[pose] ?? POSES.stand;
@@ -59,7 +58,7 @@
       for (const [key, { element }] of before) if (!this.shown.has(key)) element.remove();
     }
 
-    /* Move each standing person whose face one of `mail`'s trays covers: on top of that tray, or out from under it. */
+    /* Move each person whose face one of `mail`'s trays covers: on top of that tray, or out from under it. */
     dodge(mail) {
       if (!this.picture || !this.shown.size) return;
       const origin = mail.box(this.picture);
@@ -73,12 +72,15 @@
         const crown = y - HEIGHT * size;
         const covers = (shift) => (pile) => pile.left < x + 10 && pile.right > x - 10 && pile.top < crown + shift + FACE * size && pile.bottom > crown + shift + 10;
         const isClear = (shift) => !piles.some(covers(shift)) && crown + shift > network.top - 10 && crown + shift + FACE * size < network.bottom;
-        if (SEATED.includes(pose) || !piles.some(covers(0))) return 0;
-        return piles.map(({ side, top, bottom }) => (side > 0 ? top - y : bottom - crown)).sort((one, other) => Math.abs(one) - Math.abs(other)).find(isClear) ?? 0;
+        if (pose === "hang" || !piles.some(covers(0))) return 0;
+        const refuges = pose === "sit" ? piles.filter(({ side }) => side > 0) : piles; // nobody can sit in mid-air
+        return refuges.map(({ side, top, bottom }) => (side > 0 ? top - y : bottom - crown)).sort((one, other) => Math.abs(one) - Math.abs(other)).find(isClear) ?? 0;
       };
       const people = [...this.shown.values()].filter(({ who }) => who);
       for (const puppet of this.shown.values()) {
-        const owner = puppet.who ? puppet : people.find(({ x, y }) => Math.abs(x - puppet.x) < REACH && Math.abs(y - HEIGHT / 2 - puppet.y) < REACH);
+        const apart = ({ x }) => Math.abs(x - puppet.x);
+        const within = people.filter((one) => apart(one) < REACH && Math.abs(one.y - HEIGHT / 2 - puppet.y) < REACH);
+        const [owner] = puppet.who ? [puppet] : within.sort((one, other) => apart(one) - apart(other));
         puppet.element.style.translate = `0 ${owner ? Math.round(shiftOf(owner)) : 0}px`;
       }
     }
