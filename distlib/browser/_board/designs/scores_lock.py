@@ -25,6 +25,7 @@ from distlib.node import CancelTimer, Node, Send, World
 
 _MOST_CALLS = 3
 _LENDERS = {thing: lender for lender, thing in THINGS.items()}
+_RELEASES = tuple(Send(lender, Release(thing)) for lender, thing in THINGS.items())
 
 
 @dataclass(frozen=True)
@@ -32,7 +33,7 @@ class _Reader(Node[Any, Any]):
     """A reader that acquires both locks, queries the database, and releases the locks once it has the answer."""
 
     first: str  # the lock that it acquires first, or "" if it asks for both simultaneously
-    redials: int | None  # how many retries it has left, or None if there is no limit
+    redials: int | None  # how many retries it has left, or None if it retries every message without limit
     is_late: bool = False
     state: str = "waiting"  # then "calling" and "served"
     holds: str = ""
@@ -41,9 +42,13 @@ class _Reader(Node[Any, Any]):
         return (self, (site.timer("come", 1.0),)) if self.is_late else self.on_timer("come")
 
     def on_timer(self, name: Hashable) -> Any:
-        if name == "resend":
+        if self.state == "calling":
             return replace(self, redials=self.redials and self.redials - 1).call()
-        return self, tuple(Send(_LENDERS[thing], Acquire(thing)) for thing in _LENDERS if self.first in (thing, ""))
+        timeout = (site.timer("resend", 1.0),) if self.redials is None else ()
+        if self.state == "served":
+            return self, (*_RELEASES, *timeout)  # a release isn't acknowledged, so it is repeated indefinitely
+        wanted = (thing for thing in _LENDERS if (thing != self.holds if self.holds else self.first in (thing, "")))
+        return self, (*(Send(_LENDERS[thing], Acquire(thing)) for thing in wanted), *timeout)
 
     def on_message(self, source: str, message: Any) -> Any:
         match message:
@@ -53,8 +58,8 @@ class _Reader(Node[Any, Any]):
             case Grant(thing=thing) if self.state == "waiting" and thing != self.holds:
                 return replace(self, state="calling", holds="ladder").call()
             case site.Row() if self.state == "calling":
-                releases = (Send(lender, Release(thing)) for lender, thing in THINGS.items())
-                return replace(self, state="served", holds=""), (CancelTimer("resend"), *releases)
+                stop = () if self.redials is None else (CancelTimer("resend"),)
+                return replace(self, state="served", holds=""), (*stop, *_RELEASES)
         return self, ()
 
     def call(self) -> Any:
@@ -65,7 +70,7 @@ class _Reader(Node[Any, Any]):
 
 @dataclass(frozen=True)
 class _Server(Lender):
-    """A lender that ignores duplicates and answers queries. It may resend its answer until the lock is released."""
+    """A lender that repeats a grant if asked again, and answers queries. It may resend its answer until a release."""
 
     repeats: bool = False
     caller: str = ""  # the reader to which it is resending
@@ -75,8 +80,10 @@ class _Server(Lender):
         return self, (Send(self.caller, site.Row(PAGE)), site.timer(name, 1.0)) if self.caller else ()
 
     def on_message(self, source: str, message: Any) -> Any:
-        if source in self.finished or (isinstance(message, Acquire) and source in self.queue):
+        if source in self.finished:
             return self, ()
+        if isinstance(message, Acquire) and source in self.queue:
+            return self, (Send(source, Grant(message.thing)),) if source == self.queue[0] else ()
         if isinstance(message, site.Fetch) and self.repeats:
             return replace(self, caller=source).on_timer("slice")
         if isinstance(message, site.Fetch):
