@@ -63,13 +63,6 @@ def test_the_pony_appears_only_when_its_own_guarantee_breaks(page):
     expect(ann).to_contain_text("Puppy")
 
 
-def test_the_puppets_make_way_for_the_cartoon_and_return_after_an_undo(page):
-    board = win_the_holiday(page)
-    expect(board.locator(".db-puppets")).to_have_css("display", "none")
-    press(board, "undo")
-    expect(board.locator("[data-puppet=Alice]")).to_be_visible()
-
-
 def test_on_a_phone_the_button_for_the_next_round_follows_the_explanation(page):
     board = win_the_holiday(page)
     invitation, why = board.get_by_role("button", name="Round 2"), board.locator(".db-note .db-said").bounding_box()

@@ -268,12 +268,3 @@ def test_a_card_shows_a_colour_picture_in_place_of_its_line_icon(phone, edition)
     parcel = board.locator(".db-entry > [data-icon=parcel]").first
     expect(parcel).to_have_css("background-image", re.compile("^url"))
     expect(parcel).to_have_css("stroke", "none")
-
-
-def test_a_puppet_whose_face_a_tray_would_cover_stands_on_top_of_it(phone):
-    phone.goto("/book/puzzles.html")
-    board = enter(phone, "everybody-in-doubt")
-    board.locator("[aria-busy=false] .db-tray").wait_for()
-    bob, tray = (board.locator(part).bounding_box() for part in ("[data-puppet=Bob]", ".db-tray rect"))
-    assert tray["x"] < bob["x"] + bob["width"] / 2 < tray["x"] + tray["width"]
-    assert bob["y"] + bob["height"] == pytest.approx(tray["y"], abs=5)

@@ -467,15 +467,3 @@ def test_the_diagram_has_no_lane_for_a_character_who_never_appears(page):
     press(board, "replay")
     expect(board.locator(".db-lane-names span")).to_have_count(3)
     expect(board.locator(".db-lane-names")).not_to_contain_text("app")
-
-
-def test_a_puppet_keeps_its_element_as_it_follows_a_move_and_its_undo(page):
-    page.goto("/book/puzzles.html")
-    board = board_of(page, "one yes")
-    lola = board.locator("[data-puppet=Lola]").element_handle()
-    on_the_ground = lola.get_attribute("style")
-    press(board, "deliver coordinator>p1")
-    expect(board.locator("[data-puppet=Lola]")).not_to_have_attribute("style", on_the_ground)
-    press(board, "undo")
-    expect(board.locator("[data-puppet=Lola]")).to_have_attribute("style", on_the_ground)
-    assert lola.evaluate("puppet => puppet.isConnected")

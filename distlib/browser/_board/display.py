@@ -19,7 +19,7 @@ from distlib.figures.wording import words
 from distlib.node import World, spaced
 from distlib.runtimes.trace import Kind
 
-__all__ = ["Display", "Entry", "Experiment", "Guarantee", "Happening", "Label", "Puppet", "Stake", "Token", "plain"]
+__all__ = ["Display", "Entry", "Experiment", "Guarantee", "Happening", "Label", "Stake", "Token", "plain"]
 
 _SYMBOLS = {
     **dict.fromkeys(("client", "customer", "reader", "writer", "producer", "ann", "bob", "cat"), "person"),
@@ -73,24 +73,6 @@ class Stake(NamedTuple):
     tone: str = "good"
     figures: Sequence[tuple[str, str]] = ()
     tokens: Sequence[Token] = ()
-
-
-class Puppet(NamedTuple):
-    """A person or a thing that acts out the story in the scenery, and glides to its new place after each move.
-
-    It stands on (`x`, `y`), in the coordinates of `static/board/scenery.js`, and its `tilt` is in degrees. A person is
-    named by `who`, and has a `mood` from `faces.js` and a `pose` from `puppets.js`. A thing is named by `picture`,
-    which must be a prop in one of the cartoons.
-    """
-
-    x: int
-    y: int
-    who: str = ""
-    picture: str = ""
-    mood: str = "calm"
-    pose: str = "stand"
-    size: float = 1
-    tilt: int = 0
 
 
 class Happening(NamedTuple):
@@ -288,10 +270,6 @@ class Display:
     def stake(self, world: World) -> Stake | None:
         """Return what is at stake, or None to show the claims instead."""
         return None
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return the people and things to draw in the scenery. They may show only what the cards already say."""
-        return ()
 
     def harm(self, world: World) -> str:
         """Return a headline such as "$40 vanished" if harm is visible in this state, or else an empty string.

@@ -61,12 +61,10 @@ class Painter:
 
     def scene(self, world: World, timers: Mapping[str, Iterable[Any]]) -> Json:
         """Return the scene for a state, given each node's pending timers."""
-        puppets = [puppet._asdict() for puppet in self.display.puppets(world)]
         return {
             "nodes": [self._card(name, world, timers[name]) for name in self.names],
             "flying": [self.envelope(*message) for message in world.in_flight],
             "stake": self._stake(world),
-            **({"puppets": puppets} if puppets else {}),
         }
 
     def envelope(self, source: str, target: str, message: Any) -> Json:

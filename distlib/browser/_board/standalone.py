@@ -16,7 +16,7 @@ from distlib.browser._board.scene import Json, pack
 
 SCRIPTS = (
     *("words", "dom", "faces", "scenery", "cast", "cards", "trays", "mail", "diagram"),
-    *("steady", "todo", "puppets", "ending", "view", "watch"),
+    *("steady", "todo", "ending", "view", "watch"),
     *("run", "adviser", "experiments", "guarantees", "opponent", "panels", "recovery", "play"),
     *("search", "attack", "designer", "rounds"),
 )

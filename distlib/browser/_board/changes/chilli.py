@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import Message, Node, Send, SetTimer, Step, World
 from distlib.runtimes.trace import Kind
@@ -118,23 +118,6 @@ class _Chilli(Story):
         if bob.awaited:
             return [Entry(f"Eats when he sees “Got #{bob.awaited}”", is_firm=False, symbol="phone")]
         return [Entry("Regrets the chilli", is_firm=False, symbol="phone")]
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return Ann with the pizza and its chilli, and Bob, who comes closer as he gets ready to eat."""
-        ann, bob = _friends(world)
-        if self.harm(world):
-            return [
-                Puppet(-185, -5, "Ann", mood="sheepish"),
-                Puppet(185, -110, "Bob", mood="shocked", pose="cheer", tilt=12),
-                Puppet(150, -150, picture="fire", tilt=-70),
-            ]
-        diner = Puppet(150 if bob.awaited else 185, 0, "Bob", mood="calm" if bob.awaited else "worried")
-        return [
-            Puppet(-185, 0, "Ann", pose="wave"),
-            diner._replace(x=-95, mood="happy", pose="cheer") if bob.is_eating else diner,
-            Puppet(-142, -62, picture="pizza"),
-            *([Puppet(-140, -88, picture="hot-pepper", size=0.9)] if ann.topping == _HOT else ()),
-        ]
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Got):

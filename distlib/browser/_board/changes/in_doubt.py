@@ -8,7 +8,7 @@ from typing import Any
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import AMOUNTS, voting
-from distlib.browser._board.display import Entry, Happening, Label, Puppet
+from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.wedding import COUPLE, REGISTRAR, Wedding
 from distlib.node import Map, Message, Save, Send, SetTimer, World
@@ -128,13 +128,6 @@ class _Rebound(Wedding):
 
     def timer(self, name: str, timer: Hashable) -> str:
         return "Call it off"
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        if self.harm(world) or not _has_married_dan(world):
-            return super().puppets(world)
-        couple = [Puppet(x, 0, who, mood="happy", pose="cheer", size=1.35) for who, x in (("Ann", -130), ("Dan", -190))]
-        bobs_side = [puppet for puppet in super().puppets(world) if puppet.x > 0]
-        return [*couple, Puppet(-160, -146, picture="ring", size=0.75), *bobs_side]
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == "p1" and _has_married_dan(world):

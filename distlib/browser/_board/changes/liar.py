@@ -7,8 +7,8 @@ from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label, Puppet, Stake, Token
-from distlib.browser._board.displays.liar import AWNING, TONES, VOTERS, Liar
+from distlib.browser._board.display import Entry, Happening, Label, Stake, Token
+from distlib.browser._board.displays.liar import TONES, VOTERS, Liar
 from distlib.node import Message, Node, Send, SetTimer, Step, World
 
 
@@ -143,20 +143,6 @@ class _Framing(Liar):
     def message(self, message: Any) -> Label:
         return Label(message.item.title(), TONES[message.item], "forged" if message.is_forged else "", message.item)
 
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return the voters on the awning, from which a banned voter is thrown into the street."""
-        (cat,) = world.of(_Teller)
-        if self.harm(world):
-            return ()
-        puppets = [
-            Puppet(x, AWNING, VOTERS[voter], mood="smug" if voter == "liar" else "calm", size=0.8)
-            if voter in cat.voters
-            else Puppet(x - 40, 20, VOTERS[voter], mood="shocked", pose="sit", size=0.8, tilt=-25)
-            for voter, x in (("a", -130), ("b", -78), ("liar", -26))
-        ]
-        prize = {"": "coin", "bike": "bicycle"}.get(cat.bought, cat.bought)
-        return [*puppets, Puppet(-45, -212, picture=prize, size=0.7)]
-
     def explain(self, step: Happening) -> str:
         (before,), (after,) = step.before.of(_Teller), step.after.of(_Teller)
         if step.subject == "forge":
@@ -284,20 +270,6 @@ class _TwoPolls(Liar):
         missing = " and ".join(VOTERS[voter] for voter in "ac" if (voter, True) not in node.votes)
         text = f"Needs “Yes” from {missing}" if missing else f"Bought a {node.item}"
         return [Entry(text, shade=1, is_firm=not missing, symbol="plane" if node.item == "jet" else "pizza")]
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return Bob with the pizza, and Mal, whose dream of a jet grows with each vote for it."""
-        (bob,) = world.of(_Treasurer)
-        if self.harm(world):
-            return ()
-        puppets = [Puppet(-30, AWNING, "Bob", mood="happy" if bob.has_bought else "calm", size=0.9)]
-        if bob.has_bought or bob.item == "jet":
-            puppets.append(Puppet(-80, AWNING, picture="pizza", size=0.8))
-        if bob.item == "pizza":
-            return [*puppets, Puppet(110, AWNING, "Mal", mood="suspicious", size=0.9)]
-        backers = sum(is_yes for _, is_yes in bob.votes)
-        jet = Puppet(150, AWNING - 10, picture="airplane", size=0.7 + 0.8 * backers)
-        return [*puppets, Puppet(40, AWNING, "Mal", mood="smug", pose="wave", size=0.9), jet]
 
     def offer(self, source: str, target: str, message: Any) -> str:
         return "Ask Bob for a jet" if source == "liar" else ""

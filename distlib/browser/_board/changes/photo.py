@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.photo import Photo
 from distlib.file_systems.gossip import deletion
 from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
@@ -142,13 +142,6 @@ class _Timestamps(SharedTombstone):
         node: Any = world.nodes[name]
         (picture,) = super().entries(name, world)
         return [picture._replace(text=f"{'Taken' if node.data.value else 'Deleted'} {time_of_day(node.data.time)}")]
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Add a clock, which swells and keels over while it shows a time before the photo's."""
-        phone: Any = world.nodes["a"]
-        size, tilt = (1.7, -30) if phone.clock < TAKEN else (0.8, 0)
-        clock = Puppet(62, -65, picture="alarm-clock", size=size, tilt=tilt)
-        return super().puppets(world) if self.harm(world) else [*super().puppets(world), clock]
 
     def message(self, message: Any) -> Label:
         return super().message(message)._replace(detail=time_of_day(message.data.time))

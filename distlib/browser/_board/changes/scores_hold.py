@@ -143,13 +143,6 @@ class _Holding(Scores):
         }[node.heard]
         return [Entry(text, shade=[*FANS].index(name), symbol=symbol)]
 
-    def act(self, name: str, world: World) -> str:
-        node = node_of(name, world)
-        return {"": str(node.state), SCORE: "served", _ERROR: "humming"}[node.heard]
-
-    def has_permit(self, name: str, world: World) -> bool:
-        return holder_of(world) == FANS[name] and node_of(name, world).state != "waiting"
-
     def message(self, message: Any) -> Label:
         match message:
             case _Row(text=text) if text == _ERROR:

@@ -7,8 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label, Puppet, Stake
-from distlib.browser._board.displays.scores_puppets import GRASS, SIDES, actor, aside
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores_story import FANS, SCORE, Scores, node_of, scoreboard
 from distlib.node import Message, Node, Send, World
 
@@ -136,28 +135,6 @@ class Borrowing(Scores):
         if _is_posted(world):
             return Stake("Sharing worked: the score is up. Undo, or start over.")
         return Stake("Neither fan has both things yet.", "wait")
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        puppets = []
-        mood = "suspicious" if self.harm(world) else "worried"
-        for name, who in FANS.items():
-            node, x = node_of(name, world), SIDES[who] * 180
-            if node.holds == "ladder":
-                puppets.append(Puppet(x, GRASS, picture="ladder", size=1.7))
-                puppets.append(Puppet(x, GRASS - 80, who, mood=mood, pose="cheer", tilt=SIDES[who] * 8))
-            elif node.holds:
-                puppets.append(Puppet(x, GRASS, who, mood=mood, pose="wave", size=1.1))
-                puppets.append(Puppet(x + 36, GRASS - 72, picture="mobile-phone", size=0.75, tilt=12))
-            else:
-                puppets += actor(who, node.state)
-        held = {node_of(name, world).holds for name in FANS}
-        if "ladder" not in held:
-            puppets.append(Puppet(-25, GRASS, picture="ladder", size=1.7))
-        if callers := [who for name, who in FANS.items() if node_of(name, world).state == "calling"]:
-            puppets.append(Puppet(SIDES[callers[0]] * 180 + 34, GRASS - 146, picture="mobile-phone", size=0.75))
-        elif "phone" not in held:
-            puppets.append(Puppet(40, GRASS, picture="mobile-phone", size=0.75))
-        return aside(puppets) if self.harm(world) else puppets
 
     def harm(self, world: World) -> str:
         return "" if has_no_deadlock(world) else "Stuck up a ladder"

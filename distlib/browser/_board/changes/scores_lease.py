@@ -195,10 +195,6 @@ class Live(Scores):
             return [Entry(f"{OLD}. Yawn.", shade=1, symbol="bench")]
         return super().entries(name, world)
 
-    def act(self, name: str, world: World) -> str:
-        node: Any = world.nodes[name]
-        return "bored" if node.state == "served" and node.score == OLD else super().act(name, world)
-
     def message(self, message: Any) -> Label:
         match message:
             case Started():

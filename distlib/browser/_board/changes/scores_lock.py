@@ -85,7 +85,6 @@ _TWO_LOSSES: dict[str, Any] = {
 class Fetching(Scores):
     """Shows a cache that can fetch the score itself."""
 
-    permit_picture = "mobile-phone"
     timers: ClassVar = {**Scores.timers, "resend": "Call again"}
 
     def status(self, name: str, world: World) -> Label:

@@ -7,8 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label, Puppet, Stake
-from distlib.browser._board.displays import shop_puppets as cast
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.shop import PRICE, BikeShop
 from distlib.browser._board.displays.story import Story
 from distlib.node import CancelTimer, Message, Node, Send, SetTimer, Step, World
@@ -128,13 +127,6 @@ class _Swapping(Story):
         if item := _shipped(world):
             return [_picture(f"A ${shop.paid} {item}", item)]
         return [Entry("No parcel yet", is_firm=False, symbol="parcel")]
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        shop: Any = world.nodes["shop"]
-        warehouse: Any = world.nodes["warehouse"]
-        if self.harm(world):
-            return ()
-        return cast.mia(warehouse.item, has_paid=bool(shop.paid), is_shipped=bool(_shipped(world)))
 
     def message(self, message: Any) -> Label:
         if isinstance(message, Ship):
@@ -274,9 +266,6 @@ class _Refunding(Story):
         if _has_shipped(world):
             return [Entry("Mia’s bike", shade=2, symbol="bike")]
         return [Entry("No parcel yet", is_firm=False, symbol="parcel")]
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        return () if self.harm(world) else cast.mia("bike", has_paid=True, is_shipped=_has_shipped(world))
 
     def message(self, message: Any) -> Label:
         if isinstance(message, Request):

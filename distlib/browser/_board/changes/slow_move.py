@@ -8,7 +8,7 @@ from typing import Any
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.essay import NO_RETRIES, TrustingClient, runs
-from distlib.browser._board.display import Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.essay import disks_with_essay, old_copy_state, sharding
 from distlib.browser._board.displays.slow_move import CarefulMove
 from distlib.node import Message, Save, Send, World
@@ -112,12 +112,6 @@ class Forwarded(CarefulMove):
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
         return stake if no_forwarding_loop(world) else stake._replace(note="Each server leaves the essay to the other.")
-
-    def essay_puppet(self, world: World) -> Puppet:
-        """Throw a forwarded essay across the room, with another half turn for each hop."""
-        if not (hops := _hops(world)) or disks_with_essay(world):
-            return super().essay_puppet(world)
-        return Puppet(40 if hops % 2 else -40, -170, picture="memo", size=0.8, tilt=hops * 160)
 
     def outlook(self, world: World) -> tuple[str, str]:
         if disks_with_essay(world):

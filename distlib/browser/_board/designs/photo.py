@@ -9,7 +9,7 @@ from typing import Any, ClassVar, Self
 from distlib.browser._board.changes.photo import TAKEN, SharedTombstone, is_tombstone, photo_on_both, time_of_day
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Entry, Happening, Label, Puppet
+from distlib.browser._board.display import Entry, Happening, Label
 from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
 from distlib.file_systems.gossip.protocol import UPDATE_INTERVAL, Replica
 from distlib.node import Map, SetTimer, Step, World
@@ -76,9 +76,6 @@ class _Stamps(SharedTombstone):
         if is_tombstone(node.data) and not self.has_tombstones:
             return [Entry(f"Latest change: {self.stamp(node.data)}", symbol="page")]
         return [picture._replace(text=f"{picture.text} {self.stamp(node.data)}") if node.data.time else picture]
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        return [puppet for puppet in super().puppets(world) if self.has_tombstones or puppet.picture != "headstone"]
 
     def message(self, message: Any) -> Label:
         is_bare = is_tombstone(message.data) and not self.has_tombstones

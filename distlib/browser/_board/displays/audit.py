@@ -8,17 +8,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.transactions.isolation import sharded as snapshots
 from distlib.transactions.isolation.protocol import OPENING, Ok
 
 _PLACES = {"x": "Tower", "y": "Palace"}
-_POSTS = {"x": (-168, -182), "y": (92, -104)}
-"""Where each guard's puppet stands."""
-_CROWN_PLACES = {"x": (-122, -182), "y": (140, -146), "": (-10, -185)}
-"""Where the crown is drawn, by its holder. Between the guards, it sails over the auditor's head."""
 
 
 def _crowns(guard: str, value: int) -> int:
@@ -181,21 +177,6 @@ class Audit(Story):
     def holder(self, world: World) -> str:
         """Return the guard who has the crown, or an empty string if it is in flight."""
         return crown_holder(world)
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return the guards on their roofs, the crown, and the auditor on the wall between them."""
-        if self.harm(world):
-            return []
-        holder = self.holder(world)
-        mood, pose = ("calm", "stand") if holder else ("worried", "cheer")
-        guards = [
-            Puppet(*post, self.name(guard), mood="smug" if guard == holder else mood, pose=pose, size=0.7)
-            for guard, post in _POSTS.items()
-        ]
-        crown = Puppet(*_CROWN_PLACES[holder], picture="crown", size=0.8, tilt=0 if holder else 160)
-        if self.status("reader", world).tone == "good":
-            return [*guards, crown]
-        return [*guards, crown, Puppet(-20, -70, "Auditor", mood="suspicious", pose="walk", size=0.8)]
 
     def message(self, message: Any) -> Label:
         """Return the label of an envelope."""

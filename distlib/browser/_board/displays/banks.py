@@ -7,7 +7,7 @@ from importlib import import_module
 from itertools import permutations
 from typing import Any
 
-from distlib.browser._board.display import Display, Happening, Label, Puppet, Stake, Token
+from distlib.browser._board.display import Display, Happening, Label, Stake, Token
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
@@ -229,22 +229,6 @@ class Banks(Display):
 
 class StreetBanks(Banks):
     """Shows Alice, Bob and the payment in the scenery as well."""
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return Alice and Bob outside their banks, and the money with its owner or in the air between them."""
-        has_paid, is_paid = self.balance("p1", world) < OPENING, self.balance("p2", world) > OPENING
-        puppets = []
-        for bank, side in zip(OWNERS, (-1, 1), strict=True):
-            mood, pose = ("worried" if state_of(bank, world) == tpc.IN_DOUBT else "calm"), "stand"
-            if self.harm(world):
-                mood, pose = "shocked", "cheer"
-            elif has_paid and is_paid:
-                mood, pose = "happy", "wave"
-            puppets.append(Puppet(side * 135, -4, OWNERS[bank], mood=mood, pose=pose))
-        if has_paid and not is_paid:
-            return puppets if self.harm(world) else [*puppets, Puppet(0, -70, picture="money-bag", tilt=20)]
-        owners = [side for side, has_money in ((-1, not has_paid), (1, is_paid)) if has_money]
-        return [*puppets, *(Puppet(side * 85, -4, picture="money-bag") for side in owners)]
 
 
 class HastyBanks(StreetBanks):

@@ -6,8 +6,7 @@ from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Puppet, Stake
-from distlib.browser._board.displays.branches_puppets import savers
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -114,10 +113,6 @@ class Friends(Story):
     def celebration(self, name: str, world: World) -> Label | None:
         """Return what Bob or Cat is doing, if the friends have earned their puppy."""
         return Label(_CHORES[name], "good") if self.is_settled(world) else None
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return the friends, their money and the puppy."""
-        return savers(world, self.names, is_wrong=bool(self.error(world)), is_settled=self.is_settled(world))
 
     def total(self, world: World, note: str, tone: str) -> Stake:
         """Return a stake that shows how much of the money the snapshot has found."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.consistency.broadcast.ordering import Ack
 from distlib.consistency.broadcast.protocol import Post
@@ -126,23 +126,6 @@ class Chat(Story):
     def is_alone(self, dinner: str, world: World) -> bool:
         """Return whether the friends have split up, and only one of them has left for this dinner."""
         return bool(self.harm(world)) and len(_diners(world, dinner)) == 1
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return Ann and Bob, who dream of a dish in the middle of the street, and then walk to its restaurant."""
-        puppets = []
-        for name, side in (("ann", 1), ("bob", -1)):
-            phone, who = world.nodes[name], name.title()
-            author = _favourite(phone)
-            dish, way = DISHES.get(author, "").lower(), -1 if author == "bob" else 1
-            if not dinner_of(phone):
-                puppets.append(Puppet(side * 45, 10, who))
-                puppets += [Puppet(side * 45, -98, picture=dish, size=0.6)] if dish else []
-                continue
-            is_stood_up = bool(self.harm(world))
-            x, y = way * 110 + side * 34, 10
-            mood, pose = ("shocked", "wave") if is_stood_up else ("happy", "cheer")
-            puppets += [Puppet(x, y, who, mood=mood, pose=pose), Puppet(x - way * 36, y - 62, picture=dish, size=0.8)]
-        return puppets
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import REQUEST, change_in, has_sent_yes
 from distlib.browser._board.displays.story import Story
@@ -89,22 +89,6 @@ class Circus(Story):
             return [_CARDS[state][1]]
         picture = _BACKSTAGE[name]
         return [picture._replace(text=f"Quits if {_PARTNER[name]} says “Hurry up!”") if self.can_hurry else picture]
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return each acrobat on the ground, up a ladder or on a trapeze. The scenery draws one who has fallen."""
-        puppets = []
-        for name, side in ((LOLA, -1), (HUGO, 1)):
-            who, state = ACROBATS[name], state_of(name, world)
-            if state == tpc.COMMITTED and name != self.victim(world):
-                mood = "happy" if is_caught(world) else "worried"
-                puppets.append(Puppet(side * 108, -190, who, mood=mood, pose="hang", tilt=side * 12))
-            elif state == tpc.IN_DOUBT:
-                puppets.append(Puppet(side * 200, -165, who, mood="happy", pose="wave"))
-            elif state == tpc.ABORTED:
-                puppets.append(Puppet(side * 198, -60, who, mood="suspicious", pose="walk", tilt=side * 8))
-            elif not state:
-                puppets.append(Puppet(side * 150, -70, who))
-        return puppets
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # the pictures show what is on the disks

@@ -6,8 +6,7 @@ from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Puppet, Stake
-from distlib.browser._board.displays import deaf_bank_puppets as cast
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.banks import TRANSFER, is_settled, state_of, tpc
 from distlib.browser._board.displays.payments import REQUEST, change_in
 from distlib.browser._board.displays.story import Story
@@ -87,11 +86,6 @@ class PizzaOrder(Story):
     def pizzas(self, world: World) -> tuple[str, int]:
         """Return the state of Bob's order, and its number of pizzas."""
         return state_of(BOB, world), 100
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        if self.harm(world):
-            return ()  # the cartoon needs the whole stage
-        return [*cast.manager(*self.dollars(world)), *cast.bob(*self.pizzas(world))]
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # the pictures show what is on the disks
@@ -320,9 +314,6 @@ class _DeafManager(PizzaOrder):
         if name == BOB or not _has_ignored_abort(world):
             return super().card(name, world)
         return WASTED_WORK if _has_wasted_work(world) else (Label("deaf to “Cancel”", "wait"), CARDS[MANAGER][""][1])
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        return () if _is_blocked(world) or _has_wasted_work(world) else super().puppets(world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Prepare) and not before and _has_wasted_work(step.after):

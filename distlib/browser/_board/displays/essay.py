@@ -6,15 +6,13 @@ from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
 sharding: Any = import_module("distlib.file_systems.sharding.protocol")
 
 SERVERS = ("s1", "s2")
-_SHELVES = {"s1": (-175, -65), "s2": (158, -96)}
-"""Where the essay stands in the study while each server has it."""
 
 
 def disks_with_essay(world: World) -> tuple[str, ...]:
@@ -67,13 +65,6 @@ def _is_second_promise(step: Happening) -> bool:
         source == "s1" and isinstance(message, sharding.Answer) for source, _, message in step.before.in_flight
     )
     return has_promised and step.name == "s2" and isinstance(step.subject, sharding.Write) and not step.is_ignored
-
-
-def _technician(world: World) -> list[Puppet]:
-    """Return the technician, who sits down with a pot of tea as soon as the file has left."""
-    if was_sent(world, sharding.Take):
-        return [Puppet(80, -77, "Technician", mood="happy", pose="sit"), Puppet(110, -97, picture="teapot", size=0.6)]
-    return [Puppet(170, 10, "Technician", pose="wave" if has_move_begun(world) else "stand")]
 
 
 class Essay(Story):
@@ -233,20 +224,6 @@ class Essay(Story):
     def stake(self, world: World) -> Stake:
         """Return a line about the essay. The cards already show what Ann believes and where the essay is."""
         return Stake(self.cause, "bad") if self.harm(world) else Stake(*self.outlook(world))
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return Ann and the technician, and the essay on its way from the old server's side to the new server's."""
-        posted = [each for *_, each in world.in_flight if isinstance(each, sharding.Take) and each.text]
-        if self.harm(world) and not any(map(self.is_last_copy, posted)):
-            return ()
-        if has_heard(world):
-            ann = [Puppet(15, -78, "Ann", mood="happy", tilt=-90), Puppet(-50, -112, picture="zzz", size=0.7)]
-        else:
-            ann = [Puppet(-35, -46, "Ann", mood="worried", pose="sit")]
-        essays = [Puppet(*_SHELVES[name], picture="memo", size=0.8) for name in disks_with_essay(world)]
-        if not essays:
-            essays = [Puppet(0, -185, picture="memo", tilt=25) if posted else Puppet(5, -65, picture="memo", size=0.7)]
-        return [*ann, *essays, *(() if "directory" in self.offstage else _technician(world))]
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Say why the essay doesn't count as lost yet, in one line of a phone's screen, and return a tone to match."""

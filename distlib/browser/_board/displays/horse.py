@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import REQUEST, change_in, has_sent_yes
 from distlib.browser._board.displays.story import Story
@@ -30,14 +30,6 @@ _STATUSES = {
     tpc.COMMITTED: Label("in costume", "good"),
     tpc.ABORTED: Label("has pulled out"),
 }
-_ROAD = -30
-"""The x coordinate of the village's road."""
-_POSES = {"": (85, "stand"), tpc.IN_DOUBT: (65, "wave"), tpc.COMMITTED: (50, "walk"), tpc.ABORTED: (130, "sit")}
-"""A robot's distance from the middle of the road, and its pose, in each state."""
-_MOODS = {"good": "happy", "bad": "shocked", "wait": "worried"}
-"""The face that a card shows for each tone of its status."""
-_PROPS = {"cup": "hot-beverage", "fish": "tropical-fish", "pizza": "pizza", "tail": "tail", "head": "head"}
-"""The puppet for each picture on a robot's card."""
 
 
 def part(amount: int) -> str:
@@ -100,32 +92,6 @@ class Horse(Story):
             return [Entry(f"The {end}", shade=2, symbol="pony")]
         text = harm if harm == _HALF else f"The {end}"
         return [Entry(text, shade=2, is_firm=record.state == tpc.COMMITTED, symbol=end)]
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return the mayor on the road and a robot on each side, with the same faces as their cards."""
-        tones = {name: "bad" if node is None else self.status(name, world).tone for name, node in world.nodes.items()}
-        moods = {name: _MOODS.get(tone, "calm") for name, tone in tones.items()}
-        is_go = state_of(MAYOR, world) == tpc.COMMITTED
-        puppets = [Puppet(_ROAD, 10, "Mayor", mood=moods[MAYOR], pose="cheer" if is_go else "stand", size=0.8)]
-        for name, side in ((RUSTY, -1), (SPARKY, 1)):
-            state = state_of(name, world)
-            distance, pose = _POSES[state]
-            x, y = _ROAD + side * distance, 20
-            if world.nodes[name] is None:
-                puppets.append(Puppet(x, y - 13, ROBOTS[name], mood=moods[name], tilt=side * 85))
-                continue
-            puppets.append(Puppet(x, y, ROBOTS[name], mood=moods[name], pose=pose))
-            if prop := self.prop(name, world):
-                is_worn = state == tpc.COMMITTED
-                puppets.append(Puppet(x if is_worn else x + side * 36, y, picture=prop, size=1.1 if is_worn else 0.8))
-        return puppets
-
-    def prop(self, name: str, world: World) -> str:
-        """Return the picture of what a robot is holding or wearing, if the picture on its card has a puppet."""
-        [entry] = self.entries(name, world) or ()
-        if entry.symbol in ("pony", "heads"):
-            return _PROPS[part(_record(name, world).amount)]
-        return _PROPS.get(entry.symbol, "")
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name not in ROBOTS or name in self.without_plug:

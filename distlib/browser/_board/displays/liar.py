@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake, Token
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake, Token
 from distlib.browser._board.displays.story import Story
 from distlib.fault_tolerance.byzantine.protocol import Voter, count, same_decision
 from distlib.node import Step, World
@@ -17,8 +17,6 @@ BALLOTS = {"x": "Bike", "y": "Pizza"}
 """What each vote says."""
 TONES = {"bike": "good", "pizza": "wait", "pony": "calm"}
 """The colour of a vote for each item, which tells the envelopes in a pile apart."""
-AWNING = -112
-"""The height of the saloon's awning, on which the puppets stand clear of the envelopes."""
 VOTERS = {"a": "Ann", "b": "Bob", "c": "Cat", "liar": "Mal"}
 """Everyone who may vote. Cat joins only in later rounds."""
 _MOODS = (
@@ -131,20 +129,6 @@ class Liar(Story):
             return [_picture(node.decided, f"Bought the {ITEMS[node.decided]}")]
         tally = {value: count(node.votes, value) for value in ITEMS}
         return [_picture(value, "1 vote" if n == 1 else f"{n} votes", is_firm=n > 0) for value, n in tally.items()]
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return Ann and Bob holding up their purchases, with Mal between them."""
-        if self.harm(world):
-            return ()
-        bought = purchases(world)
-        puppets = [Puppet(0, AWNING, "Mal", mood="sheepish" if len(bought) > 1 else "smug", size=0.9)]
-        for who, x, wish in (("Ann", -85, "bike"), ("Bob", 85, "pizza")):
-            item = bought.get(who)
-            mood, pose = ("happy", "cheer") if item == wish else ("worried" if item else "calm", "stand")
-            puppets.append(Puppet(x, AWNING, who, mood=mood, pose=pose, size=0.9))
-            if item:
-                puppets.append(Puppet(x, AWNING - 85, picture="bicycle" if item == "bike" else item))
-        return puppets if bought else [*puppets, Puppet(0, AWNING - 98, picture="coin", size=0.7)]
 
     def offer(self, source: str, target: str, message: Any) -> str:
         return f"Vote “{BALLOTS[message.value]}”" if source == "liar" else ""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Hashable, Sequence
 from typing import Any
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label, Puppet
+from distlib.browser._board.display import Display, Experiment, Happening, Label
 from distlib.browser._board.displays.banks import (
     OPENING,
     OWNERS,
@@ -30,8 +30,6 @@ _ALICE_SAYS = {
     tpc.ABORTED: Label("“Oh, come on”", "wait"),
 }
 """Alice's remark for each state of the payment at her own bank."""
-_TELLERS = (("p1", "Auditor", -1, -28), ("p2", "Bank manager", 1, -48))
-"""For each desert bank: its teller's face, its side of the stage, and the height of the ground there."""
 
 
 def has_sent_yes(bank: str, world: World) -> bool:
@@ -183,26 +181,6 @@ class _TellThenWrite(PaymentWithApp):
 
 class DesertPayment(Payment):
     """A payment between two banks whose tellers would rather be at lunch."""
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return the banks, the $40, and the tellers, who get to the sandwich once their bank has settled."""
-        is_over = self.is_over(world)  # the cartoon needs the middle of the stage
-        things, tellers, notes = [], [], []
-        for bank, teller, side, ground in _TELLERS:
-            state, x = state_of(bank, world), side * (300 if is_over else 140)
-            things.append(Puppet(x, ground, picture="bank", size=1.5))
-            if (state == tpc.COMMITTED) == (bank == "p2"):  # Alice hasn't paid yet, or Bob has been paid
-                notes.append(Puppet(x, ground - 72, picture="dollar-banknote", size=0.8))
-            if is_settled(bank, world):
-                tellers.append(Puppet(side * 36, -36, teller, mood="silly", pose="sit", size=0.8, tilt=-side * 12))
-            else:
-                mood, pose = ("worried", "walk") if state else ("calm", "stand")
-                tellers.append(Puppet(side * 88, ground, teller, mood=mood, pose=pose, size=0.8))
-        if is_over:
-            return [*things, *notes]
-        notes = notes or [Puppet(0, -150, picture="dollar-banknote", size=0.8, tilt=-20)]
-        diners = sum(is_settled(bank, world) for bank in OWNERS)
-        return [*things, *notes, *tellers, Puppet(0, -32, picture="sandwich", size=(1, 0.65, 0.35)[diners])]
 
     def is_over(self, world: World) -> bool:
         """Return whether the board shows an ending's cartoon in this state."""

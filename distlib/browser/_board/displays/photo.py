@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.file_systems.gossip.protocol import stays_deleted
 from distlib.node import World
@@ -112,25 +112,6 @@ class Photo(Story):
         if node.data.time:
             return [Entry("Tombstone", symbol="tombstone")]
         return [Entry("No photo", is_firm=False, symbol="ban")]
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return Ann beside her phone's tombstone, and the laptop's copy as a ghost that grows bolder without one."""
-        phone: Any = world.nodes["a"]
-        if self.harm(world):
-            return ()
-        is_unguarded = bool(phone.seen) and not phone.data.time
-        if phone.data.value:
-            puppets = [Puppet(-180, 10, "Ann", mood="sheepish", size=1.3)]
-        else:
-            puppets = [Puppet(-195, 10, "Ann", mood="happy", pose="cheer", size=1.3, tilt=-6)]
-        if _has_tombstone(world):
-            puppets.append(Puppet(-135, 12, picture="headstone", size=1.1))
-        elif is_unguarded:
-            puppets.append(Puppet(-135, 12, picture="broom", size=1.1))
-        if _has_photo("b", world):
-            y, size, tilt = (-50, 1.7, -15) if is_unguarded else (5, 1.1, 0)
-            puppets.append(Puppet(170, y, picture="ghost", size=size, tilt=tilt))
-        return puppets
 
     def disk(self, name: str, saved: Any) -> str:
         """Leave the disk off every card."""

@@ -99,7 +99,6 @@ class Locked(Scores):
     )
     stand_ins = WITH_LOCK
     permit = "phone"
-    permit_picture = "mobile-phone"
     timers: ClassVar = {**Scores.timers, "patience": "Stop waiting"}
     experiments = (
         Experiment(
@@ -136,9 +135,6 @@ class Locked(Scores):
         if node_of("r2", world).state == "away":
             return "Bob hasn’t asked for the score yet."
         return "Bob has asked. What will the scoreboard tell him?"
-
-    def act(self, name: str, world: World) -> str:
-        return "asleep" if node_of(name, world).state == "gone" else super().act(name, world)
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         is_over = _is_abandoned(name, world) or (name == "database" and _has_ann_hung_up(world))

@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Hashable, Mapping, Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Entry, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores_nodes import site
-from distlib.browser._board.displays.scores_puppets import CROSSBAR, actor, aside, reporter
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 
@@ -84,7 +83,6 @@ class Scores(Story):
     normal_timers = (("r1", "come"), ("database", "slice"), ("r2", "come"))
     permit = "lease"
     """What the cache gives to the fan who may fetch the score."""
-    permit_picture = "stopwatch"
     when_stuck = "The scoreboard will wait for Ann forever."
     stand_ins: ClassVar[Mapping[type, Any]] = {}
     """Maps each chapter class to its version with ghost fields."""
@@ -141,29 +139,6 @@ class Scores(Story):
             return calls or [Entry("Watching the match", shade=3, symbol="lens")]
         text, symbol = ("Calling the reporter", "phone") if is_fetching(name, world) else _PICTURES[node.state]
         return [Entry(text, shade=[*FANS].index(name), symbol=symbol)]
-
-    def act(self, name: str, world: World) -> str:
-        """Return what a fan's puppet is doing, by its name in `scores_puppets.py`."""
-        state: str = node_of(name, world).state
-        if state == "waiting" and self.harm(world):
-            return "stuck"
-        return "calling" if is_fetching(name, world) else state
-
-    def has_permit(self, name: str, world: World) -> bool:
-        """Return whether a fan holds the lock or the lease, and has received it."""
-        return holder_of(world) == FANS[name] and has_called(name, world)
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return the fans and the reporter, with the lock or the lease in the hand of the fan who has it."""
-        puppets = []
-        for name in filter(world.nodes.__contains__, FANS):
-            holding = self.permit_picture if self.has_permit(name, world) else ""
-            puppets += actor(FANS[name], self.act(name, world), holding)
-        if self.harm(world) or is_stampede(world):
-            return aside(puppets)
-        if not holder_of(world):
-            puppets.append(Puppet(-58, CROSSBAR, picture=self.permit_picture, size=0.75))
-        return [*puppets, *reporter(len(node_of("database", world).running))]
 
     def message(self, message: Any) -> Label:
         """Return the label of a message's envelope."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.consistency.paxos import protocol as paxos
 from distlib.consistency.paxos.reasons import agreement
@@ -16,8 +16,6 @@ _OWNERS = {"x": "Ann", "y": "Bob"}
 ASKERS = {1: "Ann", 2: "Bob"}
 """The person who uses each ballot number. The story has no numbers: the higher ballot is Bob's hold slip."""
 _VALUES = {1: "x", 2: "y"}
-_BALCONY = -160
-"""The y coordinate of the floor on which the seat stands."""
 MEMBER = Entry("Fan club member", shade=1, symbol="star")
 MISSED_OUT = Entry("Humming at home", is_firm=False, symbol="heartbreak")
 
@@ -128,30 +126,6 @@ class Seat(Story):
         if office.promised > 1:
             return [Entry("Seat held for Bob", shade=1, symbol="lock")]
         return [Entry("The last seat", shade=3, symbol="bench")]
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return the seat and the fans, and an usher who keeps a fan out while the office remembers its promise."""
-        office: Any = world.nodes["a1"]
-        owners = _booked(world)
-        if not agreement(world):
-            ann = Puppet(-205, _BALCONY - 8, "ann", mood="shocked", pose="sit", size=0.8)
-            bob = Puppet(-188, _BALCONY - 30, "bob", mood="sheepish", pose="sit", size=0.8, tilt=18)
-            return [Puppet(-205, _BALCONY, picture="chair", size=1.2), ann, bob]
-        is_over = bool(self.harm(world))  # the cartoon covers the middle
-        is_held = bool(office and not owners and office.promised > 1 and not is_over)
-        puppets = [] if is_over else [Puppet(0, _BALCONY, picture="chair", size=1.2)]
-        kept_out = ("ann" if office.promised % 2 == 0 else "bob") if is_held else ""
-        for who, value, side in (("ann", "x", -1), ("bob", "y", 1)):
-            if value in owners:
-                x, mood, pose = side * 205 if is_over else 0, "happy", "cheer" if is_over else "sit"
-            elif owners or is_over:
-                x, mood, pose = side * 205, "worried", "stand"
-            else:
-                x, mood, pose = (side * 112, "suspicious", "stand") if who == kept_out else (side * 62, "calm", "walk")
-            puppets.append(Puppet(x, _BALCONY - (10 if pose == "sit" else 0), who, mood=mood, pose=pose, size=0.8))
-            if who == kept_out:
-                puppets.append(Puppet(side * 54, _BALCONY, "usher", mood="smug", pose="cheer", size=0.9))
-        return puppets
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":

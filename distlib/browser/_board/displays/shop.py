@@ -7,8 +7,7 @@ from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Puppet, Stake
-from distlib.browser._board.displays import shop_puppets as cast
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.runtimes.trace import Kind
@@ -191,16 +190,6 @@ class BikeShop(Story):
         own, free = Entry("Mia’s bike", symbol="bike"), Entry("Free bike!", shade=4, symbol="bike")
         bikes = [own if number < paid else free for number in range(shipped)]
         return bikes if self.harm(world) else [_screen(world), *bikes]
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return Mia, her money and her bike, and mark any machine that is down."""
-        if self.is_abandoned(world):
-            return cast.WAITING_FOREVER
-        if self.harm(world):
-            return ()  # the cartoon needs the whole stage
-        paid, shipped = map(bool, outbox.saved(world))
-        asleep = [sign for name, sign in cast.ASLEEP.items() if world.nodes[name] is None]
-        return [*cast.mia("bike", has_paid=paid, is_shipped=shipped), *asleep]
 
     def beside_log(self, name: str, saved: Any) -> str | None:
         """Let a machine's picture stand for its whole disk."""

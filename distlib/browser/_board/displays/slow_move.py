@@ -6,7 +6,7 @@ from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.essay import (
     SERVERS,
     Essay,
@@ -92,30 +92,6 @@ class CarefulMove(Essay):
             return [entry._replace(symbol="lock") for entry in entries]
         return entries
 
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return Ann with her essay, and the librarian. The old server's side of the library is on the left."""
-        if self.harm(world):
-            return ()
-        pose = "wave" if has_move_begun(world) else "sit"
-        librarian = Puppet(45, 14 if pose == "wave" else -46, "Librarian", mood="suspicious", pose=pose, size=0.9)
-        return [librarian, self.ann_puppet(world), self.essay_puppet(world)]
-
-    def ann_puppet(self, world: World) -> Puppet:
-        """Return Ann, who waits by the desk until she is directed to a server."""
-        ann: Any = world.nodes["client"]
-        x = 115 if ann.place == "s2" else -115 if _came_from(world) else 0
-        place = (x or -40, 14)
-        if has_heard(world):
-            return Puppet(*place, "Ann", mood="happy", pose="cheer", size=0.9)
-        return Puppet(*place, "Ann", mood="worried", pose="walk" if x else "stand", size=0.9)
-
-    def essay_puppet(self, world: World) -> Puppet:
-        """Return the essay, on the shelves of the last server to save it, or else in Ann's hand."""
-        if holders := disks_with_essay(world):
-            return Puppet(165 if "s2" in holders else -165, -90, picture="memo", size=0.8)
-        ann = self.ann_puppet(world)
-        return Puppet(ann.x + 28, ann.y - 20, picture="memo", size=0.6, tilt=12)
-
 
 class _Deadline(CarefulMove):
     """Shows Ann looking for the right server, while the old one is retired and turned into a fish tank."""
@@ -151,11 +127,6 @@ class _Deadline(CarefulMove):
             return [Entry("Fish tank", shade=1, symbol="fish")]
         return super().entries(name, world)
 
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Add the guppy's puppet once the old server has been wiped."""
-        guppy = [Puppet(-180, -60, picture="tropical-fish", size=1.2)] if old_copy_state(world) == sharding.NONE else []
-        return [*super().puppets(world), *guppy]
-
     def message(self, message: Any) -> Label:
         """Say what the order to delete the file will do to the old server."""
         if isinstance(message, sharding.Drop):
@@ -175,10 +146,6 @@ class _AtTheFishTank(_Deadline):
         """Let Ann and the librarian react."""
         return {"directory": "“I said NEW!”", "client": "“Why is it wet?”"}.get(name, "")
 
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Leave the stage to the cartoon."""
-        return ()
-
     def stake(self, world: World) -> Stake:
         """Say what Ann is doing with her essay."""
         return Stake("Ann is asking a guppy where to hand in her essay.", "bad")
@@ -186,10 +153,6 @@ class _AtTheFishTank(_Deadline):
 
 class _MissedDeadline(_Deadline):
     """Shows the moment at which stale directions call Ann away from the new server."""
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Leave the stage to the cartoon."""
-        return ()
 
     def stake(self, world: World) -> Stake:
         """Say that Ann has left the right server."""

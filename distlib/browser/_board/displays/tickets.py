@@ -9,9 +9,8 @@ from collections.abc import Hashable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
-from distlib.browser._board.displays.tickets_puppets import riders_on_wheel
 from distlib.node import World
 
 office: Any = import_module("distlib.consistency.leader_election.protocol")
@@ -97,11 +96,6 @@ class Tickets(Story):
         if (value := self.value_read(name, world)) is not None:
             return [Entry(f"Saw {value}, plus my rider makes {value + 1}", symbol="person")]
         return [Entry("I have a rider to count", is_firm=False, symbol="person")]
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        fates = dict.fromkeys((name for name in _OTHER if name in world.nodes), "waiting")
-        fates |= {name: "erased" if self.is_erased(name, world) else "counted" for name in self.writers(world)}
-        return riders_on_wheel(fates, has_ghost=_count(world) > len(fates))
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Mapping, Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.banks import TRANSFER, is_decision, state_of, tpc
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
@@ -39,8 +39,6 @@ _FATES = {
     _TWICE: Entry("Paying for two", symbol="parasol"),
 }
 """Where Alice spends her holiday after each kind of harm, unless she stays at home."""
-_LUGGAGE = Puppet(-5, 22, picture="luggage", size=0.75)
-_PLANE = Puppet(-140, -130, picture="airplane", size=1.9, tilt=25)
 
 
 def bookings(name: str, world: World) -> dict[str, str]:
@@ -177,28 +175,6 @@ class Trip(Story):
         if self.has_holiday(world):
             return Stake("Alice has a whole holiday.", "good", figures)
         return Stake(self.warning(world), "wait", figures)
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return Alice, the plane and a bed for each room, each with its passenger or guest."""
-        if self.is_over(world):  # the cartoon needs the middle of the stage
-            mood = "shocked" if self.harm(world) else "happy"
-            return [Puppet(-295, 20, "Alice", mood=mood, pose="cheer"), _LUGGAGE._replace(x=295)]
-        seats, rooms = ([*bookings(name, world).values()] for name in (AIRLINE, HOTEL))
-        alice, luggage = Puppet(-50, 22, "Alice", mood="happy", pose="wave"), _LUGGAGE
-        if has_announced_an_abort(world) and not self.has_holiday(world):
-            alice = alice._replace(mood="worried", pose="stand")
-        things = [_PLANE] if AIRLINE in world.nodes else []
-        if tpc.COMMITTED in seats:
-            alice = alice._replace(x=-120, y=-165, pose="sit", size=0.75)
-        elif tpc.ABORTED in seats:
-            things.append(Puppet(-120, -165, "director", mood="happy", pose="sit", size=0.75))
-        for x, room in zip((85, 180), rooms or [""], strict=False):
-            things.append(Puppet(x, 32, picture="bed", size=1.4))
-            if room == tpc.COMMITTED:
-                luggage = luggage._replace(x=x, y=-2, tilt=-75)
-            elif room == tpc.ABORTED:
-                things.append(Puppet(x, 8, "queen", mood="happy", pose="sit", size=0.7))
-        return [*things, alice, luggage]
 
     def is_over(self, world: World) -> bool:
         """Return whether the board shows an ending's cartoon in this state."""

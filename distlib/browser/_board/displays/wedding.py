@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Puppet, Stake
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.banks import TRANSFER, is_settled, state_of, tpc
 from distlib.browser._board.displays.story import Story
 from distlib.node import World
@@ -32,13 +32,6 @@ _REGISTER = {
     tpc.COMMITTED: Entry("Ann + Bob", shade=2, symbol="page"),
     tpc.ABORTED: Entry("Cancelled", shade=1, symbol="page"),
 }
-_ACTING = {
-    "": (105, "calm", "stand", ""),
-    tpc.IN_DOUBT: (48, "worried", "stand", "red-question-mark"),
-    tpc.COMMITTED: (30, "happy", "cheer", "ring"),
-    tpc.ABORTED: (195, "sheepish", "walk", "cloud-with-rain"),
-}
-"""A partner's distance from the middle of the arch, mood, pose and the thing overhead, in each state."""
 
 
 def those_who_are(state: str, world: World) -> list[str]:
@@ -87,18 +80,6 @@ class Wedding(Story):
         if name == REGISTRAR:
             return [_REGISTER[state_of(name, world)]]
         return [_PICTURES[state_of(name, world)]] if name in COUPLE else None
-
-    def puppets(self, world: World) -> Sequence[Puppet]:
-        """Return the partners, who approach the arch as they get closer to being married."""
-        if self.harm(world):
-            return ()
-        puppets = []
-        for name, side in (("p1", -1), ("p2", 1)):
-            distance, mood, pose, overhead = _ACTING[state_of(name, world)]
-            puppets.append(Puppet(side * distance, 0, COUPLE[name], mood=mood, pose=pose, size=1.35))
-            if overhead:
-                puppets.append(Puppet(side * distance, -146, picture=overhead, size=0.75, tilt=side * 10))
-        return puppets
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # the pictures show what is on the disks

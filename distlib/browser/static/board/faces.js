@@ -152,7 +152,9 @@
       "g.bust",
       { "stroke-linecap": "round", "stroke-linejoin": "round" },
       mane && tilted(shape(mane, hair)),
-      svg("g.shoulders", {}, shape("M6 66c1-11 10-15 26-15s25 4 26 15z", top), shape("M26 45h12v7c-2 5-10 5-12 0z", shadow), garment?.()),
+      shape("M6 66c1-11 10-15 26-15s25 4 26 15z", top),
+      shape("M26 45h12v7c-2 5-10 5-12 0z", shadow),
+      garment?.(),
       tilted(
         pair(dot(15.5, 35, 3.4, shadow)),
         shape("M16 28c0-10 7-15 16-15s16 5 16 15v7c0 10-7 16.5-16 16.5S16 45 16 35z", skin),
@@ -167,14 +169,6 @@
       ),
     );
     return svg("svg.face", { viewBox: "0 0 64 64", "aria-hidden": true, "data-mood": mood }, shape("M0 0h64v64H0z", backdrop), bust);
-  };
-
-  /* Return the `head` of a portrait, without its shoulders, and the colour of the `top` that the character wears. */
-  dsBoard.likeness = (who, mood) => {
-    const bust = dsBoard.face(who, mood).lastChild;
-    const top = bust.querySelector(".db-shoulders > *").getAttribute("fill");
-    bust.querySelector(".db-shoulders").remove();
-    return { head: bust, top };
   };
 
   /* Return an instant photo of `who` at a party, wearing a lampshade. It takes the place of an icon. */

@@ -32,7 +32,6 @@
       this.wires = svg("svg.wires", { "aria-hidden": true });
       this.envelopes = new Map();
       this.receivers = new Set();
-      this.piles = []; // the trays that are on the stage
       this.order = []; // the messages' ids, oldest first
       stage.prepend(this.wires);
     }
@@ -232,7 +231,6 @@
       network.classList.toggle("db-narrow", this.width < NARROW_PIXELS);
       const needed = obstacle.dataset.place === "network" ? obstacle.offsetHeight + 2 * GAP : 0;
       if (network.offsetHeight < needed) network.style.minHeight = `${needed}px`;
-      this.piles = [];
       if (!envelopes.size || !network.offsetWidth) return this.wires.replaceChildren();
       if (this.isGame && envelopes.size > MANY) network.classList.add("db-crowded");
       let slots = this.plan(obstacle);
@@ -251,7 +249,6 @@
       const placed = [...(slots?.keys() ?? [])];
       this.wires.replaceChildren(...placed.map((envelope) => this.wire(envelope, obstacle.hidden ? undefined : this.box(obstacle))));
       const trays = this.trays(slots);
-      this.piles = trays;
       this.wires.append(...trays.map((tray) => tray.draw(this.cast)));
       for (const envelope of placed) {
         const others = [...placed.filter((other) => other !== envelope).map(({ slot }) => slot), ...trays.filter(({ to }) => to !== envelope.message.to)];

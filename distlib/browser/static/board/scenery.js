@@ -133,7 +133,7 @@
       sky(60, -165, 48), fill("far", hills(60, 90, 50, 80, 50, 90)),
       fill("red", "M-330-30l44-66l8-74h84l6 46h14l4-30h16l8 62l52 62zM130-30l42-50l6-62h22l4 22h62l10 44l60 46z"),
       line("far", 2, "M-278-140h60M-250-112h84M182-98h56"), fill("mid", hills(30, 64, 30, 56, 24, 60)), fill("ground", hills(20, -10, 24, -14, 20)),
-      fill("sand", hills(-90, -40, -90, -50)), cactus(-170, 22, 1.2), cactus(196, 30, 0.9), cactus(-330, 20, 0.7), birds(-80, -190),
+      fill("sand", hills(-90, -40, -90, -50)), cactus(-170, 22, 1.2), cactus(196, 30, 0.9), cactus(40, -26, 0.45), cactus(-330, 20, 0.7), birds(-80, -190),
     ],
     city: () => [
       sky(-150, -245, 24), skyline("far", 38, 230), skyline("mid", 56, 150),
@@ -145,7 +145,7 @@
       fill("red", times(3, (i) => box(i * 62 - 170, -12, 59, 20)), "M16-12v-20q26 0 36 20z"), fill("glow", times(12, (i) => box(i * 15.5 - 166, -20, 9, 7))),
     ],
     castle: () => [
-      sky(10, -240, 24), birds(-40, -190), fill("far", hills(110, 150, 90, 130, 100)), fill("near", box(-150, 0, 300, 62), times(13, (i) => box(i * 24 - 150, -62, 13, 11))),
+      sky(10, -240, 24), birds(-40, -190), fill("far", hills(110, 150, 90, 130, 100)), fill("mid", box(-150, 0, 300, 62), times(13, (i) => box(i * 24 - 150, -62, 13, 11))),
       at(-150, 0, 1, fill("near", box(-44, 0, 88, 170), box(-54, -160, 108, 24), times(5, (i) => box(i * 23.5 - 54, -184, 14, 14))),
         fill("deep", arch(-16, 0, 32, 52)), fill("glow", arch(-7, -112, 14, 30), arch(-7, -68, 14, 26)), pennant(0, -184)),
       at(140, 0, 1, fill("gold", box(-70, 0, 140, 104)), fill("red", arch(-34, -104, 68, 48), arch(-15, 0, 30, 48)), pennant(0, -152),
@@ -154,11 +154,12 @@
       fill("ground", below(0)), line("sand", 24, "M-150 12Q0 80 140 12"), [-350, -262, 300, 390].map((x) => tree(x, 6, 1.1)),
     ],
     countryside: () => [
-      sky(150, -270), birds(-60, -270), fill("far", hills(170, 220, 190, 170, 210, 160)), fill("green", hills(110, 166, 138, 162, 110)),
-      house(-300, -140, 0.7, "deep"), tree(-360, -124, 0.6), tree(290, -140, 0.7),
+      sky(150, -220), birds(-60, -210), fill("far", hills(120, 190, 130, 170, 110)), fill("mid", hills(130, 80, 130, 70, 120, 90)),
+      house(-130, -112, 0.6, "deep"), tree(-90, -112, 0.5), tree(215, -92, 0.55),
+      line("near", 3, "M-60-123q50 30 56 100M200-88Q120-60 0-66M-230-101q40 20 30 60"), fill("green", hills(40, 70, 30, 76, 50)),
       fill("ground", hills(0, 14, -4, 10)),
       line("sand", 34, "M-520 40C-300-10-160 14 0 22S300 0 520 20"), line("pale", 2, times(7, (i) => `M${i * 44 + 30} ${23 - i * 1.7}h18`)),
-      [[110, -34], [210, -44], [250, -26], [-200, -42], [30, -56]].map(([x, y]) => sheep(x, y)), van(-80, 22, 1.15, "red"), tree(-262, -6, 1.2), tree(330, -6),
+      [[110, -34], [210, -44], [250, -26], [-200, -42], [30, -76]].map(([x, y]) => sheep(x, y)), van(-80, 22, 1.15, "red"), tree(-262, -6, 1.2), tree(330, -6),
     ],
     restaurants: () => [
       sky(20, -235, 24), skyline("far", 60, 190), mirrored(() => [terrace(272, 4, "mid"), terrace(350, 3, "blue"), terrace(428, 4, "mid")]),
@@ -200,12 +201,13 @@
     ],
     resort: () => [
       sky(-190, -170, 34), fill("blue", below(-70)), line("pale", 2, times(24, (i) => `M${noise(i) * 1000 - 500} ${i * 2 - 62}h22`)),
-      boat(-120, -58, 0.4, "red"), fill("ground", hills(-10, 4, 14, 40, 44)),
+      boat(-50, -58, 0.4, "red"), fill("ground", hills(-10, 4, 14, 40, 44)), line("pale", 3, "M-330-150q120 6 196-22"),
+      at(-80, -188, 1, fill("pale", "M-46 10l-12-24h10l14 12l66-16q22-2 20 6q-4 8-22 12z"), fill("red", "M-46 10l-12-24h10l14 12zM-8-2l22-5l-26 34h-10z")),
       fill("gold", box(70, -30, 150, 150)), fill("red", box(62, -178, 166, 10), box(108, -188, 74, 20), gable(120, -62, 50, 12)),
       fill("pale", panes(84, -84, 6, 3), arch(133, -30, 24, 30), times(5, (i) => disc(119 + i * 13, -198, 3.5))),
       [[-205, 1.1], [36, 0.8], [262, 1.1], [-350, 0.9], [390, 1]].map(([x, size]) => at(x, 10, size, line("deep", 6, "M0 0q-4-60 14-112"),
         at(14, -112, 1, mirrored(() => fill("green", "M0 0q36-22 58 14q-28-18-58-14q16-40 50-28q-30 6-50 28q34 2 36 40q-14-28-36-40"))))),
-      [[-150, "red"], [340, "blue"]].map(([x, paint]) => at(x, 44, 1,
+      [[-110, "red"], [150, "blue"]].map(([x, paint]) => at(x, 44, 1,
         line("deep", 2.5, "M0 0v-56M8-22l14 14h36M26-8v8M54-8v8"), fill(paint, "M-38-48a38 26 0 0 1 76 0z"), fill("pale", "M-13-48a13 26 0 0 1 26 0z"))),
     ],
     stadium: () => [
@@ -221,7 +223,8 @@
         fill("blue", times(6, (i) => box(x - 72 + i * 24, -84, 24, 30 + 60 * noise(x + i)))))),
       fill("sun", disc(34, -214, 14)), at(-168, -84, 1, fill("blue", box(-76, 92, 152, 176)), fill("gold", disc(0, 0, 64)), line("pale", 4, disc(0, 0, 52)),
         line("deep", 5, disc(0, 0, 22), times(6, (i) => `M0 0L${spoke(i / 6, 36)}`)), fill("red", disc(0, 0, 9))),
-      bookcase(172, 4), fill("red", disc(0, 44, 210, 30)), line("gold", 3, disc(0, 44, 190, 22)), desk(15, 150), desk(138, 76),
+      bookcase(172, 4), fill("red", disc(0, 44, 210, 30)), line("gold", 3, disc(0, 44, 190, 22)), desk(0, 170), lamp(-52, 0.7),
+      fill("lit", [3, 6, 4].map((coins, pile) => times(coins, (i) => box(22 + pile * 21, -66 - i * 7, 19, 5.5)))),
       plant(275), plant(-280), pendant(-168, -236), pendant(172, -256),
     ],
     fairground: () => [
@@ -265,15 +268,14 @@
         line("near", 3, "M130-290Q146-180 218-116M180-290Q190-190 228-120M222-100q-14 40-14 78M250-290V-22M300-290V-22M360-290V-22M430-290V-22"), line("gold", 7, "M206-110l38-8")]),
       fill("red", box(-520, -280, 1040, 500), across(104, (x) => disc(x, -282, 54, 26))), line("near", 2, across(104, (x) => `M${x - 52}-278V-700`)),
       line("gold", 4, across(104, (x) => `M${x - 52}-276a54 26 0 0 0 104 0`)),
-      fill("deep", box(-520, -132, 1040, 28)), line("gold", 5, "M-520-158H520M-520-132H520"), fill("gold", across(40, (x) => disc(x, -145, 4))),
       times(5, (row) => fill(row % 2 ? "deep" : "red", across(52, (x) => arch(x + (row % 2) * 26 - 23, 62 + row * 46, 46, 50)))),
     ],
     road: () => [
-      sky(10, -205), fill("far", hills(80, 130, 70, 110, 140, 80)), tree(-268, 2, 1.2), tree(-350, 2), tree(350, 2, 1.1),
-      shop(-148, "gold", awning("green"), fill("deep", box(-81, -146, 162, 8)), bike(0, -96, 1)),
+      sky(10, -205), fill("far", hills(80, 130, 70, 110, 140, 80)), tree(-14, 2, 0.9), tree(-268, 2, 1.2), tree(-350, 2), tree(350, 2, 1.1),
+      shop(-148, "gold", awning("green"), fill("deep", box(-81, -146, 162, 8)), bike(0, -96, 1), bike(-22, -18, 0.8)),
       fill("blue", `M50 0v-128${"l60-34v34".repeat(4)}V0z`), fill("glow", panes(66, -98, 10, 1)), fill("near", box(70, 0, 84, 80), box(176, 0, 84, 80)),
       line("mid", 2, times(6, (i) => `M72 ${-10 - i * 12}h80`)), fill("gold", box(184, 0, 28, 26), box(215, 0, 28, 26), box(198, -28, 28, 24)),
-      street(), van(330, 44, 1.05, "red"),
+      street(), van(30, 44, 1.05, "red"),
     ],
   };
 

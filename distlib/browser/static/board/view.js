@@ -65,9 +65,7 @@
       this.reader = el(".reader", { role: "status" });
       this.diagram = el(".diagram", { role: "group", "aria-label": text("spacetime"), tabindex: 0 });
       this.network = el(".network", { role: "group", "aria-label": text("messages") }, this.stamp, this.todo);
-      const scenery = dsBoard.scenery(level.scenery);
-      this.puppets = new dsBoard.Puppets(scenery);
-      this.stage = el(".stage", {}, scenery, row(true), this.network, row(false));
+      this.stage = el(".stage", {}, dsBoard.scenery(level.scenery), row(true), this.network, row(false));
       const arena = el(".arena", {}, this.stage, this.diagram, this.sheet);
       this.table = el(".table", {}, el(".gauges", {}, this.stake, el(".sidelines", {}, this.opponent, this.experiments)), arena, this.note, this.tools);
       this.root = el(level.isChange ? ".layout.later" : ".layout", {}, this.brief, this.table, this.reader);
@@ -168,7 +166,6 @@
         this.cards.get(node.id)?.draw(node, buttons?.(node), { isWorking: node.id === working, isLively, result });
       }
       this.padlock.draw(scene.nodes, isLively);
-      this.puppets.draw(scene.puppets);
       // A narrow board is read from top to bottom, so its invitation to the next round follows the explanation.
       const { isNarrow } = this;
       fill(this.stamp, stamp, !isNarrow && invitation);
@@ -183,7 +180,6 @@
       this.history = history;
       const resting = (message) => el(".letter", { role: "img", "aria-label": text("inFlight", this.cast.about(message)) }, this.face(message));
       this.mail.draw(flying, envelope ?? resting, { obstacle: this.todo, isLively });
-      this.puppets.dodge(this.mail);
       if (history) drawDiagram(this.diagram, this.cast, history.frames, history.index, level.offstage);
       if (mode === "play" && mood !== "fresh") this.holdHeight();
       if (this.wanted !== undefined && (!focused || !focused.isConnected || !focused.offsetParent)) this.refocus();
@@ -214,7 +210,6 @@
       this.steadier.steady();
       if (!this.todo.hidden) dsBoard.placeTodo(this, this.working, this.mail.envelopes.size > 0);
       this.mail.arrange(this.todo);
-      this.puppets.dodge(this.mail);
       if (this.history) drawDiagram(this.diagram, this.cast, this.history.frames, this.history.index, this.level.offstage);
     }
 
