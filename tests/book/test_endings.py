@@ -34,6 +34,22 @@ def test_a_win_shows_a_large_cartoon_without_making_a_phone_scroll(page):
     assert board.locator("dialog").evaluate("dialog => dialog.scrollHeight - dialog.clientHeight") == 0
 
 
+def test_a_cartoon_does_not_start_again_after_it_has_been_squeezed_for_a_moment(page):
+    board = win_the_holiday(page)
+    page.emulate_media(reduced_motion="no-preference")
+    finish_and_squeeze = """(cartoon) => {
+      const animations = () => cartoon.getAnimations({ subtree: true });
+      const count = animations().map((animation) => animation.finish()).length;
+      for (const height of ["10px", ""]) {
+        cartoon.style.maxHeight = height;
+        cartoon.getBoundingClientRect();
+      }
+      return [count > 0, animations().length];
+    }"""
+    board.locator(".db-cartoon").evaluate("cartoon => cartoon.replaceWith(cartoon.cloneNode(true))")
+    assert board.locator(".db-cartoon").evaluate(finish_and_squeeze) == [True, 0]
+
+
 def test_a_book_that_was_built_without_the_pictures_shows_the_headline_but_no_cartoon(page):
     page.route("**/pictures.css*", lambda route: route.fulfill(body="", content_type="text/css"))
     board = win_the_holiday(page)
