@@ -161,11 +161,14 @@
     return options.rounds ? button("onward", options.onward.go, looks, options.onward.label) : secondRound(game, "invitation");
   };
 
+  const progress = ({ stars, wasGuided, isSolved }) =>
+    text(wasGuided && !isSolved ? "usedHint" : ["usedHint", "twoStarsLeft", "oneStarLeft", "noStarsLeft"][stars]);
+
   const breachNote = ({ breach, stars, wasGuided, isSolved }) => [
     el(".headline", {}, text("won"), stars !== undefined && dsBoard.drawStars(stars)),
     el(".facts.disproved", {}, text("disproved"), " ", el("s", {}, breach.text)),
     el(".said", {}, breach.why),
-    stars !== undefined && wasGuided && !isSolved && el(".remark", {}, text("usedHint")),
+    stars !== undefined && el(".remark", {}, progress({ stars, wasGuided, isSolved })),
   ];
 
   const truthNote = ({ guarantees: { truth, bet }, level, proof }) => [
@@ -194,8 +197,7 @@
   const ending = (game) => {
     const { won, level, options, stars } = game;
     const isScored = stars !== undefined && !game.isBorrowed;
-    const progress = game.wasGuided && !game.isSolved ? "usedHint" : ["usedHint", "twoStarsLeft", "oneStarLeft", "noStarsLeft"][stars];
-    const remark = game.message ?? (isScored && text(progress));
+    const remark = game.message ?? (isScored && progress(game));
     return [
       el(".headline", {}, text(!won ? "right" : game.isBorrowed ? "shown" : "won"), isScored && dsBoard.drawStars(stars)),
       level.why && el(".said", {}, level.why),

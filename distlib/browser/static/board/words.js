@@ -147,7 +147,7 @@ dsBoard.WORDS = {
   mustHold: "Attack it as much as you like. The *model checker* can then try every other attack for you.",
   stillStanding: "It has held so far. Keep trying, or let the *model checker* try every attack for you.",
   attackingGuarantee: "A program called a model checker now tries every possible attack on this guarantee: *{text}*",
-  guaranteeSettling: "Nothing breaks this guarantee. Now watch the protocol finish the job.",
+  guaranteeSettling: "Nothing breaks this guarantee. Now watch how your run ends.",
   betWon: "Good bet: it holds!",
   guaranteeHolds: "This guarantee holds",
 
@@ -185,7 +185,7 @@ dsBoard.WORDS = {
   finale: "That’s it! Deliver the highlighted envelope, and watch the damage.",
   nextFinale: "You’ve already won. Keep delivering to see how it ends.",
   fatalLoss: "That’s it! Now press the highlighted cross to lose that message.",
-  settling: "You’re right: nobody can break it. Now watch the protocol finish the job.",
+  settling: "You’re right: nobody can break it. Now watch how your run ends.",
   skipAhead: "Skip",
   usedHint: "The gold ring helped. To earn the star, start over and win without it.",
   replay: "Replay with diagram",
