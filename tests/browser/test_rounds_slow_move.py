@@ -13,9 +13,13 @@ NEW_ADDRESS, OLD_ADDRESS = (f"deliver directory>client At(server {server})" for 
 SAVE, DELETE = "deliver client>s1 Write", "deliver directory>s1 Drop"
 
 
-def test_old_directions_break_the_first_guarantee_only_once_the_fish_have_moved_in():
-    assert guarantees_broken(NAME, *ASK, *MOVE, DELETE, OLD_ADDRESS) == {0}
-    assert not guarantees_broken(NAME, *ASK, *MOVE, OLD_ADDRESS, DELETE)
+def test_a_save_breaks_the_first_guarantee_only_once_the_fish_have_moved_in():
+    assert guarantees_broken(NAME, *MOVE, DELETE, SAVE) == {0}
+    assert not guarantees_broken(NAME, *MOVE, SAVE, DELETE)
+
+
+def test_a_retried_save_can_land_in_the_fish_tank_too():
+    assert guarantees_broken(NAME, SAVE, *ASK, *MOVE, DELETE, OLD_ADDRESS, SAVE) == {0}
 
 
 def test_directions_that_ann_asks_for_after_the_move_break_nothing():
@@ -24,10 +28,6 @@ def test_directions_that_ann_asks_for_after_the_move_break_nothing():
 
 def test_reordered_directions_break_only_the_second_guarantee():
     assert guarantees_broken(NAME, *ASK, *MOVE, *ASK, NEW_ADDRESS, OLD_ADDRESS) == {1}
-
-
-def test_a_late_save_breaks_nothing():
-    assert not guarantees_broken(NAME, *MOVE, DELETE, SAVE)
 
 
 def test_a_server_that_never_freezes_loses_only_a_save_between_the_check_and_the_wipe():

@@ -111,33 +111,33 @@ class Forwarded(CarefulMove):
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        return stake if no_forwarding_loop(world) else stake._replace(note="Each server leaves the essay to the other.")
+        return stake if no_forwarding_loop(world) else stake._replace(note="Each server leaves the save to the other.")
 
     def outlook(self, world: World) -> tuple[str, str]:
         if disks_with_essay(world):
             return super().outlook(world)
-        return "Ann’s essay is looking for a home." if _hops(world) else "Ann’s essay is due at nine.", "wait"
+        return "Ann’s save is looking for a home." if _hops(world) else "Ann’s essay is due at nine.", "wait"
 
     def harm(self, world: World) -> str:
         return super().harm(world) if no_forwarding_loop(world) else "Round and round it goes"
 
 
 class _Looping(Forwarded):
-    goal = "Keep both servers busy, but save nothing."
+    goal = "Make Ann’s save bounce between the servers."
 
     def explain(self, step: Happening) -> str:
         is_refused = not disks_with_essay(step.after)
         match step.subject:
             case sharding.Write() if is_refused:
-                return "It is no longer in charge, so it forwards the save to the new server."
+                return "The old server is no longer in charge, so it forwards the save."
             case sharding.Take():
-                return "It takes charge of the file, so it will keep any save that arrives now."
+                return "The new server has the file, so it is in charge, and will keep any save that arrives."
             case Forward() if is_refused and step.name == "s2":
-                return "The essay has overtaken the file! With no file to write to, it forwards the save back."
+                return "The new server has no file to write the essay into yet, so it forwards the save back."
             case Forward() if is_refused:
-                return "This essay looks familiar. The server still isn’t in charge, so off it goes again."
+                return "This save looks familiar. The old server still isn’t in charge, so off it goes again."
             case sharding.Write() | Forward():
-                return "It is in charge of the file, so it saves the essay. There is nothing to forward."
+                return "This server is in charge, so it writes the essay into Ann’s file. No bouncing needed."
         return super().explain(step)
 
 
@@ -179,25 +179,25 @@ class _LeftBehind(CarefulMove):
             case _ if step.kind is Kind.LOSE:
                 return ""
             case sharding.Write() if not disks_with_essay(step.after):
-                return "It has been wiped, so it ignores the save, and promises Ann nothing."
+                return "The old server has been wiped, so it ignores the save, and promises Ann nothing."
             case sharding.Write() if not step.before.saved["s2"]:
-                return "It isn’t frozen, so it saves the essay itself. With nothing forwarded, there can be no loop."
+                return "The old server isn’t frozen, so it saves the essay. Nothing is forwarded, so there’s no loop."
             case sharding.Write():
-                return "It saves the essay, and tells Ann that her work is safe."
+                return "The old server saves the essay, and tells Ann that her work is safe."
             case sharding.Take():
-                return "It installs the blank file, and tells the librarian."
+                return "The new server installs the blank file, and tells the librarian."
             case sharding.Taken():
                 return "Before wiping the old server, the librarian asks it whether the file has changed."
             case AnyChanges() if disks_with_essay(step.before):
-                return "Yes, Ann has saved her essay! It passes the essay on to the new server."
+                return "Yes, Ann has saved her essay! The old server passes it on to the new one."
             case AnyChanges():
-                return "Its page is still blank, so it has nothing to pass on."
+                return "The file is still blank, so the old server has nothing to pass on."
             case Changes():
-                return "It adds the essay to the file, and tells the librarian."
+                return "The new server writes the essay into the file, and tells the librarian."
             case CaughtUp():
                 return "Satisfied that nothing is missing, the librarian orders the wipe."
             case sharding.Drop() if disks_with_essay(step.before) == ("s1",):
-                return "It wipes its disk, including the essay that the new server doesn’t have."
+                return "The old server wipes its disk, including the essay that the new server doesn’t have."
         return super().explain(step)
 
     def harm(self, world: World) -> str:
@@ -213,11 +213,11 @@ _SHORTCUTS = (
         boast="No more ignored saves, no more wrong doors. We have mail forwarding!",
         last_word="Zero downtime! Both servers have never been busier.",
         star=2,
-        rule="No save is ignored: a server that isn’t in charge forwards it.",
-        so_far="Ann has pressed Save, and the old server is in charge.",
+        rule="No save is ignored: a server that isn’t in charge forwards it to the other.",
+        so_far="Ann is saving her essay into a blank file. The old server has that file, so it is in charge.",
         why=(
-            "The essay overtook the file, so neither server was in charge, and each passed the save to the other. "
-            "That’s a forwarding loop, and it lasts for as long as you delay the file."
+            "You kept the blank file in flight, so neither server was in charge, and each passed Ann’s save to the "
+            "other. That’s a forwarding loop, and it lasts until the file arrives."
         ),
         hint="Is there a moment when neither server is in charge?",
         display=_Looping(),

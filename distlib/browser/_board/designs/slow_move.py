@@ -95,23 +95,23 @@ class _Attack(NamedTuple):
 
 _FILE_LEAVES = Move("deliver directory>s1")
 _SAVE, _FORWARDED, _FILE = "deliver client>s1 Write", "deliver s1>s2 Forward", "deliver s1>s2 Take"
-_IS_FORWARDED = Move(_SAVE, "It is frozen, so it forwards the save, and promises Ann nothing.")
+_IS_FORWARDED = Move(_SAVE, "The old server is frozen, so it forwards the save, and promises Ann nothing.")
 _IS_LOST = Move("lose s1>s2 Forward", "The engineer loses the forwarded save.")
 
 _LEFT_BEHIND = _Attack(
     (
-        Move(_SAVE, "It saves the essay, tells Ann that it’s safe, and forwards a copy."),
+        Move(_SAVE, "The old server saves the essay, tells Ann that it’s safe, and forwards a copy."),
         _IS_LOST,
         Move("deliver s1>client"),
         Move(_FILE, "The file arrives, still blank."),
         Move("deliver s2>directory"),
-        Move("deliver directory>s1 Drop", "It wipes its disk, and the only copy of the essay with it."),
+        Move("deliver directory>s1 Drop", "The old server wipes its disk, and the only copy of the essay with it."),
     ),
     why="As in round 3, “Saved” came from a server whose disk was about to be wiped.",
     last_word="I learned that one from you.",
 )
 _EMPTY_PROMISE = _Attack(
-    (Move(_SAVE, "It forwards the save, and tells Ann that her essay is safe."), _IS_LOST, Move("deliver s1>client")),
+    (Move(_SAVE, "The old server forwards the save, and tells Ann “Saved”."), _IS_LOST, Move("deliver s1>client")),
     why="The old server said “Saved” when the essay was only in an envelope, and the network may lose any envelope.",
     last_word="“Saved”, “posted”… they’re very similar words.",
 )
@@ -119,7 +119,7 @@ _LOOP = _Attack(
     (
         _IS_FORWARDED,
         Move(_FORWARDED, "The engineer delays the file, so the new server sends the save back."),
-        Move("deliver s2>s1", "It is still frozen, so it forwards the save again."),
+        Move("deliver s2>s1", "The old server is still frozen, so it forwards the save again."),
     ),
     why="That’s the forwarding loop from round 2. Until the file arrives, neither server will keep the save.",
     last_word="I could watch this all day. In fact, I intend to.",
@@ -127,21 +127,21 @@ _LOOP = _Attack(
 _OVERWRITTEN = _Attack(
     (
         _IS_FORWARDED,
-        Move(_FORWARDED, "It doesn’t wait for the file. It saves the essay, and tells Ann that it’s safe."),
+        Move(_FORWARDED, "The new server doesn’t wait for the file. It saves the essay, and tells Ann that it’s safe."),
         Move("deliver s2>client"),
-        Move(_FILE, "Here is the file at last! It installs the blank page, right over Ann’s essay."),
+        Move(_FILE, "Here is the file at last! The new server installs it, blank, right over Ann’s essay."),
     ),
-    why="The essay overtook the file, so the server wrote them in the wrong order, and the blank page came last.",
+    why="Ann’s save arrived before her blank file, so the new server wrote the blank file over her essay.",
     last_word="I didn’t lose a single envelope. I just took my time with one.",
 )
 _FOILED = _Attack(
     (
         _IS_FORWARDED,
-        Move(_FORWARDED, "Your old trick: the essay overtakes the file. But the new server holds on to the save."),
-        Move(_FILE, "It installs the file, saves the essay into it, and only then replies to Ann."),
+        Move(_FORWARDED, "Your old trick: the save arrives before the blank file. But the new server holds it."),
+        Move(_FILE, "The new server installs the file, writes the essay into it, and only then replies to Ann."),
         Move("deliver s2>client"),
         Move("deliver s2>directory", "The move is complete, so the old server is told to delete its copy."),
-        Move("deliver directory>s1 Drop", "It wipes its disk, which held only a blank page. The essay is safe."),
+        Move("deliver directory>s1 Drop", "The old server wipes its disk, which held only a blank page."),
     ),
     why=(
         "The old server forwards, the new one queues, and “Saved” waits until the essay is on the disk that will keep "
@@ -194,13 +194,8 @@ BLUEPRINTS = {
                 "What if the save reaches the new server before the file?",
                 (
                     Option("return", "Send an early save back", "The old server still has a copy of the file.", "undo"),
-                    Option("queue", "Hold an early save", "It installs the file first, and then the essay.", "pause"),
-                    Option(
-                        "save",
-                        "Write an early save to disk",
-                        "It saves the essay now, and installs the file later.",
-                        "page",
-                    ),
+                    Option("queue", "Hold an early save", "The new server waits for the blank file.", "pause"),
+                    Option("save", "Write an early save to disk", "The new server installs the file later.", "page"),
                 ),
             ),
         ),

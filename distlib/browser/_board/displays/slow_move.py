@@ -10,7 +10,6 @@ from distlib.browser._board.display import Display, Entry, Experiment, Guarantee
 from distlib.browser._board.displays.essay import (
     SERVERS,
     Essay,
-    brings_stale_address,
     disks_with_essay,
     has_heard,
     has_move_begun,
@@ -20,6 +19,7 @@ from distlib.browser._board.displays.essay import (
     sharding,
 )
 from distlib.node import World
+from distlib.runtimes.trace import Kind
 
 
 @dataclass(frozen=True)
@@ -56,19 +56,13 @@ def _came_from(world: World) -> str:
     return "" if old_copy_state(world) == sharding.SERVES else getattr(world.nodes["client"], "came_from", "")
 
 
-def _needs_directions(world: World) -> bool:
-    """Return whether the file has left, and Ann has yet to be directed to either server."""
-    ann: Any = world.nodes["client"]
-    return old_copy_state(world) != sharding.SERVES and ann.place == "s1" and not (_came_from(world) or ann.written)
-
-
 def _brings_blank_file(step: Happening) -> bool:
     return isinstance(step.subject, sharding.Take) and not step.subject.text
 
 
-def _is_sent_to_fish_tank(step: Happening) -> bool:
-    """Return whether Ann, who is still waiting, is directed to the old server after it has been wiped."""
-    return brings_stale_address(step) and old_copy_state(step.before) == sharding.NONE
+def _lands_in_fish_tank(step: Happening) -> bool:
+    """Return whether Ann's save is delivered to the old server after it has been wiped."""
+    return step.kind is Kind.DELIVER and is_save_at_old_server(step, sharding.NONE)
 
 
 class CarefulMove(Essay):
@@ -103,11 +97,10 @@ class _Deadline(CarefulMove):
         if name == "s2":
             return Label("takes saves", "good") if world.saved[name] else Label("not ready")
         if name == "s1" and old_copy_state(world) != sharding.SERVES:
-            return Label("retired") if old_copy_state(world) == sharding.NONE else Label("frozen: no saves", "wait")
+            is_wiped = old_copy_state(world) == sharding.NONE
+            return Label("now a fish tank") if is_wiped else Label("frozen: no saves", "wait")
         if name == "client" and _came_from(world):
             return Label("back at old server" if _came_from(world) == "s2" else "sent to old server", "wait")
-        if name == "client" and _needs_directions(world):
-            return Label("needs directions")
         return super().status(name, world)
 
     def figure(self, name: str, world: World) -> str:
@@ -122,9 +115,9 @@ class _Deadline(CarefulMove):
         return {"s1": "“Let me in!”", "s2": "“You again?!”"}.get(_came_from(world), "")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Show the old server as a fish tank once it has been wiped."""
+        """Show the fish that lives in the old server once it has been wiped."""
         if name == "s1" and old_copy_state(world) == sharding.NONE:
-            return [Entry("Fish tank", shade=1, symbol="fish")]
+            return [Entry("A guppy", shade=1, symbol="fish")]
         return super().entries(name, world)
 
     def message(self, message: Any) -> Label:
@@ -134,21 +127,20 @@ class _Deadline(CarefulMove):
         return super().message(message)
 
 
-class _AtTheFishTank(_Deadline):
-    """Shows the moment at which stale directions lead Ann to the fish tank."""
-
-    def status(self, name: str, world: World) -> Label:
-        """Show where Ann has ended up."""
-        labels = {"client": Label("at the fish tank", "bad"), "s1": Label("blowing bubbles", "bad")}
-        return labels.get(name) or super().status(name, world)
+class _InTheFishTank(_Deadline):
+    """Shows the moment at which Ann's delayed save lands in the fish tank."""
 
     def figure(self, name: str, world: World) -> str:
         """Let Ann and the librarian react."""
-        return {"directory": "“I said NEW!”", "client": "“Why is it wet?”"}.get(name, "")
+        return {"directory": "“My fish!”", "client": "“Why is it wet?”"}.get(name, "")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Show what the guppy makes of the essay."""
+        return [Entry("“Nom nom”", shade=1, symbol="fish")] if name == "s1" else super().entries(name, world)
 
     def stake(self, world: World) -> Stake:
-        """Say what Ann is doing with her essay."""
-        return Stake("Ann is asking a guppy where to hand in her essay.", "bad")
+        """Say what has become of the save."""
+        return Stake("The guppy is already on page two.", "bad")
 
 
 class _MissedDeadline(_Deadline):
@@ -162,13 +154,14 @@ class _MissedDeadline(_Deadline):
 class _SlowMove(_Deadline):
     title = "A file moves slowly"
     story = (
-        "The librarian is moving Ann’s file to a new server, and turning the old server into a fish tank. "
-        "To save her essay, Ann asks for directions and follows them. "
+        "Ann is saving her essay into a blank file. "
+        "The librarian is moving that file to a new server, and turning the old server into a fish tank. "
+        "If Ann gets no reply, she asks the librarian for directions and saves again. "
         "The directions change before the fish move in."
     )
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
     prelude = ("timer directory move", "deliver directory>s1")
-    opening = "Ann’s file is moving, so she needs directions. The old server is frozen: it ignores saves."
+    opening = "Ann pressed Save just as her blank file left. If she gets no reply, she can ask for directions."
     experiments = (
         Experiment(
             "Cold shoulder",
@@ -191,18 +184,19 @@ class _SlowMove(_Deadline):
     )
     guarantees = (
         Guarantee(
-            "Ann is never directed to a fish tank.",
-            _is_sent_to_fish_tank,
-            rule="The fish move in only after the librarian starts saying “Use new server”.",
-            hint="The librarian’s directions are up to date when they are sent. When does Ann read them?",
-            headline="Ann is sent to the fish tank",
+            "Ann’s essay never lands in the fish tank.",
+            _lands_in_fish_tank,
+            rule="The fish move in only after the librarian starts telling everybody “Use new server”.",
+            hint="New directions can’t change an envelope that Ann has already sent. How long can you keep one?",
+            headline="The guppy ate my homework",
             why=(
-                "The librarian wrote “Use old server” before the fish moved in, and you delivered it afterwards. "
-                "An answer that has gone out of date on its way is called stale."
+                "Ann addressed her save to the old server, but by the time you delivered it, the fish had moved in. "
+                "New directions can’t fix a message that is already in flight. "
+                "An address that has gone out of date is called stale."
             ),
             last_word="It’s our new liquid-cooled storage.",
-            on_loss="Lost directions send Ann nowhere. She has to read them.",
-            display=_AtTheFishTank(),
+            on_loss="A lost save lands nowhere. It has to be delivered.",
+            display=_InTheFishTank(),
         ),
         Guarantee(
             "Once Ann finds the new server, she stays.",
@@ -252,7 +246,7 @@ class _SlowMove(_Deadline):
         """Describe a near miss, or the reason for a dead end."""
         match step.subject:
             case sharding.Give() if old_copy_state(step.before) == sharding.SERVES:
-                return "It sends the file, and freezes its own copy so that nobody can change it."
+                return "The old server sends the file, and freezes its own copy so that nobody can change it."
             case sharding.Write() if is_save_at_old_server(step, sharding.SERVES):
                 return "The file hasn’t left yet, so this is the right server, and it accepts the essay on time."
             case sharding.Drop() if not step.is_ignored:
@@ -263,29 +257,27 @@ class _SlowMove(_Deadline):
                 server = "new" if step.before.saved["directory"] else "old"
                 return f"The librarian writes down the current directions: “Use {server} server”."
             case sharding.Write() if is_save_at_old_server(step, sharding.STOPPED):
-                return "It is still frozen, so it ignores the save. Ann can ask for directions and try again."
-            case sharding.Write() if is_save_at_old_server(step, sharding.NONE) and disks_with_essay(step.before):
-                return "The new server already has the essay, so this is only a spare copy of Ann’s save."
-            case sharding.Write() if is_save_at_old_server(step, sharding.NONE) and _came_from(step.before):
-                return "The guppy ignores it. Ann can ask for directions and try again."
-            case sharding.Write() if is_save_at_old_server(step, sharding.NONE):
-                return "The guppy ignores it. But nobody directed Ann here: she sent this save before the fish came."
+                return "The old server is frozen, but dry. It ignores the save, so Ann must ask for directions."
+            case sharding.Write() if _lands_in_fish_tank(step) and disks_with_essay(step.before):
+                return "Splash! Luckily, the new server already has the essay."
+            case sharding.Write() if _lands_in_fish_tank(step):
+                return "Splash! A guppy never says “Saved”, so Ann will have to try again."
             case sharding.Write() if step.name == "s2" and old_copy_state(step.before) == sharding.NONE:
-                return "It saves the essay. The old copy has already been deleted, so this is the only one."
+                return "The new server writes the essay into Ann’s file, well away from the fish."
             case sharding.At() if has_heard(step.before) or is_misdirected(step):
                 pass
-            case sharding.At() if _is_sent_to_fish_tank(step):
-                return "The directions are out of date, but Ann can’t tell. Off she goes to the fish tank."
+            case sharding.At(server="s1") if old_copy_state(step.before) == sharding.NONE:
+                return "The directions are out of date, but Ann can’t tell. She sends her essay to the old server."
             case sharding.At(server="s1") if old_copy_state(step.before) == sharding.SERVES:
                 return "The old server is still in charge, so these directions are right, for now."
             case sharding.At(server="s1"):
-                return "She goes to the old server. It’s frozen, but it isn’t a fish tank yet."
+                return "She sends her essay to the old server again. It’s frozen, but it isn’t a fish tank yet."
             case sharding.At():
                 return "She switches to the new server, and sends her essay there."
             case sharding.Take() if not step.before.saved["s2"]:
-                return "With the file on its disk, it is ready for saves, and writes to tell the librarian."
+                return "The new server has the blank file, so it is ready for saves. It tells the librarian."
             case sharding.Take() if _brings_blank_file(step) and disks_with_essay(step.before):
-                return "It installs the file only once, so this blank duplicate can’t overwrite the essay."
+                return "The new server installs the file only once, so this duplicate can’t overwrite the essay."
         return super().explain(step)
 
     def outlook(self, world: World) -> tuple[str, str]:
