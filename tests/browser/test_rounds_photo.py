@@ -16,7 +16,7 @@ def is_broken(*keys):
     return bool(explore(**{**games.arguments(NAME), **draft.arguments}, stop_at_violation=True).violations)
 
 
-def test_the_latest_stamp_can_replace_tombstones_only_if_stamps_never_go_back():
+def test_the_newest_tombstone_is_enough_only_if_stamps_never_go_back():
     assert not is_broken("count", "latest")
     assert is_broken("clock", "latest")
 
@@ -24,6 +24,16 @@ def test_the_latest_stamp_can_replace_tombstones_only_if_stamps_never_go_back():
 @pytest.mark.parametrize("cleanup", ["acknowledged", "month"])
 def test_version_numbers_do_not_help_a_phone_that_forgets_them(cleanup):
     assert is_broken("count", cleanup)
+
+
+def test_the_phone_refuses_to_tidy_up_until_the_laptop_has_acknowledged_the_tombstone():
+    board = CHANGES[NAME][0].board(games.arguments(NAME))
+    start, tidy, old_sync = ("timer b gossip", "timer a update"), "timer a tidy", "deliver b>a State"
+    acknowledgement = ("timer a gossip", "deliver a>b", "deliver b>a Deleted")
+    assert "keeps its tombstone" in note_and_win(board, *start, tidy)[0]
+    assert not note_and_win(board, *start, tidy, old_sync)[1]
+    assert not note_and_win(board, *start, *acknowledgement, old_sync)[1]
+    assert note_and_win(board, *start, *acknowledgement, tidy, old_sync)[1]
 
 
 def test_a_stale_sync_loses_to_a_tombstone_that_stays_forever():

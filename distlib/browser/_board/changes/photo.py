@@ -12,7 +12,7 @@ from distlib.browser._board.displays.photo import Photo
 from distlib.file_systems.gossip import deletion
 from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
 from distlib.file_systems.gossip.protocol import UPDATE_INTERVAL, Replica
-from distlib.node import Map, SetTimer, Step, World
+from distlib.node import Map, Message, Send, SetTimer, Step, World
 
 TAKEN = 130
 """The photo's timestamp in round 3. A time of day is written as its digits, so this is 1:30."""
@@ -25,14 +25,47 @@ def is_tombstone(data: Any) -> bool:
     return bool(data.time) and not data.value
 
 
+def _is_photo(message: Any) -> bool:
+    return not isinstance(message, Deleted) and bool(message.data.value)
+
+
 # The changed protocols ------------------------------------------------------------------------------------------------
 
 
-class _AcknowledgedReplica(Replica):
-    """A replica that discards its tombstone once its only peer has sent the tombstone back."""
+@dataclass(frozen=True)
+class Deleted(Message):
+    """Laptop to phone: an acknowledgement that the laptop has the tombstone."""
+
+
+class _AcknowledgingReplica(Replica):
+    """A replica that acknowledges every tombstone that it receives."""
 
     def on_state(self, peer: str, data: Crdt, seen: Map) -> Step[Self]:
-        return self.store(LwwRegister(), self.seen) if is_tombstone(data) else super().on_state(peer, data, seen)
+        node, effects = super().on_state(peer, data, seen)
+        return node, (*effects, Send(peer, Deleted())) if is_tombstone(data) else effects
+
+
+@dataclass(frozen=True)
+class _CautiousReplica(Replica):
+    """A replica that discards its tombstone on request, provided that its only peer has acknowledged it."""
+
+    is_acknowledged: bool = False
+    has_refused: bool = False
+    """Whether it has refused to tidy up, which is recorded so that the attempt counts as a step."""
+
+    def on_start(self, saved: Any) -> Step[Self]:
+        node, effects = super().on_start(saved)
+        return node, (*effects, SetTimer("tidy", UPDATE_INTERVAL))
+
+    def on_timer(self, name: str) -> Step[Self]:
+        if name != "tidy":
+            return super().on_timer(name)
+        if self.is_acknowledged:
+            return self.store(LwwRegister(), self.seen)
+        return replace(self, has_refused=is_tombstone(self.data)), (SetTimer("tidy", UPDATE_INTERVAL),)
+
+    def on_deleted(self, peer: str) -> Step[Self]:
+        return replace(self, is_acknowledged=True, has_refused=False), ()
 
 
 @dataclass(frozen=True)
@@ -65,9 +98,9 @@ class _WallClockReplica(Replica):
         return is_tombstone(self.data) or self.ticks == len(_READINGS) - 1
 
 
-def photo_on_both(phone: type[Replica], time: int = 1) -> dict[str, Replica]:
-    """Return a phone of the given class and a laptop, both of which already have the photo."""
-    nodes = {"a": deletion(phone)["a"], "b": deletion()["b"]}
+def photo_on_both(phone: type[Replica], time: int = 1, laptop: type[Replica] = Replica) -> dict[str, Replica]:
+    """Return a phone and a laptop of the given classes, both of which already have the photo."""
+    nodes = {"a": deletion(phone)["a"], "b": deletion(laptop)["b"]}
     return {name: replace(node, data=LwwRegister("x", time, "a"), seen=Map(a=1)) for name, node in nodes.items()}
 
 
@@ -83,35 +116,64 @@ class SharedTombstone(Photo):
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         if step.subject == "gossip" and is_tombstone(old.data):
-            return "It sends the tombstone, and keeps it too."
+            return f"The {self.device(step)} sends a copy of its tombstone."
         if isinstance(step.subject, str) or not is_tombstone(step.subject.data):
             return super().explain(step)
         if old.data.value:
-            return "It deletes its copy of the photo, and keeps the tombstone instead."
-        return "It already has this tombstone." if old.data.time else "The laptop has sent the tombstone back."
+            return f"The {self.device(step)} deletes its copy of the photo, and keeps the tombstone instead."
+        return f"The {self.device(step)} already has this tombstone."
 
     def outlook(self, world: World) -> tuple[str, str]:
         phone: Any = world.nodes["a"]
         laptop: Any = world.nodes["b"]
-        is_in_flight = any(target == "a" and message.data.value for _, target, message in world.in_flight)
+        is_in_flight = any(target == "a" and _is_photo(message) for _, target, message in world.in_flight)
         if phone.data.value:
             return "Ann wants the photo gone.", "good"
         if not laptop.data.value and not is_in_flight:
-            return "No copy is left that could reach the phone. Try “Undo”.", "good"
+            return "It worked: no copy can reach the phone. Try “Undo”.", "good"
         if phone.data.time:
             return "The tombstone is standing guard.", "good"
-        return "The phone has forgotten all about the photo.", "wait"
+        return "The phone is spotless. Party? What party?", "wait"
 
 
 class _Acknowledgement(SharedTombstone):
+    """Shows a phone with separate buttons for syncing and for tidying up, and the laptop's acknowledgement."""
+
     cause = "An old sync was still carrying the photo."
+    timers: ClassVar = {**SharedTombstone.timers, "tidy": "Tidy up"}
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        node: Any = world.nodes[name]
+        if timer == "tidy" and not is_tombstone(node.data):
+            return ""
+        if (name, timer) == ("b", "gossip") and is_tombstone(node.data):
+            return ""  # the laptop has already acknowledged the tombstone
+        return super().action(name, timer, world)
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "a" and is_tombstone(node.data) and node.has_refused:
+            return Label("won’t tidy yet", "good")
+        return super().status(name, world)
+
+    def message(self, message: Any) -> Label:
+        return Label("Deleted it too", symbol="thumb") if isinstance(message, Deleted) else super().message(message)
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return not isinstance(message, Deleted) and super().is_redundant(target, message)
 
     def explain(self, step: Happening) -> str:
-        if step.name != "a" or isinstance(step.subject, str) or not is_tombstone(step.subject.data):
-            return super().explain(step)
-        if step.is_ignored:
-            return "It already knows that the laptop has the tombstone."
-        return "The laptop has the tombstone too, so the phone drops its own. What could go wrong?"
+        phone: Any = step.after.nodes["a"]
+        match step.subject:
+            case "tidy" if phone.is_acknowledged:
+                return "Both devices have deleted the photo, so the phone bins its tombstone. Twelve bytes saved!"
+            case "tidy":
+                return "Not this time! The laptop hasn’t said “Deleted it too”, so the phone keeps its tombstone."
+            case Deleted() if step.is_ignored:
+                return "The phone already knows."
+            case Deleted():
+                return "The phone now knows that the laptop’s copy is gone, so it is willing to tidy up."
+        return super().explain(step)
 
 
 def time_of_day(digits: int) -> str:
@@ -192,15 +254,15 @@ _HOTFIXES = (
         boast="Fixed. Once both copies are gone, where could a zombie come from?",
         last_word="I checked both devices. Nobody said to look between them.",
         star=2,
-        rule="The phone now keeps its tombstone until the laptop has deleted the photo and synced the tombstone back.",
+        rule="“Sync” now sends the tombstone. “Tidy up” bins it, but only once the laptop says “Deleted it too”.",
         so_far="Ann has taken the photo and synced it, so her phone and her laptop each have a copy.",
         why=(
-            "You held back an old sync until the phone had dropped its tombstone. Both devices had deleted the photo, "
+            "You held back an old sync until the phone had tidied up. Both devices had deleted the photo, "
             "but the network still had a copy. Engineers call that a stale message."
         ),
         hint="The laptop will have to delete its copy. Where else could you keep one until later?",
         display=_Acknowledgement(),
-        arguments={"nodes": photo_on_both(_AcknowledgedReplica)},
+        arguments={"nodes": photo_on_both(_CautiousReplica, laptop=_AcknowledgingReplica)},
     ),
     Change(
         title="Keep the tombstone forever",

@@ -24,7 +24,7 @@ class _Device(Replica):
     """A replica that stamps a deletion with its `clock` if it has one, and otherwise with the next version number.
 
     Its `cleanup` policy discards a tombstone once it is "acknowledged", or after a `_MONTH`. With "latest", it keeps
-    one stamp for the whole album. This album has only one photo, so an empty register with that stamp represents it.
+    only the newest tombstone, which blocks every older sync. This album has only one photo, so its tombstone stays.
     """
 
     cleanup: str = "latest"
@@ -62,8 +62,8 @@ class _Stamps(SharedTombstone):
     triumph = "Deleted for good"
     timers: ClassVar = {**SharedTombstone.timers, _MONTH: "Wait a month", _CORRECT: "Set the clock"}
 
-    def __init__(self, order: str, cleanup: str) -> None:
-        self.uses_clock, self.has_tombstones = order == "clock", cleanup != "latest"
+    def __init__(self, order: str) -> None:
+        self.uses_clock = order == "clock"
         self.cause = "The photo looked newer than its deletion." if self.uses_clock else "The phone forgot too much."
 
     def stamp(self, data: Any) -> str:
@@ -73,14 +73,10 @@ class _Stamps(SharedTombstone):
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
         (picture,) = super().entries(name, world)
-        if is_tombstone(node.data) and not self.has_tombstones:
-            return [Entry(f"Latest change: {self.stamp(node.data)}", symbol="page")]
         return [picture._replace(text=f"{picture.text} {self.stamp(node.data)}") if node.data.time else picture]
 
     def message(self, message: Any) -> Label:
-        is_bare = is_tombstone(message.data) and not self.has_tombstones
-        label = Label("No photos", "good") if is_bare else super().message(message)
-        return label._replace(detail=self.stamp(message.data))
+        return super().message(message)._replace(detail=self.stamp(message.data))
 
     def explain(self, step: Happening) -> str:
         return ""  # the scripts have their own notes
@@ -105,8 +101,8 @@ _SO_FAR = "Both devices have the photo. The laptop has just synced, and the engi
 _HELD, _OLD_SYNC = Move("timer b gossip"), f"deliver b>a {_PHOTO}"
 _DELETED = (
     _HELD,
-    Move("timer a update", "Ann deletes the photo, which is change #2."),
-    Move("timer a gossip", "The phone tells the laptop."),
+    Move("timer a update", "Taking the photo was change #1. Ann deletes it, so its tombstone is #2."),
+    Move("timer a gossip", "The phone sends the tombstone to the laptop."),
     Move(f"deliver a>b {_DELETION}", "#2 is newer than #1, so the laptop deletes its copy."),
 )
 _RETURNS = Move(_OLD_SYNC, "The old sync arrives. The phone has no record of #2, so it saves the photo.")
@@ -128,7 +124,7 @@ _WITH_NUMBERS: dict[str, dict[str, Any]] = {
     "acknowledged": {
         "script": (
             *_DELETED,
-            Move("timer b gossip", "The laptop sends the tombstone back."),
+            Move("timer b gossip", "The laptop confirms by sending the tombstone back."),
             Move(f"deliver b>a {_DELETION}", "Both devices have the tombstone, so the phone drops its own."),
             _RETURNS,
         ),
@@ -153,11 +149,11 @@ _WITH_NUMBERS: dict[str, dict[str, Any]] = {
     "latest": {
         "script": (
             *_DELETED,
-            Move(_OLD_SYNC, "The old sync arrives. It’s #1, and the phone is on #2, so it’s ignored."),
+            Move(_OLD_SYNC, "The old sync arrives. It’s only #1, so the newest tombstone, #2, turns it away."),
         ),
         "why": (
-            "Unlike a clock, a counter never goes back. Each sync carries the whole album, so one number exposes every "
-            "old sync, however many photos Ann deletes. It’s called a version number."
+            "Unlike a clock, this count never goes back: it’s called a version number. The newest tombstone therefore "
+            "outranks every stale sync. Tidy a tombstone away only when something else does its job."
         ),
         "last_word": "So the phone gets to tidy up after all. I’ve been saying that since round 1.",
     },
@@ -171,13 +167,13 @@ def _draft(order: str, cleanup: str) -> Draft:
         for name, node in photo_on_both(Replica, TAKEN if uses_clock else 1).items()
     }
     attack = _CLOCK_GOES_BACK if uses_clock else _WITH_NUMBERS[cleanup]
-    return Draft(display=_Stamps(order, cleanup), arguments={"nodes": nodes}, so_far=_SO_FAR, **attack)
+    return Draft(display=_Stamps(order), arguments={"nodes": nodes}, so_far=_SO_FAR, **attack)
 
 
 BLUEPRINTS = {
     "back from the dead": Blueprint(
         goal="Keep the deleted photo from coming back.",
-        premise="Only the phone changes Ann’s album. Each sync carries the whole album, and may arrive late.",
+        premise="Ann deletes a lot of party photos, always on her phone. It has no room for all the tombstones.",
         decisions=(
             Decision(
                 "order",
@@ -189,11 +185,11 @@ BLUEPRINTS = {
             ),
             Decision(
                 "cleanup",
-                "Tombstones pile up. How do you clear them out?",
+                "Which tombstones does the phone keep?",
                 (
-                    Option("acknowledged", "Drop them once both agree", "Wait until the laptop has them too.", "link"),
-                    Option("latest", "Keep no tombstones", "Note the latest change, and ignore older syncs.", "page"),
-                    Option(_MONTH, "Drop them after a month", "A sync normally takes only seconds.", "tombstone"),
+                    Option("acknowledged", "Keep unconfirmed tombstones", "Bin each once the laptop has it.", "link"),
+                    Option("latest", "Keep the newest tombstone", "It blocks any older sync. Bin the rest.", "shield"),
+                    Option(_MONTH, "Keep a month of tombstones", "A sync normally takes only seconds.", "tombstone"),
                 ),
             ),
         ),

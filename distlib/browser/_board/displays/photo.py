@@ -23,6 +23,11 @@ def _has_tombstone(world: World) -> bool:
     return bool(phone.data.time) and not phone.data.value
 
 
+def _dignity(world: World) -> str:
+    """Return how Ann is bearing up, which depends on how many devices have the photo."""
+    return ("restored", "dented", "wobbling")[sum(_has_photo(name, world) for name in world.nodes)]
+
+
 def _reaches_laptop(step: Happening) -> bool:
     return _has_photo("b", step.after) and not _has_photo("b", step.before)
 
@@ -45,11 +50,12 @@ class Photo(Story):
     title = "Back from the dead"
     story = (
         "Ann has taken a party photo that she already regrets. “Sync” copies it between her phone and her laptop. "
-        "Deleting a photo leaves a “tombstone”: a note that stops old copies from coming back."
+        "The phone is nearly full, so it likes to tidy up. "
+        "Deleting a photo leaves a “tombstone”: a tiny note that stops old copies from coming back."
     )
     goal = "Make Ann’s deleted photo return to her phone."
     prelude = ("timer a update",)
-    opening = "Ann regrets this photo. You choose when she deletes it, and when “Sync” copies it to her laptop."
+    opening = "Ann regrets this photo. “Sync” copies it to her laptop. Her phone is nearly full, and loves to tidy up."
     normal = "Ann deletes the photo, and the tombstone turns the laptop’s old copy away."
     normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
     experiments = (
@@ -78,7 +84,7 @@ class Photo(Story):
         "mistook the laptop’s old copy for a new photo. Engineers call this zombie data."
     )
     boast = "Deleted means deleted. Nobody will ever see Ann in that lampshade again."
-    last_word = "In my defence, it was a very tidy phone."
+    last_word = "In my defence, tidying up saved twelve whole bytes."
     scenery = "party"
     cause = "The laptop helpfully restored what Ann deleted."
     """What the stake says once the photo is back."""
@@ -137,21 +143,27 @@ class Photo(Story):
             case "update":
                 return "A tombstone takes its place. It says “Ann deleted this. Don’t let it back in.”"
             case "gossip" if old.data != new.data:
-                return "It tidies the tombstone away, then sends the laptop everything that’s left: nothing."
+                return "The phone bins the tombstone, and frees twelve bytes! Then it syncs what’s left: nothing."
             case "gossip" if new.data.value:
-                return "A copy of the photo is now in flight."
+                return f"The {self.device(step)} sends a copy of the photo, lampshade and all."
             case "gossip":
-                return "It has nothing to send, and dutifully sends that."
+                return f"The {self.device(step)} has nothing to send, and dutifully sends that."
         if old.data != new.data:
             return _explain_saving(step)
         if not step.subject.data.value:
             return "This sync carries nothing, so nothing changes. Only a tombstone could delete a photo."
-        return "It already has this photo." if new.data.value else "The tombstone turns the old copy away."
+        if new.data.value:
+            return f"The {self.device(step)} already has this photo. One is plenty."
+        return "The tombstone turns the old copy away. Not today, lampshade."
+
+    def device(self, step: Happening) -> str:
+        """Return the device at which a step happens, for use in a sentence."""
+        return self.name(step.name).lower()
 
     def stake(self, world: World) -> Stake:
         """Return how close the photo is to coming back, and what that has done to Ann's dignity."""
         note, tone = (self.cause, "bad") if self.harm(world) else self.outlook(world)
-        return Stake(note, tone, [("Ann’s dignity", "in ruins" if self.harm(world) else "intact")])
+        return Stake(note, tone, [("Ann’s dignity", "in ruins" if self.harm(world) else _dignity(world))])
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Say how close the photo is to coming back, and return a tone to match."""
@@ -162,12 +174,12 @@ class Photo(Story):
         if phone.data.value:
             return ("A copy has left the phone.", "wait") if is_copied else ("Only the phone has the photo.", "good")
         if not is_copied:
-            return "There’s no copy to bring back. Try “Undo”.", "good"
+            return "It worked: no copy is left anywhere. Try “Undo”.", "good"
         if phone.data.time:
             return "The tombstone is standing guard.", "good"
         if not _has_photo("b", world):  # the player may have lost the only copy
             return "Neither device has any trace of the photo.", "good"
-        return "The phone has forgotten all about the photo.", "wait"
+        return "The phone is spotless. Party? What party?", "wait"
 
     def harm(self, world: World) -> str:
         """Return a headline if the deleted photo is on the phone again."""
@@ -192,8 +204,8 @@ def _explain_saving(step: Happening) -> str:
     if step.name == "a":
         return "With no tombstone to stop it, the phone saves the deleted photo as if it were new."
     if phone.data.value:
-        return "It saves its own copy. Aren’t backups wonderful?"
-    return "It never heard about the deletion, so it saves the photo."
+        return "The laptop saves its own copy. Aren’t backups wonderful?"
+    return "The laptop never heard about the deletion, so it saves the photo."
 
 
 DISPLAYS: dict[str, Display] = {"back from the dead": _TidyPhone()}
