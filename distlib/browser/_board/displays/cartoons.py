@@ -49,7 +49,7 @@ CARTOONS = {
     "Round and round it goes": "memo carousel-horse dizzy",
     "Left behind in the move": "memo wastebasket delivery-truck",
     "Saved in mid-move": "delivery-truck memo hundred-points",
-    "Ann is sent to the fish tank": "memo tropical-fish graduation-cap",
+    "The guppy ate my homework": "memo tropical-fish graduation-cap",
     "Ann hands in the rude draft": "memo face-with-symbols-on-mouth teacher",
     "One essay, two opinions": "hundred-points balance-scale page-facing-up",
     # The liar

@@ -145,7 +145,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Ann settles for a guppy": [("Cat", "I threw it a stick. It just looked at me.")],
     "Ann orders a pony": [("Bob", "We’re $20 in debt, and it’s eating the sofa.")],
     "They get the puppy": [("Ann", "All $300! We’re calling him Marker.")],
-    "Ann is sent to the fish tank": [("Ann", "It said “Use old server”. Nobody mentioned a snorkel.")],
+    "The guppy ate my homework": [("Ann", "My teacher didn’t even believe the one about the dog.")],
     "The laundered pony": [("Cat", "I only changed the envelope, officer.")],
     "Ann hands in the rude draft": [("Ann", "Perhaps he’ll stop before the bit about his beard.")],
     "One essay, two opinions": [("Ann", "So do I get an A or a zero? Can I pick the server?")],
