@@ -1,4 +1,4 @@
-"""The group chat's numbered texts resist the earlier attacks, and fall to a restart of either phone."""
+"""The group chat's numbered texts resist the earlier attacks, and fall to a restart of Bob's phone."""
 
 from distlib import explore
 from distlib.browser._board import games
@@ -17,8 +17,8 @@ def win_after(*keys):
 
 def test_neither_overtaking_nor_duplicates_beat_numbered_texts_without_a_restart():
     def have_kept_count(world):
-        ann, bob = world.nodes["ann"], world.nodes["bob"]
-        return bob.next_number == 2 + bool(bob.awaited) and (ann.expected > 1) == bool(ann.topping)
+        bob = world.nodes["bob"]
+        return bob.next_number == 2 + bool(bob.awaited)
 
     assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments}, within=have_kept_count).violations
 
@@ -28,7 +28,9 @@ def test_restarting_bobs_phone_burns_him_only_if_it_comes_before_his_second_text
     assert not win_after(CHILLI, RETRACT, "timer bob restart", GOT.format(1))
 
 
-def test_restarting_anns_phone_lets_a_duplicate_put_the_chilli_back():
-    both_texts = CHILLI, RETRACT, "deliver bob>ann _Order(number 2"
-    assert win_after(*both_texts, "timer ann", CHILLI, GOT.format(2))
-    assert not win_after(*both_texts, CHILLI, GOT.format(2))
+def test_bob_is_burnt_only_if_both_texts_are_number_one_as_the_explanation_says():
+    def is_explained(world):
+        ann, bob = world.nodes["ann"], world.nodes["bob"]
+        return not (bob.is_eating and ann.topping == "Chilli!") or (bob.awaited, ann.expected) == (1, 2)
+
+    assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments, "always": {"why": is_explained}}).violations

@@ -10,10 +10,11 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import Message, Node, Send, SetTimer, Step, World
-from distlib.runtimes.trace import Kind
 
 _RESTART, _RETRACT = "restart", "retract"
 _HOT, _MILD = "Chilli!", "No chilli"
+_CHILLI_PIZZA = Entry("Chilli pizza", shade=4, symbol="chilli")
+_PLAIN_PIZZA = Entry("Plain pizza", shade=1, symbol="pizza")
 
 
 @dataclass(frozen=True)
@@ -57,15 +58,12 @@ class _Bob(Node[Any, None]):
 class _Ann(Node[Any, None]):
     """A receiver that applies each order once and in sequence, and acknowledges duplicates too."""
 
-    expected: int = 1  # in memory
-    on_hold: _Order | None = None  # in memory
+    expected: int = 1
+    on_hold: _Order | None = None
     topping: str = ""
 
     def on_start(self, saved: None) -> Step[Self]:
-        return self, (SetTimer(_RESTART, (1, 1)),)
-
-    def on_timer(self, timer: Hashable) -> Step[Self]:
-        return replace(self, expected=1, on_hold=None), ()
+        return self, ()
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
         if message.number > self.expected:
@@ -108,8 +106,7 @@ class _Chilli(Story):
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         ann, bob = _friends(world)
         if name == "ann":
-            is_hot = ann.topping == _HOT
-            pizza = Entry("Chilli pizza" if is_hot else "Plain pizza", shade=4 if is_hot else 1, symbol="pizza")
+            pizza = _CHILLI_PIZZA if ann.topping == _HOT else _PLAIN_PIZZA
             return [pizza, Entry("#2 on hold", is_firm=False, symbol="pause")] if ann.on_hold else [pizza]
         if self.harm(world):
             return [Entry("Water! WATER!", shade=4, symbol="bolt")]
@@ -122,7 +119,8 @@ class _Chilli(Story):
     def message(self, message: Any) -> Label:
         if isinstance(message, _Got):
             return Label(f"Got #{message.number}", symbol="check")
-        return Label(f"#{message.number} {message.topping}", "bad" if message.topping == _HOT else "good", "", "pizza")
+        tone, symbol = ("bad", "chilli") if message.topping == _HOT else ("good", "pizza")
+        return Label(f"#{message.number} {message.topping}", tone, symbol=symbol)
 
     def pauses(self, step: Happening) -> bool:
         return False
@@ -146,8 +144,6 @@ class _Chilli(Story):
 
 def _explain_ann(step: Happening) -> str:
     old, new = _friends(step.before)[0], _friends(step.after)[0]
-    if step.kind is Kind.TIMER:
-        return "Ann turns her phone off and on again. It expects #1."
     number = step.subject.number
     if number > old.expected:
         return "Overtaking won’t work this time. Ann puts #2 on hold until she has read #1."
@@ -167,11 +163,11 @@ def _explain_bob(step: Happening) -> str:
     if step.subject == _RESTART:
         if old.awaited:
             return "The phone starts again from #1, but Bob has already sent both of his texts."
-        return "Bob turns his phone off and on again. It feels as good as new."
+        return "Bob turns his phone off and on again. Its next text will be #1."
     if old.is_eating:
         return "His mouth is full."
     if not new.is_eating:
-        return f"That only confirms “{_HOT}” He won’t eat until Ann confirms “{_MILD}”."
+        return f"That acknowledges only “{_HOT}” He won’t eat until Ann acknowledges “{_MILD}”."
     if _eats_no_chilli(step.after):
         return "That’s the number he was waiting for, and the pizza is plain. Delicious!"
     return "That’s the number he was waiting for. He takes an enormous bite."
@@ -179,12 +175,12 @@ def _explain_bob(step: Happening) -> str:
 
 NUMBERING = Change(
     title="Number the texts",
-    rule="Phones number texts from #1 after every start. Ann reads each number once, in order.",
+    rule="Each text now gets a number: #1, #2 and so on. Ann reads each number once, in order.",
     so_far="Bob regrets asking Ann for chilli on his pizza. He’ll eat once she acknowledges “No chilli”.",
     hint="Bob trusts the number on Ann’s reply. Could both of his texts get the same number?",
     why=(
-        "A restart resets a phone’s count. Bob’s would then reuse #1, and Ann’s would take an old text for a "
-        "new one. These sequence numbers must survive a restart."
+        "You restarted Bob’s phone, so both of his texts were #1. Ann read only “Chilli!”, but Bob thought that her "
+        "“Got #1” meant “No chilli”. These numbers, called sequence numbers, must survive a restart."
     ),
     boast="Nothing jumps the queue, and nothing counts twice. You’re out of tricks.",
     last_word="But turning it off and on again is supposed to fix things.",
