@@ -135,7 +135,7 @@ class _Phone(_NumberingFriend):
     skips_gaps: bool = False
     is_asking: bool = False
     backed_up: int = 0  # the value of `last_sent` at the latest backup
-    outbox: frozenset[Numbered] = frozenset()
+    outbox: frozenset[Numbered] = frozenset()  # survives a restart
 
     def counting(self, effects: Effects) -> Self:
         sent = {effect.message for effect in effects if isinstance(effect, Send)}
@@ -157,8 +157,8 @@ class _Phone(_NumberingFriend):
             return replace(self, last_read=self.last_read | skipped).read_on()
         if self.resume == "ask":
             return replace(self, last_sent=0, is_asking=True), (Send("ann", _WhereWasI()),)
-        in_history = len(self.held) + len(self.delivered)  # it has sent or acknowledged each post in the chat
-        return replace(self, last_sent=self.backed_up if self.resume == "backup" else in_history), ()
+        in_outbox = max(text.number for text in self.outbox)
+        return replace(self, last_sent=self.backed_up if self.resume == "backup" else in_outbox), ()
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
         if isinstance(message, _Missing):
@@ -214,6 +214,7 @@ _ANN_HAS_SUSHI = (Move("deliver cat>ann"), Move("deliver ann>bob"))
 _BOB_RESTARTS, _BOB_REPLIES = "timer bob restart", "deliver cat>bob"
 _PIZZA = "deliver bob>ann Numbered(number 1, content Post"
 _REPLY = "deliver bob>ann Numbered(number {}, content Ack"
+_BOB_LEAVES = Move(_BOB_REPLIES, "Bob answers “Sushi” with #2. He isn’t missing any texts, so he leaves for pizza.")
 
 _STORIES: dict[str, dict[str, Any]] = {
     "ask": {
@@ -238,12 +239,12 @@ _STORIES: dict[str, dict[str, Any]] = {
     },
     "history": {
         "script": (
-            Move(_BOB_RESTARTS, "Your trick: Bob’s phone restarts. It finds one sent text, so the next is #2."),
-            Move(_BOB_REPLIES, "Bob answers “Sushi”, and leaves for pizza."),
+            Move(_BOB_RESTARTS, "Your trick: Bob’s phone restarts. It finds #1 in its outbox, so the next text is #2."),
+            _BOB_LEAVES,
             Move(_PIZZA.replace("deliver", "lose"), "The engineer loses “Pizza” altogether."),
             Move(_REPLY.format(2), "“Got it” is #2. Where’s Bob’s #1? Ann stays put."),
             Move("timer ann", "Ann asks for #1, and will keep asking until it comes."),
-            Move("deliver ann>bob _Missing", "Bob’s phone still has the text, and resends it."),
+            Move("deliver ann>bob _Missing", "Bob’s phone resends it from the outbox."),
             Move(_PIZZA, "Here’s #1 at last. Ann reads both texts in order, and joins Bob."),
         ),
         "why": (
@@ -254,7 +255,7 @@ _STORIES: dict[str, dict[str, Any]] = {
     },
     "timeout": {
         "script": (
-            Move(_BOB_REPLIES, "Bob answers “Sushi”, and leaves for pizza."),
+            _BOB_LEAVES,
             Move(_REPLY.format(2), "“Got it” overtakes “Pizza”, so Ann puts it on hold."),
             Move("timer ann", "The engineer delays “Pizza” for six minutes. Ann gives up on it, and leaves for sushi."),
         ),
@@ -280,23 +281,23 @@ def _draft(resume: str, gap: str) -> Draft:
 BLUEPRINTS = {
     "everyone has acknowledged": Blueprint(
         goal="Get Ann and Bob to the same restaurant.",
-        premise="Friends read numbered texts in order. Any text may be late or lost, and Bob’s phone may restart.",
+        premise="Back to pizza or sushi, with numbered texts. Texts may be late or lost, and Bob’s phone may restart.",
         decisions=(
             Decision(
                 "resume",
-                "How does a restarted phone pick its next number?",
+                "Bob’s phone restarts. How does it find its next number?",
                 (
                     Option("ask", "Ask Ann’s phone", "Carry on from the last number that she has read.", "person"),
-                    Option("history", "Count its sent texts", "The phone stores each text, then sends it.", "phone"),
+                    Option("history", "Look in the outbox", "Each text is saved there, and then sent.", "phone"),
                     Option("backup", "Restore a backup", "The counter is backed up every second.", "disk"),
                 ),
             ),
             Decision(
                 "gap",
-                "What if a number is missing?",
+                "Ann has Bob’s #2. What should she do about the missing #1?",
                 (
                     Option("timeout", "Skip it after five minutes", "One slow text shouldn’t ruin dinner.", "timer"),
-                    Option("wait", "Keep asking for it", "Nobody leaves until it comes, however hungry.", "pause"),
+                    Option("wait", "Keep asking for it", "Ann stays at home until it comes, however hungry.", "pause"),
                 ),
             ),
         ),
