@@ -123,9 +123,9 @@ class _Tallied(Friends):
 
     def stake(self, world: World) -> Stake:
         sent, received = _tallies(world)
-        figures = [("Total", f"${snapshot.adds_up(world)}"), ("Sent", str(sent)), ("Received", str(received))]
+        figures = [("Total", f"${snapshot.adds_up(world)}"), ("Payments", f"{sent} sent, {received} received")]
         if uncounted(world):
-            return Stake("Ann accepts the total only if Sent equals Received.", "wait", figures)
+            return Stake("Ann accepts the total only if “sent” equals “received”.", "wait", figures)
         if sent != received:
             return Stake("The tallies don’t match, so Ann rejects the total.", "wait", figures)
         if self.harm(world):
@@ -229,10 +229,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Tally the payments",
             star=1,
             rule=(
-                "Letters can now arrive in any order, and nobody counts late money. Instead, Ann checks that "
-                "payments sent equal payments received."
+                "Letters now arrive in any order, and nobody adds late money. Ann checks that the number of payments "
+                "sent equals the number received."
             ),
-            so_far="Ann has counted her $100. When Bob and Cat count, they’ll also report their payments so far.",
+            so_far="Ann has counted her $100. When Bob and Cat count, they’ll also tally their payments so far.",
             why=(
                 "Nobody counted the $50, which Cat reported as sent. Cat and Bob both counted the $5, which Bob "
                 "reported as received. Ann saw one sent and one received, but they weren’t the same payment."

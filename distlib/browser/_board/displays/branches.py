@@ -168,7 +168,7 @@ class _Markers(Friends):
         return Label("has counted")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Give Cat a box for late money, but only once she has some."""
+        """Show Cat's late money separately, but only once she has some."""
         if name != "c" or not (late := self.late_money(name, world)):
             return super().entries(name, world)
         return [
@@ -305,10 +305,10 @@ class _Savings(_Markers):
             hint="Where could the $20 be, if it isn’t in anybody’s piggy bank?",
             headline="Ann settles for a guppy",
             why=(
-                "Bob counted after the $20 left, and Cat counted before it arrived. The counts missed it because it "
-                "was “in flight”. The fix is for Cat to add money that arrives late, unless Bob has counted it."
+                "Bob counted after the $20 left, and Cat counted before it arrived. Money that is “in flight” is in "
+                "nobody’s piggy bank. It arrives late: after Cat’s count."
             ),
-            last_word="Fine, Cat can have a box. Does the guppy fetch?",
+            last_word="Fine, Cat can add it when it comes. Does the guppy fetch?",
             display=_WithoutLateMoney(),
         ),
         Guarantee(
