@@ -67,7 +67,7 @@ class _Designed(Stamped):
             return self.total(world, "Ann has gone shopping with the wrong total.", "bad")
         if self.is_settled(world):
             return self.total(world, "Every dollar is counted, so they get the puppy.", "good")
-        waiting = "No puppy until all three have counted." if uncounted(world) else "Ann is waiting for one payment."
+        waiting = "No puppy until all three have counted." if uncounted(world) else "Ann is waiting for Bob’s $20."
         return self.total(world, waiting, "wait")
 
 
@@ -76,10 +76,11 @@ _STAMPED_PAYMENT = (
     Move("timer b c, 20", "The engineer has him mail Cat $20 of it, with a stamp."),
 )
 _HIDDEN_PAYMENT = (
-    Move("timer b a, 20", "Bob mails Ann $20 before he counts. The engineer holds it back."),
-    Move("deliver a>b Marker", "Bob counts $80, and reports that he has sent one unstamped payment."),
+    Move("timer b a, 20", "Bob mails Ann $20 before he counts, so it has no stamp. The engineer holds it back."),
+    Move("deliver a>b Marker", "Bob counts $80, and tells Ann that he has sent one payment."),
 )
-_DECOY = Move("timer b c, 20", "Now he mails Cat $20, with a stamp.")
+_DECOY = Move("timer b a, 5", "Now he mails Ann another $5. He has counted it, so it’s stamped.")
+_DECOY_ARRIVES = "deliver b>a Payment(amount 5"
 
 _EARLY_MISTAKES: dict[str, dict[str, Any]] = {
     "aside": {
@@ -108,23 +109,21 @@ _ENDINGS: dict[str, dict[str, Any]] = {
     "any": {
         "script": (
             *_HIDDEN_PAYMENT,
+            Move("deliver a>c Marker", "Cat counts $100. Ann is still waiting for one payment."),
             _DECOY,
-            Move("deliver b>c Payment", "Cat counts, then takes the $20. That’s one arrival, so Ann stops waiting."),
+            Move(_DECOY_ARRIVES, "The $5 overtakes the $20. That’s one payment, so Ann stops waiting."),
         ),
-        "why": (
-            "Bob reported one payment, which was still in flight to Ann. His second payment reached Cat, and Ann "
-            "mistook it for the first. How could she tell the two apart?"
-        ),
+        "why": "Ann stopped waiting when Bob’s $5 came, but his $20 was still in flight. How did the envelopes differ?",
         "last_word": "She ordered one envelope, and I delivered one envelope.",
     },
     "unstamped": {
         "script": (
             *_HIDDEN_PAYMENT,
             _DECOY,
-            Move("deliver b>c Payment", "Cat counts $100, then takes the $20. It’s stamped, so Ann keeps waiting."),
-            Move("timer c a, 20", "The engineer tries to launder it. But Cat has counted, so she stamps it."),
-            Move("deliver c>a Payment", "Ann sees the stamp, adds nothing and keeps waiting."),
-            Move("deliver b>a Payment", "The engineer has only the unstamped $20 left to deliver. That makes $300."),
+            Move(_DECOY_ARRIVES, "The $5 overtakes the $20. Ann sees the stamp, adds nothing and keeps waiting."),
+            Move("timer b c, 20", "The engineer tries your trick: Bob mails Cat a stamped $20."),
+            Move("deliver b>c Payment", "Cat counts her own $100 first. If she passes the $20 on, she’ll stamp it."),
+            Move("deliver b>a Payment", "The unstamped $20 reaches Ann at last. That makes $300."),
         ),
         "why": (
             "Count before you accept stamped money, and no dollar is counted twice. Wait for every unstamped payment, "
@@ -137,7 +136,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
 
 def _draft(early: str, finish: str) -> Draft:
     branch = partial(_Branch, early=early, finish=finish)
-    audit = started_audit(branch, bob={"pays": ((0, "a", 20), (0, "c", 20))}, cat={"passes_to": "a"})
+    audit = started_audit(branch, bob={"pays": ((0, "a", 20), (0, "a", 5), (0, "c", 20))}, cat={"passes_to": "a"})
     return Draft(
         display=_Designed(),
         arguments={**audit, "messages": "multiset", "always": {"adds up": _adds_up}},
@@ -152,9 +151,9 @@ _EARLY = (
     Option("before", "Count, then take the money", "Cat counts her savings before the payment goes in.", "bolt"),
 )
 _FINISH = (
-    Option("counted", "Don’t wait for the mail", "The total is final once all three have counted.", "person"),
-    Option("unstamped", "Wait for an unstamped payment", "A stamped one doesn’t end the wait.", "lens"),
-    Option("any", "Wait for any payment", "Bob sent one, so the first to arrive will do.", "send"),
+    Option("counted", "Finish when all have counted", "Ann doesn’t wait for the mail.", "person"),
+    Option("unstamped", "Finish when unstamped money comes", "A stamped envelope doesn’t end Ann’s wait.", "lens"),
+    Option("any", "Finish when any money comes", "Ann is one envelope short, so the next will do.", "send"),
 )
 
 BLUEPRINTS = {
@@ -166,7 +165,11 @@ BLUEPRINTS = {
         ),
         decisions=(
             Decision("early", "What if stamped money reaches Cat before she has counted?", _EARLY),
-            Decision("finish", "Bob says he paid Cat once before counting. What should Ann do?", _FINISH),
+            Decision(
+                "finish",
+                "Bob mailed Ann $20 before counting, and it’s still in flight. When is the total final?",
+                _FINISH,
+            ),
         ),
         draft=_draft,
         is_done=_is_final,
