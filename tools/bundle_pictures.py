@@ -28,6 +28,7 @@ EMOJI = {
     "blank": "page-facing-up",
     "bolt": "face-with-symbols-on-mouth",
     "check": "check-mark-button",
+    "chilli": "hot-pepper",
     "cross": "cross-mark",
     "crown": "crown",
     "cup": "hot-beverage",
