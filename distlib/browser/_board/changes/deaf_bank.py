@@ -72,17 +72,11 @@ class _Tidy(PizzaOrder):
             return Label("ready again", "wait"), Entry("Another $1,000", shade=3, symbol=PENNIES)
         return Label("“What order?”"), Entry("Order shredded", is_firm=False, symbol="blank")
 
-    def dollars(self, world: World) -> tuple[int, int]:
-        return super().dollars(world)[0], 1000 * _times_done(MANAGER, world)
-
-    def pizzas(self, world: World) -> tuple[str, int]:
-        return (tpc.COMMITTED, 100) if _times_done(BOB, world) else super().pizzas(world)
-
     def twist(self, step: Happening, before: str, after: str) -> str:
         if ignores_decision(step):
             return "“Go ahead with what?” He has no order on file, so this falls on deaf ears."
         if step.name == ALICE and before:
-            return "She won’t say “Go ahead” twice. Only the network can repeat a letter."
+            return "She won’t say “Go ahead” twice. But you’re the network, and Resend duplicates a letter."
         if step.name != MANAGER:
             return ""
         if isinstance(step.subject, tpc.Decision):
@@ -178,13 +172,6 @@ class _OneDesk(PizzaOrder):
             return Label("money sent", "good"), Entry("$10 paid", shade=2, symbol="check")
         return Label("doing the crossword"), Entry("Empty desk", is_firm=False, symbol="page")
 
-    def dollars(self, world: World) -> tuple[int, int]:
-        counted, paid = (_PIZZAS.get(_order(MANAGER, state, world), 0) for state in (tpc.IN_DOUBT, tpc.COMMITTED))
-        return 10 * counted, 10 * paid
-
-    def pizzas(self, world: World) -> tuple[str, int]:
-        return tpc.states(world)[_SMALL][BOB], _PIZZAS[_SMALL]
-
     def message(self, message: Any) -> Label:
         label = super().message(message)
         if isinstance(message, tpc.Prepare):
@@ -207,9 +194,6 @@ class _OneDesk(PizzaOrder):
         if step.subject.answer == "yes":
             return "$10 is the right amount, so Alice says “Go ahead”."
         return "The bank has refused the $10 order, so Alice gives up on pizza."
-
-    def brings_bad_news(self, target: str, message: Any) -> bool:
-        return target == BOB
 
     def harm(self, world: World) -> str:
         return "" if _never_pays_for_the_big_order(world) else "The $1,000 pizza"
@@ -249,12 +233,12 @@ _DEAF_BANK = (
     Change(
         title="Shred the paperwork",
         star=0,
-        rule="Alice says “Go ahead” only once. The manager pays, then shreds the order.",
-        so_far="The manager is ready to pay Bob. Alice has sent her order twice by accident.",
-        hint="When would the duplicate order look new to the manager? After that, which letter should you resend?",
+        rule="On “Go ahead”, the manager pays the order on file. Then he shreds it.",
+        so_far="Networks can duplicate letters. You’ve copied Alice’s order, and Resend lets you copy more.",
+        hint="When would the duplicate order look new to the manager? Which other letter must you duplicate?",
         needs_resend=True,
         why=(
-            "The manager had shredded the order, so a duplicate looked new, and “Go ahead” charged Alice again. "
+            "The manager had shredded the order, so its duplicate looked new, and your duplicate “Go ahead” paid it. "
             "A server can only recognize a duplicate if it has kept a record."
         ),
         boast="I’ve bought a shredder! He can’t pay an order twice if it’s confetti.",

@@ -79,14 +79,6 @@ class PizzaOrder(Story):
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         return [self.card(name, world)[1]] if name in CARDS else None
 
-    def dollars(self, world: World) -> tuple[int, int]:
-        """Return the sum that is on the manager's desk, and the sum that he has paid."""
-        return {tpc.IN_DOUBT: (1000, 0), tpc.COMMITTED: (0, 1000)}.get(state_of(MANAGER, world), (0, 0))
-
-    def pizzas(self, world: World) -> tuple[str, int]:
-        """Return the state of Bob's order, and its number of pizzas."""
-        return state_of(BOB, world), 100
-
     def disk(self, name: str, saved: Any) -> str:
         return ""  # the pictures show what is on the disks
 
@@ -261,7 +253,7 @@ class _DeafManager(PizzaOrder):
                 "until he has an order to cancel. When the order came, he started counting."
             ),
             last_word="He needed the exercise. Anyway, not a penny has left the bank.",
-            rule="Her “Cancel” makes the manager stop work.",
+            rule="Alice writes letters, and the manager opens them as they arrive.",
             on_loss="A lost “Cancel” doesn’t count. He must get it first, and then start work.",
         ),
         Guarantee(

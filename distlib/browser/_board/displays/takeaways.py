@@ -48,10 +48,10 @@ TAKEAWAYS = {
         "save, then send.",
     ),
     "a deaf bank": Takeaway(
-        "Safety and liveness",
-        "A safety property says that nothing bad happens, and a liveness property says that something good eventually "
-        "does. The deaf bank was safe, because Alice never paid for a cancelled order. But like a database holding "
-        "locks, it couldn’t move on until it heard her decision.",
+        "Tombstones",
+        "Messages can arrive late, twice or out of order, so a server has to remember what has been cancelled. Your "
+        "manager’s note is called a tombstone. Databases such as Cassandra write one whenever you delete something, "
+        "so that a late message can’t bring it back.",
     ),
     "a page for two": Takeaway(
         "Cache stampedes",
