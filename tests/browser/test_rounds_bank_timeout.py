@@ -1,25 +1,38 @@
-"""In the impatient bank's last round, each wrong choice loses money by itself."""
+"""Each fix for the hungry tellers stops the first attack, and the design that always waits doesn't win."""
 
-import pytest
-
-from distlib import explore
+from distlib.browser._board import games
+from distlib.browser._board.changes.bank_timeout import CHANGES
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
-from distlib.browser._board.displays.banks import Banks
+from tests.browser.moves import note_and_win
 
 NAME = "a bank times out"
+STANDBY, PERMISSION = CHANGES[NAME]
+CATS_YES, CATS_REQUEST = "deliver p1>coordinator Vote", "deliver p1>coordinator MayICancel"
+CAT_STANDS_BY = "deliver coordinator>p1 _PreCommit"
 
 
-def loses_money(*keys):
-    nodes = dict(BLUEPRINTS[NAME].drafts())[keys].arguments["nodes"]
-    return bool(explore(nodes, always={"adds up": lambda world: not Banks().harm(world)}).violations)
+def play(change, *keys):
+    return note_and_win(change.board(games.arguments(NAME)), *keys)
 
 
-def test_a_duplicate_yes_does_no_harm_once_a_withdrawal_aborts_the_payment():
-    assert not loses_money("abort", "refuse", "retry")
+def test_standby_stops_a_yes_from_lunch_but_lets_cat_start_a_job_that_is_off():
+    note, won = play(STANDBY, "timer p1", CATS_YES, CAT_STANDS_BY)
+    assert "old trick fails" in note
+    assert not won
+    _, won = play(STANDBY, CATS_YES, CAT_STANDS_BY, "timer p1", "timer coordinator")
+    assert won["harm"] == "The gold is left in the street"
 
 
-@pytest.mark.parametrize(
-    "keys", [("release", "refuse", "retry"), ("abort", "recall", "retry"), ("abort", "refuse", "commit")]
-)
-def test_one_wrong_choice_loses_money_without_any_crash(keys):
-    assert loses_money(*keys)
+def test_asking_for_lunch_stops_a_delayed_yes_but_not_a_duplicate():
+    note, won = play(PERMISSION, "timer p1", CATS_REQUEST)
+    assert "old trick fails" in note
+    assert not won
+    leaves = (CATS_YES, "timer p1", CATS_REQUEST, "deliver coordinator>p1 GoAhead")
+    _, won = play(PERMISSION, *leaves, CATS_YES, "deliver p2>coordinator Vote")
+    assert won["harm"] == "Forty miles with no gold"
+
+
+def test_a_teller_must_wait_after_a_yes_but_not_before_it():
+    designs = BLUEPRINTS[NAME].level(games.arguments(NAME))["designs"]
+    safe = {design["keys"]: design["verdict"] for design in designs if design["verdict"] != "broken"}
+    assert safe == {("leave", "ask", "abort"): "holds", ("ask", "ask", "abort"): "idle"}

@@ -1,17 +1,17 @@
-"""Two hotfixes for the banks that cancel when the decision is late."""
+"""Two hotfixes for the tellers who go to lunch when the decision is late."""
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable
 from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import voting
-from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import OWNERS, TRANSFER, state_of, tpc
-from distlib.browser._board.displays.payments import DesertPayment
+from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.displays.banks import state_of, tpc
+from distlib.browser._board.displays.payments import CAT, DAN, OFFICE, TELLERS, GoldRun, awaited
 from distlib.node import Message, Send, SetTimer, World
 from distlib.runtimes.trace import Kind
 
@@ -95,143 +95,120 @@ def _is_ready(name: str, world: World) -> bool:
     return state_of(name, world) == tpc.IN_DOUBT and getattr(world.nodes[name], "is_ready", False)
 
 
-def _is_counting_ready(node: Any) -> bool:
-    """Return whether a node is a coordinator that has both yes votes, and is waiting for `_Ready`."""
-    return bool(getattr(node, "has_warned", False) and node.missing)
+def _has_warned(world: World) -> bool:
+    """Return whether the coordinator has both yes votes, and has sent `_PreCommit`."""
+    return getattr(world.nodes[OFFICE], "has_warned", False)
 
 
-class _ThreePhases(DesertPayment):
-    goal = "Abort the payment, but charge Alice anyway."
-    bank_timer = "Lunchtime: cancel"
-    verdict = "{moved} paid, but the coordinator aborted."
+class _ThreePhases(GoldRun):
+    """Shows what Cat will do at noon, which depends on whether she is on standby."""
 
-    def harm(self, world: World) -> str:
-        is_charged = state_of("p1", world) == tpc.COMMITTED
-        return "Charged for a failed payment" if is_charged and state_of("coordinator", world) == tpc.ABORTED else ""
+    goal = "Get the gold left in the street."
 
     def message(self, message: Any) -> Label:
-        labels = {_PreCommit: Label("Get ready"), _Ready: Label("Ready")}
+        labels = {_PreCommit: Label("Stand by", "wait", symbol="timer"), _Ready: Label("OK", symbol="check")}
         return labels.get(type(message)) or super().message(message)
 
     def status(self, name: str, world: World) -> Label:
-        if _is_counting_ready(world.nodes[name]):
-            return Label("counting “Ready”", "wait")
-        return Label("ready", "wait") if _is_ready(name, world) else super().status(name, world)
-
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        if _is_counting_ready(node):
-            ready = [owner for bank, owner in OWNERS.items() if bank not in node.missing[TRANSFER]]
-            return [("", f"{ready[0]} is ready" if ready else "no “Ready” yet")]
-        return super().memory(name, node, changing)
+        if name == OFFICE and _has_warned(world) and awaited(world):
+            return Label(f"needs an OK from {awaited(world)}", "wait")
+        return Label("on standby", "wait") if _is_ready(name, world) else super().status(name, world)
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        return "Lunchtime: pay" if _is_ready(name, world) else super().action(name, timer, world)
+        if name != CAT:
+            return super().action(name, timer, world)
+        return "Noon: start work" if _is_ready(name, world) else "Noon: go to lunch"
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.subject:
-            case _ if step.kind is Kind.TIMER and step.name not in OWNERS:
-                return "It’s still missing an answer, so it aborts the payment."
             case _ if step.kind is Kind.TIMER and after == tpc.COMMITTED:
-                return "It’s ready, so it pays without waiting for the decision, and goes to lunch."
-            case _ if step.kind is Kind.TIMER:
-                return "It isn’t ready, so it cancels its half and goes to lunch."
-            case _PreCommit() if before == tpc.ABORTED:
-                return "It has cancelled, so it won’t answer, and the coordinator can’t commit. Your old trick fails."
+                return "She’s on standby, so she assumes that the job is on, and puts the gold out."
+            case _PreCommit() if before == tpc.ABORTED and not state_of(OFFICE, step.after):
+                return "She’s at lunch and sends no OK, so head office can’t say “Go”. Your old trick fails."
             case _PreCommit() if before == tpc.IN_DOUBT:
-                return "It answers “Ready”. If lunchtime comes now, it will pay."
-            case _Ready() if not step.is_ignored:
-                return "Both banks are ready, so it commits." if after else "It still needs the other bank’s “Ready”."
-            case tpc.Vote() if not step.is_ignored and getattr(step.after.nodes[step.name], "has_warned", False):
-                return "It has two yes votes, but it tells both banks to get ready before it commits."
+                return "She answers “OK”. At noon she’ll now start work." if step.name == CAT else "He answers “OK”."
+            case tpc.Vote() if not step.is_ignored and _has_warned(step.after):
+                return "That makes two, but it sends “Stand by” first, to check that both tellers are still there."
         return ""
-
-    def warning(self, world: World) -> str:
-        ready = [owner for bank, owner in OWNERS.items() if _is_ready(bank, world)]
-        if all(state_of(bank, world) == tpc.IN_DOUBT for bank in OWNERS) and ready:
-            return "Both banks are ready." if len(ready) > 1 else f"Only {ready[0]}’s bank is ready."
-        return super().warning(world)
 
 
 class _Withdrawal(Request):
-    goal = "Get Bob his $40 without charging Alice."
-    verdict = "{idle} withdrew its yes, but a duplicate was counted."
+    """Shows whether head office has crossed out Cat's yes."""
 
-    def harm(self, world: World) -> str:
-        return super().harm(world) and "Bob’s $40 is on the house"
+    goal = "Send Dan off without the gold."
 
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        if name != "coordinator" or not node.missing:
-            return super().memory(name, node, changing)
-        marks = dict.fromkeys(node.missing[TRANSFER], "?") | dict.fromkeys(node.crossed_out, "✗")
-        return [("", ", ".join(f"{owner} {marks.get(bank, '✓')}" for bank, owner in OWNERS.items()))]
+    def status(self, name: str, world: World) -> Label:
+        if name == OFFICE and awaited(world) and _is_crossed_out(world):
+            return Label("has crossed out Cat’s yes", "wait")
+        return super().status(name, world)
+
+    def stake(self, world: World) -> Stake:
+        if _is_crossed_out(world) and awaited(world):
+            return Stake(f"Head office needs a yes from {awaited(world)}.", "wait")
+        return super().stake(world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        if step.name in OWNERS and step.kind is Kind.TIMER:
-            return "It asks to withdraw its yes, but keeps its promise until the coordinator agrees."
-        if step.kind is Kind.DELIVER and step.name == "coordinator" and not before:
-            if isinstance(step.subject, MayICancel) and step.is_ignored:
-                if ("coordinator", step.source, GoAhead(TRANSFER)) in step.before.in_flight:
-                    return "It has already crossed out that yes."
-                return "It can’t cross out a yes that hasn’t arrived. Deliver Alice’s yes, then withdraw it again."
-            if isinstance(step.subject, tpc.Vote) and step.is_ignored:
-                return "It has that bank’s yes already, so the duplicate changes nothing for now."
-            if isinstance(step.subject, MayICancel):
-                return "It crosses out the yes and lets Alice’s bank cancel, but keeps counting votes."
-            if not step.is_ignored and ("coordinator", step.source, GoAhead(TRANSFER)) in step.before.in_flight:
-                return "This yes was withdrawn, but a duplicate looks just like a new vote!"
-        return super().twist(step, before, after)
+        if step.name in TELLERS and step.kind is Kind.TIMER:
+            return "She asks for lunch, but stays at her desk until head office agrees."
+        if step.kind is not Kind.DELIVER or step.name != OFFICE:
+            return ""
+        if isinstance(step.subject, MayICancel):
+            if before:
+                return "Too late! It has already said “Go”, and says so again."
+            if not step.is_ignored:
+                return "It crosses out her yes, and lets her go."
+            if _is_crossed_out(step.before):
+                return "It has already crossed out her yes."
+            return "Her yes hasn’t arrived, so there’s nothing to cross out, and she must stay. Your old trick fails."
+        if step.source == CAT and _is_crossed_out(step.before):
+            return "Your duplicate looks just like a new yes, so it counts!"
+        if step.source == DAN and _is_crossed_out(step.before):
+            return "Cat’s yes is crossed out, so Dan’s isn’t enough for “Go”."
+        return "It has that yes already." if step.is_ignored and not before else ""
 
-    def warning(self, world: World) -> str:
-        for bank, owner in OWNERS.items():
-            if state_of(bank, world) == tpc.ABORTED and not state_of("coordinator", world):
-                return f"{owner}’s bank has cancelled, but the vote is still open!"
-            is_released = ("coordinator", bank, GoAhead(TRANSFER)) in world.in_flight
-            if is_released and state_of(bank, world) == tpc.IN_DOUBT and state_of("coordinator", world) != tpc.ABORTED:
-                return f"The coordinator has said that {owner}’s bank may cancel."
-        return super().warning(world)
+
+def _is_crossed_out(world: World) -> bool:
+    return CAT in getattr(world.nodes[OFFICE], "crossed_out", ())
 
 
 _A_BANK_TIMES_OUT = (
     Change(
-        title="Warn the banks first",
-        rule=(
-            "Each bank now says “Yes” (I can pay), then “Ready” (I will pay). At lunchtime it cancels, or pays if "
-            "ready."
-        ),
-        so_far="Both banks said yes. The coordinator commits once both are ready. Alice’s bank wants its lunch.",
+        title="Warn the tellers first",
+        rule="Head office says “Stand by”, and needs two OKs before “Go”. On standby, Cat starts work at noon.",
+        so_far="Both tellers have said yes. Dan has brought sandwiches, so only Cat is watching the clock.",
         why=(
-            "Alice’s bank was ready, so it paid at lunchtime, but the coordinator timed out and aborted. Neither knew "
-            "what the other would do. This protocol, three-phase commit, is safe only if messages arrive on time."
+            "Cat was on standby, so she started at noon, but head office lacked an OK and called the job off. This "
+            "protocol, three-phase commit, is safe only if messages arrive on time."
         ),
-        hint="Suppose Alice’s bank is ready, but its “Ready” never arrives. What will it do? And the coordinator?",
-        boast="Fixed it in the lift. A bank that has cancelled can’t say “Ready”, so no commit.",
-        last_word="First they cancel too soon, and now they pay too soon. I blame lunch.",
+        hint="Suppose Cat is on standby, but her OK never arrives. What will she do? And head office?",
+        boast="Fixed it in the lift. A teller at lunch can’t say “OK”, so there’s no “Go”.",
+        last_word="First they leave too soon, and now they work too soon. I blame noon.",
         star=0,
         display=_ThreePhases(),
         arguments={
-            **voting(_ThreePhaseCoordinator, _ThreePhaseBank, voted=["p1"], counted=["p2"]),
+            **voting(_ThreePhaseCoordinator, _ThreePhaseBank, voted=[CAT], counted=[DAN]),
             "crashes": 0,
-            "timers": {"p2": 0},
+            "timers": {DAN: 0},
         },
     ),
     Change(
-        title="Take the yes back first",
-        rule="Alice’s bank may cancel only after the coordinator has counted its yes and then crossed it out.",
-        so_far="Both yes votes are in flight. Alice’s bank is in a hurry for lunch, but Bob’s will wait.",
+        title="Ask before you leave",
+        rule="Two yeses mean “Go” again. If Cat asks for lunch, head office crosses out her yes and lets her leave.",
+        so_far="Both tellers have said yes. Dan still has his sandwiches, but Cat is hungry.",
         why=(
-            "The coordinator crossed out the yes and let Alice’s bank cancel, but kept counting votes. Your duplicate "
-            "of that yes looked like a new vote, so the coordinator committed and Bob was paid."
+            "Head office crossed out Cat’s yes and let her leave, but it kept the job open. Your duplicate of her yes "
+            "looked like a new one, so head office said “Go”."
         ),
-        hint="You can resend any message that has arrived. Can the coordinator tell a duplicate from a new yes?",
+        hint="You can resend any message that has arrived. Can head office tell a duplicate from a new yes?",
         needs_resend=True,
-        boast="Take two: a bank takes its yes back, I cross it out, and we all go to lunch.",
+        boast="No more standby, and no more guessing. Nobody leaves without permission.",
         last_word="I crossed that yes out! Who has time to check whether it came back?",
         star=2,
         display=_Withdrawal(),
         arguments={
             **voting(_StrikingCoordinator, _WithdrawingBank),
             "crashes": 0,
-            "timers": {"p2": 0},
+            "timers": {DAN: 0},
         },
     ),
 )

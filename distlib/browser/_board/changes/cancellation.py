@@ -1,20 +1,19 @@
-"""The messages and nodes with which an in-doubt bank asks the coordinator for permission to cancel."""
+"""The messages and nodes with which a bank asks the coordinator for permission to cancel."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, ClassVar
 
-from distlib.browser._board.display import Happening, Label
-from distlib.browser._board.displays.banks import is_settled, tpc
-from distlib.browser._board.displays.payments import DesertPayment
+from distlib.browser._board.display import Label
+from distlib.browser._board.displays.banks import tpc
+from distlib.browser._board.displays.payments import TELLERS, GoldRun
 from distlib.node import Message
-from distlib.runtimes.trace import Kind
 
 
 @dataclass(frozen=True)
 class MayICancel(Message):
-    """An in-doubt bank's request for permission to abort."""
+    """A bank's request for permission to abort."""
 
     transfer: str
 
@@ -49,19 +48,11 @@ class PoliteBank(tpc.Bank):  # type: ignore[misc]
         return super().on_message(source, message)
 
 
-class Request(DesertPayment):
-    """Shows banks that ask to withdraw a yes, and a coordinator that may let them cancel."""
+class Request(GoldRun):
+    """Shows tellers who ask for lunch, and a head office that may let them go."""
 
-    bank_timer = "Withdraw yes"
-    coordinator_timer = ""
+    buttons: ClassVar = dict.fromkeys(TELLERS, "Ask for lunch")
 
     def message(self, message: Any) -> Label:
-        labels = {MayICancel: Label("Withdraw my yes"), GoAhead: Label("You may cancel")}
+        labels = {MayICancel: Label("Lunch, please?", symbol="sushi"), GoAhead: Label("Enjoy lunch", symbol="sushi")}
         return labels.get(type(message)) or super().message(message)
-
-    def twist(self, step: Happening, before: str, after: str) -> str:
-        if step.kind is not Kind.DELIVER or not is_settled(step.name, step.before):
-            return ""
-        if isinstance(step.subject, MayICancel):
-            return "It has already decided, so it repeats its decision."
-        return "It has already settled this payment." if isinstance(step.subject, GoAhead) else ""

@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
-from distlib.browser._board.changes.script import Move
 from distlib.browser._board.display import Happening
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, is_settled, state_of, tpc
 from distlib.node import Map, Save, Send, Step, World
@@ -14,7 +13,6 @@ from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
 
 AMOUNTS = Map(p1=-1, p2=1)
-BOTH_VOTE = (Move("deliver customer"), Move("deliver coordinator>p1 Prepare"), Move("deliver coordinator>p2 Prepare"))
 
 
 def voting(coordinator: Any, bank: Any, *, voted: Sequence[str] = (), counted: Sequence[str] = ()) -> dict[str, Any]:

@@ -1,11 +1,11 @@
-"""The puzzles about two-phase commit, each of which changes one rule of Alice's payment to Bob."""
+"""Two puzzles about two-phase commit: the coordinator that tells before it writes, and the tellers who time out."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Hashable, Sequence
-from typing import Any
+from collections.abc import Hashable, Mapping, Sequence
+from typing import Any, ClassVar
 
-from distlib.browser._board.display import Display, Experiment, Happening, Label
+from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.banks import (
     OPENING,
     OWNERS,
@@ -17,12 +17,11 @@ from distlib.browser._board.displays.banks import (
     state_of,
     tpc,
 )
+from distlib.browser._board.displays.story import Story
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
-SETTING = "Alice is paying Bob $40. Both banks vote, and a coordinator tells them to commit (pay) or abort (cancel). "
 REQUEST = "deliver customer"
-_BOB_VOTES = "deliver coordinator>p2 Prepare"
 _ALICE_SAYS = {
     "": Label("“For you, Bob”"),
     tpc.IN_DOUBT: Label("“Is it stuck?”", "wait"),
@@ -37,93 +36,74 @@ def has_sent_yes(bank: str, world: World) -> bool:
     return (bank, "coordinator", tpc.Vote(TRANSFER, "yes")) in world.in_flight
 
 
-def _other_owner(bank: str) -> str:
-    return next(owner for other, owner in OWNERS.items() if other != bank)
-
-
 def change_in(step: Happening) -> tuple[str, str]:
     """Return the state of the transfer at a step's node, before and after the step."""
     return state_of(step.name, step.before), state_of(step.name, step.after)
 
 
-def bank_states(world: World) -> set[str]:
+def _bank_states(world: World) -> set[str]:
     return {state_of(bank, world) for bank in OWNERS}
 
 
-class Payment(Banks):
-    """The display of a payment puzzle. A subclass tells the story of the rule that its puzzle changes."""
+class _TellThenWrite(Banks):
+    """The cover's payment, in which the player can also resend the request from Alice's app."""
 
-    top: Sequence[str] = ("coordinator",)
-    offstage: Sequence[str] = ("customer",)
+    title, story, hint, why = HastyBanks.title, HastyBanks.story, HastyBanks.hint, HastyBanks.why
+    boast, last_word, scenery = HastyBanks.boast, HastyBanks.last_word, HastyBanks.scenery
+    verdict, normal = HastyBanks.verdict, HastyBanks.normal
     key_sentence = -1
     goal = "Make money vanish, or appear out of thin air."
-    normal = HastyBanks.normal
     triumph = "Every dollar is safe"
-    asked: Collection[str] = ()
-    """The board shows a bank's request for the decision only if it is addressed to one of these nodes."""
-    question = Label("Any news?")
-    bank_timer = ""
-    """The label of a bank's timeout, if it does more than ask for the decision."""
-    coordinator_timer = "Time out: abort"
-    """The label of the coordinator's timeout. It is empty in games in which an abort can't help the player."""
+
+    def symbol(self, name: str, world: World) -> str:
+        return "person" if name == "customer" else super().symbol(name, world)
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         return super().memory(name, node, changing) if name not in OWNERS else None
 
     def status(self, name: str, world: World) -> Label:
+        if name == "customer":
+            return Label("“Wait, what?”", "bad") if self.harm(world) else _ALICE_SAYS[state_of("p1", world)]
         is_counting = getattr(world.nodes[name], "missing", None)
         return Label("counting votes", "wait") if is_counting else super().status(name, world)
 
+    def figure(self, name: str, world: World) -> str:
+        if name != "customer":
+            return super().figure(name, world)
+        state = state_of("p1", world)
+        if state == tpc.ABORTED:
+            return "Paid?" if state_of("coordinator", world) == tpc.COMMITTED else "Failed"
+        paid = f"Paid ${OPENING - self.balance('p1', world)}"
+        return {tpc.IN_DOUBT: "On hold", tpc.COMMITTED: paid}.get(state, "Paying…")
+
     def message(self, message: Any) -> Label:
-        return self.question if isinstance(message, tpc.Ask) else super().message(message)
+        return Label("Any news?") if isinstance(message, tpc.Ask) else super().message(message)
 
     def timer(self, name: str, timer: Hashable) -> str:
-        if name not in OWNERS:
-            return "Time out: retry" if name == "customer" else self.coordinator_timer
-        if self.bank_timer or not self.asked:
-            return self.bank_timer
-        return "Ask for news" if "coordinator" in self.asked else f"Ask {_other_owner(name)}’s bank"
+        return {"customer": "Time out: retry", "coordinator": "Time out: abort"}.get(name, "Ask for news")
 
     def explain(self, step: Happening) -> str:
-        if twist := self.twist(step, *change_in(step)):
-            return twist
+        if step.name == "customer":
+            if step.kind is Kind.START:
+                return "It sends its request again."
+            return "Its request has already left, so a crash won’t stop it." if step.kind is Kind.CRASH else ""
         if isinstance(step.subject, tpc.Begin) and not step.is_ignored and step.kind is Kind.DELIVER:
             return "It sends each bank the amount, and asks for its vote."
-        return self._explain_waiting(step) or super().explain(step)
-
-    def _explain_waiting(self, step: Happening) -> str:
-        """Explain a timeout or a restart without mentioning the questions that are hidden."""
-        state, asks_coordinator = state_of(step.name, step.after), "coordinator" in self.asked
-        if step.name == "coordinator" and step.kind is Kind.START and not state and not asks_coordinator:
-            if "customer" in self.offstage:
-                return "It finds no decision, and it has forgotten that it was counting votes."
-            return "It finds no decision, so it would treat a resent “Pay Bob” as a new payment."
-        if state != tpc.IN_DOUBT or step.kind not in (Kind.START, Kind.TIMER):
-            return ""
-        if step.kind is Kind.START:
-            if self.asked:
-                return "It finds its promise there, and asks for news."
-            return "It finds its promise there, and goes back to waiting for the decision."
-        if asks_coordinator:
+        is_in_doubt = state_of(step.name, step.after) == tpc.IN_DOUBT
+        if is_in_doubt and step.kind is Kind.START:
+            return "It finds its promise there, and asks for news."
+        if is_in_doubt and step.kind is Kind.TIMER:
             return "It has voted yes and heard nothing since, so it asks what was decided."
-        return "It is tired of being in doubt, so it asks whether the other bank has heard the decision."
+        return super().explain(step)
 
     def pauses(self, step: Happening) -> bool:
-        return False  # most of these puzzles don't turn on the order of a handler's effects
+        return is_decision(step)
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        if isinstance(message, tpc.Ask):
-            return target not in self.asked
-        if isinstance(message, tpc.Begin):
-            return "customer" in self.offstage
         return isinstance(message, tpc.Recover)  # it only makes a bank ask, as the bank's timeout does
 
-    def twist(self, step: Happening, before: str, after: str) -> str:
-        """Explain a step that applies this puzzle's own rule, given the node's state before and after it."""
-        return ""
-
     def _verdict(self, world: World) -> str:
-        if bank_states(world) == {tpc.COMMITTED} and state_of("coordinator", world) == tpc.ABORTED:
+        if _bank_states(world) == {tpc.COMMITTED} and state_of("coordinator", world) == tpc.ABORTED:
             return "Both banks committed, but the coordinator has recorded an abort."
         return super()._verdict(world)
 
@@ -138,138 +118,213 @@ class Payment(Banks):
         return ""
 
 
-class PaymentWithApp(Payment):
-    """A payment in which Alice's app has a card, because the player can resend its request."""
+OFFICE, CAT, DAN = "coordinator", "p1", "p2"
+TELLERS = {CAT: "Cat", DAN: "Dan"}
+_STREET, _NO_GOLD, _NOBODY = "The gold is left in the street", "Forty miles with no gold", "The whole bank is at lunch"
+_VERDICTS = {
+    _STREET: "Cat put the gold out, and Dan never came.",
+    _NO_GOLD: "Dan has ridden off, and the gold is still in the safe.",
+    _NOBODY: "Head office said “Go” to an empty bank.",
+}
+_STATUSES = {
+    "": Label("no promise yet"),
+    tpc.IN_DOUBT: Label("said yes, waiting", "wait"),
+    tpc.COMMITTED: Label("on the job", "good"),
+    tpc.ABORTED: Label("gone for the day"),
+}
+_IDLE = {CAT: Entry("Gold in the safe", symbol="lock"), DAN: Entry("Horse in the stable", symbol="pony")}
+_WORKING = {
+    CAT: Entry("Gold at the door", shade=2, symbol="disk"),
+    DAN: Entry("Riding to town", shade=2, symbol="pony"),
+}
+_ALONE = {CAT: Entry("Free gold!", shade=4, symbol="disk"), DAN: Entry("Empty saddlebags", shade=4, symbol="pony")}
+_LUNCH = Entry("Out to lunch", shade=3, symbol="sushi")
 
-    top = Banks.top
-    offstage = ()
 
-    def symbol(self, name: str, world: World) -> str:
-        return "person" if name == "customer" else super().symbol(name, world)
+def awaited(world: World) -> str:
+    """Name the tellers whose answers head office still needs, or return an empty string if there are none."""
+    missing = getattr(world.nodes[OFFICE], "missing", {}).get(TRANSFER, ())
+    return " and ".join(teller for name, teller in TELLERS.items() if name in missing)
+
+
+def _at_lunch(world: World) -> list[str]:
+    return [name for name in TELLERS if state_of(name, world) == tpc.ABORTED]
+
+
+class GoldRun(Story):
+    """Shows head office and two tellers. A teller who commits goes to work, and one who aborts goes to lunch."""
+
+    scenery = "desert"
+    top: Sequence[str] = (OFFICE,)
+    offstage: Sequence[str] = ("customer",)
+    without_plug: Sequence[str] = (OFFICE, *TELLERS)
+    names: ClassVar = {OFFICE: "Head office", **TELLERS, "customer": "The town"}
+    symbols: ClassVar = dict.fromkeys(names, "person")
+    buttons: ClassVar[Mapping[str, str]] = {OFFICE: "Call it off", **dict.fromkeys(TELLERS, "Go to lunch")}
+    """The label of each node's timeout, if the player may fire it."""
 
     def status(self, name: str, world: World) -> Label:
-        if name != "customer":
-            return super().status(name, world)
-        return Label("“Wait, what?”", "bad") if self.harm(world) else _ALICE_SAYS[state_of("p1", world)]
+        state = state_of(name, world)
+        if name in TELLERS:
+            return Label("all alone", "bad") if state == tpc.COMMITTED and self.harm(world) else _STATUSES[state]
+        if state:
+            return Label("has said “Go”", "good") if state == tpc.COMMITTED else Label("has called it off")
+        return Label(f"needs a yes from {awaited(world)}", "wait") if awaited(world) else Label("no plans")
 
-    def figure(self, name: str, world: World) -> str:
-        if name != "customer":
-            return super().figure(name, world)
-        state = state_of("p1", world)
-        if state == tpc.ABORTED:
-            return "Paid?" if state_of("coordinator", world) == tpc.COMMITTED else "Failed"
-        paid = f"Paid ${OPENING - self.balance('p1', world)}"
-        return {tpc.IN_DOUBT: "On hold", tpc.COMMITTED: paid}.get(state, "Paying…")
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name not in TELLERS:
+            return None
+        working = _ALONE if self.harm(world) else _WORKING
+        return [{tpc.COMMITTED: working[name], tpc.ABORTED: _LUNCH}.get(state_of(name, world), _IDLE[name])]
 
-    def explain(self, step: Happening) -> str:
-        if step.name != "customer":
-            return super().explain(step)
-        if step.kind is Kind.START:
-            return "It sends its request again."
-        return "Its request has already left, so a crash won’t stop it." if step.kind is Kind.CRASH else ""
+    def disk(self, name: str, saved: Any) -> str:
+        return ""  # nothing crashes in this story
 
+    def message(self, message: Any) -> Label:
+        match message:
+            case tpc.Prepare():
+                return Label("Can you help?", symbol="question")
+            case tpc.Vote(answer="yes"):
+                return Label("Yes", symbol="thumb")
+            case tpc.Vote():
+                return Label("No", "bad", symbol="ban")
+            case tpc.Decision(state=tpc.COMMITTED):
+                return Label("Go", "good", symbol="check")
+            case tpc.Decision():
+                return Label("It’s off", "bad", symbol="ban")
+        return Label("Send gold" if isinstance(message, tpc.Begin) else "Any news?")
 
-class _TellThenWrite(PaymentWithApp):
-    title, story, hint, why = HastyBanks.title, HastyBanks.story, HastyBanks.hint, HastyBanks.why
-    boast, last_word, scenery = HastyBanks.boast, HastyBanks.last_word, HastyBanks.scenery
-    verdict = HastyBanks.verdict
-    asked = ("coordinator", *OWNERS)
+    def timer(self, name: str, timer: Hashable) -> str:
+        return self.buttons.get(name, "")
 
     def pauses(self, step: Happening) -> bool:
-        return is_decision(step)
+        return False
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return isinstance(message, tpc.Ask | tpc.Begin | tpc.Recover)
+
+    def explain(self, step: Happening) -> str:
+        before, after = change_in(step)
+        if twist := self.twist(step, before, after):
+            return twist
+        if step.name == OFFICE:
+            return _explain_office(step, before, after)
+        return _explain_teller(step, before, after) if step.name in TELLERS else ""
+
+    def twist(self, step: Happening, before: str, after: str) -> str:
+        """Explain a step that applies this round's own rule, given the node's state before and after it."""
+        return ""
+
+    def harm(self, world: World) -> str:
+        states = state_of(CAT, world), state_of(DAN, world)
+        if states == (tpc.ABORTED, tpc.ABORTED) and state_of(OFFICE, world) == tpc.COMMITTED:
+            return _NOBODY
+        return {(tpc.COMMITTED, tpc.ABORTED): _STREET, (tpc.ABORTED, tpc.COMMITTED): _NO_GOLD}.get(states, "")
+
+    def stake(self, world: World) -> Stake:
+        if harm := self.harm(world):
+            return Stake(_VERDICTS[harm], "bad")
+        if _bank_states(world) == {tpc.COMMITTED}:
+            return Stake("Dan has the gold. That worked perfectly.")
+        if _bank_states(world) == {tpc.ABORTED}:
+            return Stake("Both are at lunch, and the gold is safe.")
+        if absent := _at_lunch(world):
+            news = {tpc.COMMITTED: ", but the job is on!", tpc.ABORTED: ", and the job is off."}
+            return Stake(f"{TELLERS[absent[0]]} is at lunch{news.get(state_of(OFFICE, world), '.')}", "wait")
+        if working := [teller for name, teller in TELLERS.items() if state_of(name, world) == tpc.COMMITTED]:
+            return Stake(f"So far, only {working[0]} has started.", "wait")
+        return Stake("The gold is safe.")
 
 
-class DesertPayment(Payment):
-    """A payment between two banks whose tellers would rather be at lunch."""
+def _explain_office(step: Happening, before: str, after: str) -> str:
+    if step.kind is Kind.TIMER:
+        return "It’s tired of waiting for an answer, so it sends both tellers “It’s off”."
+    if isinstance(step.subject, tpc.Begin):
+        return "It asks both tellers to help."
+    if step.kind is not Kind.DELIVER:
+        return ""
+    if before:
+        return "It has already decided, and never changes its mind."
+    if after == tpc.COMMITTED:
+        return "That makes two, so it says “Go”." + (" It can’t see the empty desk." if _at_lunch(step.after) else "")
+    if after:
+        return "The job takes two, so it’s off."
+    return f"It still needs to hear from {awaited(step.after)}." if awaited(step.after) else ""
 
-    def is_over(self, world: World) -> bool:
-        """Return whether the board shows an ending's cartoon in this state."""
-        return bool(self.harm(world))
 
-    def warning(self, world: World) -> str:
-        """Don't say that the banks must wait, because these banks can leave for lunch."""
-        if bank_states(world) == {tpc.IN_DOUBT} and state_of("coordinator", world) != tpc.ABORTED:
-            return "Both banks said yes. Lunchtime is near."
-        return super().warning(world)
+def _explain_teller(step: Happening, before: str, after: str) -> str:
+    teller = TELLERS[step.name]
+    if step.kind is Kind.TIMER:
+        return f"It’s noon and there’s no news, so {teller} assumes that it’s off and leaves."
+    if step.kind is not Kind.DELIVER:
+        return ""
+    if isinstance(step.subject, tpc.Prepare):
+        return f"{teller} has left, so the answer is no." if after == tpc.ABORTED else f"{teller} says yes."
+    if before == after:
+        return f"{teller} is at lunch, and won’t be back today." if after == tpc.ABORTED else f"{teller} knew that."
+    if after == tpc.ABORTED:
+        return f"{teller} goes to lunch."
+    return (
+        "She puts the gold out for Dan." if step.name == CAT else "He rides past the door for the gold, and on to town."
+    )
 
 
-class _ImpatientBank(DesertPayment):
+def _has_broken_promise(world: World) -> bool:
+    """Return whether a teller has left although head office may still count that teller's yes."""
+    return not state_of(OFFICE, world) and any(has_sent_yes(name, world) for name in _at_lunch(world))
+
+
+class _HungryTellers(GoldRun):
+    """The story of the tellers who abort when the decision is late."""
+
     title = "A bank times out"
     plays_on = True
-    story = SETTING + "A bank that has heard no decision by lunchtime cancels its half of the payment."
-    verdict = "{idle} cancelled, but its yes made {moved} commit."
-    boast = "My desert banks shut for lunch at high noon. No news by then means no payment."
+    story = (
+        "A desert bank is moving its gold. If both tellers say yes, head office says “Go”: Cat puts the gold outside, "
+        "and Dan rides off with it. A teller who has said yes, but has no news by noon, goes to lunch."
+    )
+    goal = "Make one teller do the job alone."
+    normal = "Both tellers say yes, head office says “Go”, and Dan rides off with the gold."
+    boast = "No news by noon means that the job is off. My tellers never miss lunch."
     last_word = "So a yes is still a promise, even at lunchtime. Can we wrap this up?"
-    scenery = "desert"
-    without_plug = ("coordinator", *OWNERS)
-    prelude = (REQUEST, _BOB_VOTES)
-    opening = "It’s nearly noon in the desert. Bob’s bank has voted yes, and Alice’s bank has yet to vote."
-    bank_timer = "Lunchtime: cancel"
+    prelude = (REQUEST, "deliver coordinator>p2 Prepare")
+    opening = "It’s nearly noon. Head office needs both tellers to move the gold, and Dan has said yes."
     experiments = (
         Experiment(
             "Cold feet",
-            "Get a bank to break its promise before the coordinator decides.",
-            "The bank has cancelled, but the coordinator doesn’t know that.",
-            lambda step: step.name in OWNERS and _broken_promise(step.after),
+            "Get a teller to break a promise before head office decides.",
+            "The teller has left, but head office doesn’t know that.",
+            lambda step: step.name in TELLERS and _has_broken_promise(step.after),
         ),
         Experiment(
             "Great minds",
-            "Get a bank and the coordinator to give up independently.",
+            "Get a teller and head office to give up independently.",
             "Both of them timed out, so they agree by pure coincidence.",
             lambda step: (
                 step.kind is Kind.TIMER
-                and change_in(step)[1] == state_of("coordinator", step.after) == tpc.ABORTED
-                and tpc.ABORTED in bank_states(step.after)
+                and change_in(step)[1] == state_of(OFFICE, step.after) == tpc.ABORTED
+                and _at_lunch(step.after)
             ),
         ),
         Experiment(
             "Two-faced",
-            "Get one bank to vote both yes and no before the coordinator decides.",
-            "The bank has voted both ways, so the outcome is up to the network.",
+            "Get one teller to say both yes and no before head office decides.",
+            "The teller has answered both ways, so the outcome is up to the network.",
             lambda step: (
-                (step.name, "coordinator", tpc.Vote(TRANSFER, "no")) in step.after.in_flight
+                (step.name, OFFICE, tpc.Vote(TRANSFER, "no")) in step.after.in_flight
                 and has_sent_yes(step.name, step.after)
-                and not state_of("coordinator", step.after)
+                and not state_of(OFFICE, step.after)
             ),
         ),
     )
-    hint = "A yes can still be in flight after its sender has cancelled. What will the coordinator do with it?"
+    hint = "A yes can still be in flight after its sender has left. What will head office do with it?"
     why = (
-        "A bank voted yes and then cancelled, but the coordinator counted that yes and committed. A yes is a promise, "
-        "so the bank must wait for the decision, however long that takes. This wait is called blocking."
+        "A teller said yes and then left, but head office counted that yes and said “Go”. Giving up after a wait is "
+        "called a timeout. It isn’t safe after a yes, because silence doesn’t tell you what was decided."
     )
-
-    def twist(self, step: Happening, before: str, after: str) -> str:
-        if step.name in OWNERS and step.kind is Kind.TIMER:
-            return "It times out, takes the silence for an “Abort”, cancels its half and goes to lunch."
-        has_quitter = tpc.ABORTED in bank_states(step.before)
-        if step.name == "coordinator" and has_quitter and (before, after) == ("", tpc.COMMITTED):
-            return "It proudly commits with two yes votes, unaware that a voter has gone to lunch."
-        if step.subject == tpc.Decision(TRANSFER, tpc.COMMITTED) and before == tpc.ABORTED:
-            return "Too late! It has cancelled its half for good, and it’s still at lunch."
-        return ""
-
-    def warning(self, world: World) -> str:
-        if _broken_promise(world):
-            return "A bank has guessed “Abort”. If it has guessed right, no harm is done."
-        return super().warning(world)
-
-
-def contradiction(world: World) -> str:
-    """Return a warning if both decisions have been announced, and otherwise an empty string."""
-    decisions = {message.state for *_, message in world.in_flight if isinstance(message, tpc.Decision)}
-    return "Both “Abort” and “Commit” have been sent!" if len(decisions) > 1 else ""
-
-
-def _broken_promise(world: World) -> str:
-    """Name a bank that has cancelled although the coordinator may still count its yes."""
-    for source, _, message in world.in_flight if not state_of("coordinator", world) else ():
-        if isinstance(message, tpc.Vote) and message.answer == "yes" and state_of(source, world) == tpc.ABORTED:
-            return f"{OWNERS[source]}’s bank has cancelled, but its yes still counts!"
-    return ""
 
 
 DISPLAYS: dict[str, Display] = {
     "tell, then write": _TellThenWrite(),
-    "a bank times out": _ImpatientBank(),
+    "a bank times out": _HungryTellers(),
 }
