@@ -193,7 +193,7 @@ _A_BANK_TIMES_OUT = (
     ),
     Change(
         title="Ask before you leave",
-        rule="Two yeses mean “Go” again. If Cat asks for lunch, head office crosses out her yes and lets her leave.",
+        rule="Two yeses mean “Go” again. Cat may leave only once head office has her yes and crosses it out.",
         so_far="Both tellers have said yes. Dan still has his sandwiches, but Cat is hungry.",
         why=(
             "Head office crossed out Cat’s yes and let her leave, but it kept the job open. Your duplicate of her yes "

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -66,7 +66,7 @@ class _Lunches(Request):
     def status(self, name: str, world: World) -> Label:
         return Label("starving", "bad") if name == DAN and _is_starving(world) else super().status(name, world)
 
-    def entries(self, name: str, world: World) -> Any:
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == DAN and _is_starving(world):
             return [Entry("Eyeing the horse", shade=4, symbol="pony")]
         return super().entries(name, world)
@@ -184,7 +184,7 @@ BLUEPRINTS = {
                 "after",
                 "And if the teller has said yes?",
                 (
-                    Option("leave", "After a yes, send “No” and leave", "That takes the yes back.", "send"),
+                    Option("leave", "After a yes, send “No” and leave", "Take the yes back, and don’t wait.", "send"),
                     Option("ask", "After a yes, ask for lunch", "Wait until head office answers.", "timer"),
                 ),
             ),
