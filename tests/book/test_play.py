@@ -247,7 +247,7 @@ def test_a_prelude_cannot_be_undone_but_is_part_of_a_shared_run(page):
     press(board, "deliver coordinator>p1", "undo")
     expect(board.locator("[data-do=undo]")).to_be_disabled()
     expect(board.locator(".db-said")).to_have_text(f"So far: {DISPLAYS['a bank times out'].opening}")
-    expect(board.get_by_role("group", name="Bob’s bank", exact=True)).to_contain_text("in doubt")
+    expect(board.get_by_role("group", name="Dan", exact=True)).to_contain_text("said yes")
     win_by_keyboard(board)
     harm = board.locator(".db-verdict").text_content()
     replay_to_the_end(board, copied_link(board))

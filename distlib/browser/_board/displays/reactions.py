@@ -163,8 +163,10 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "One text, counted twice": [("Ann", "I did think that Bob was repeating himself.")],
     "Bob breathes fire": [("Bob", "On the bright side, the phone is much faster now.")],
     "Bob is left outside": [("Bob", "If I press my ear to the door, I can hear the drums.")],
-    "Charged for a failed payment": [("Alice", "It says “Payment failed”. Which part? The paying worked.")],
-    "Bob’s $40 is on the house": [("Bank manager", "Alice has her $40, and Bob has his. So whose did we give him?")],
+    "The gold is left in the street": [("Cat", "A nice man in a mask has offered to look after it.")],
+    "Forty miles with no gold": [("Dan", "I did think that the horse seemed cheerful.")],
+    "The whole bank is at lunch": [("Head office", "Go! Go! Hello? Is that chewing?")],
+    "Safe, but Dan is starving": [("Dan", "Has anybody ever tried cactus?")],
     "$20 counted twice": [("Ann", "The pony shop has given me a loyalty card.")],
     "The puppy comes home": [("Bob", "Exactly $300. Who’s walking him?")],
     "Pestering pays": [("Bob", "Is it in yet? Is it in yet? Oh, 2–1!")],
@@ -175,7 +177,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Worth the wait": [("Ann", "We’ve missed seven anniversaries. That’s seven presents.")],
     "Ann is left at the altar": [("Ann", "I’ll just stand here until the flowers wilt, shall I?")],
     "One payment, one bike": [("Mia", "Exactly what I ordered. How disappointing.")],
-    "Lunch, and not a dollar lost": [("Bank manager", "The books balance, and the soup is still hot.")],
+    "Lunch, and not a dollar lost": [("Head office", "The gold is safe, and the soup is still hot.")],
 }
 """The (speaker, words) pairs for each headline. Games that share a headline take turns with its remarks."""
 

@@ -67,8 +67,9 @@ TAKEAWAYS = {
     ),
     "a bank times out": Takeaway(
         "Blocking",
-        "A timeout can’t tell a crashed coordinator from a slow network. A database that has voted yes must therefore "
-        "wait, with its locks held, until it learns the decision. This is the best-known weakness of two-phase commit.",
+        "The gold run is two-phase commit: head office is the coordinator, and the tellers are databases. A timeout "
+        "can’t tell a database what was decided, so once it has voted yes, it must wait for the answer. This is the "
+        "protocol’s best-known weakness.",
     ),
     "everybody in doubt": Takeaway(
         "In-doubt transactions",
