@@ -5,12 +5,12 @@ from distlib.browser._board.changes.short_log import CHANGES
 from tests.browser.moves import note_and_win
 
 NAME = "a short log"
-RETRYING, OPTIMISTIC = CHANGES[NAME]
+RETRYING, ONE_LINE = CHANGES[NAME]
 YES_1, YES_2 = (f"deliver p2>coordinator Vote(transfer t{number}" for number in (1, 2))
 DECISION_1, DECISION_2 = (f"deliver coordinator>p2 Decision(transfer t{number}" for number in (1, 2))
 RETRY = "deliver coordinator>p2 Prepare"
 ASK = ("timer p2", "deliver p2>coordinator Ask")
-NO, CRASH = "deliver p1>coordinator Vote", ("crash coordinator", "start coordinator")
+NO = "deliver p1>coordinator Vote"
 
 
 def play(change, *keys):
@@ -28,20 +28,20 @@ def test_a_retry_that_arrives_after_the_commit_books_a_second_room():
 
 
 def test_the_agent_does_not_answer_before_the_vote():
-    note, _ = play(OPTIMISTIC, *ASK)
+    note, _ = play(ONE_LINE, *ASK)
     assert "won’t answer yet" in note
 
 
-def test_a_crash_after_the_timeout_no_longer_erases_the_abort():
-    note, _ = play(OPTIMISTIC, "timer coordinator", *CRASH, *ASK)
+def test_a_missed_cancel_is_repeated_while_the_mark_is_below_it():
+    note, _ = play(ONE_LINE, NO, *ASK)
     assert "answers “Cancel”" in note
 
 
-def test_a_no_that_arrives_after_the_crash_still_aborts_the_trip():
-    note, _ = play(OPTIMISTIC, *CRASH, NO, *ASK)
-    assert "answers “Cancel”" in note
+def test_a_later_booking_does_no_harm_while_the_earlier_request_is_undecided():
+    note, _ = play(ONE_LINE, YES_2, *ASK)
+    assert "won’t answer yet" in note
 
 
-def test_a_crash_before_the_decision_books_a_room_without_a_flight():
-    _, won = play(OPTIMISTIC, *CRASH, *ASK, f"{DECISION_1}, state committed")
+def test_a_later_booking_moves_the_mark_past_a_cancelled_request():
+    _, won = play(ONE_LINE, NO, YES_2, *ASK, f"{DECISION_1}, state committed")
     assert won["harm"] == "A bed, but no flight"

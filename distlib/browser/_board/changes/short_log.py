@@ -9,25 +9,16 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.banks import state_of, tpc
-from distlib.browser._board.displays.trip import (
-    AGENT,
-    AIRLINE,
-    APP,
-    HOTEL,
-    OUTCOMES,
-    Trip,
-    bookings,
-    has_only_a_bed,
-    paid_for,
-)
+from distlib.browser._board.displays.banks import tpc
+from distlib.browser._board.displays.trip import AGENT, AIRLINE, APP, HOTEL, Trip, bookings, has_only_a_bed, paid_for
 from distlib.node import CancelTimer, Map, Message, Save, Send, SetTimer, Step, World
 from distlib.puzzles import tpc as chapter
-from distlib.runtimes.trace import Kind
 
 FIRST, SECOND = "t1", "t2"
 _AMOUNTS = {AIRLINE: -1, HOTEL: 1}
 _USED = "used"
+_NUMBERS = {FIRST: 7, SECOND: 8}
+"""The numbers of Alice's and Dan's requests, in the round whose log is a high-water mark."""
 _SHORT_STATES = {tpc.IN_DOUBT: "on hold", tpc.COMMITTED: "booked", tpc.ABORTED: "resold"}
 
 
@@ -40,7 +31,7 @@ class NoRecord(Message):
 
 @dataclass(frozen=True)
 class _Agent(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator that saves no aborts, and uses at most two booking numbers for Alice's trip.
+    """A coordinator that keeps no record of aborts, and uses at most two booking numbers for Alice's trip.
 
     After a timeout it retries under the "same" number, under a "new" one, or under a new one while the old booking
     stays "open". If it is asked about a booking of which it has no record, its `answer` is "commit", "abort" or
@@ -49,7 +40,7 @@ class _Agent(tpc.Coordinator):  # type: ignore[misc]
 
     retry: str = "new"
     answer: str = "abort"
-    log: Map = Map()  # only the commits are on disk
+    log: Map = Map()  # on disk: the commits
     missing: Map = Map()  # in memory: the votes that each open booking lacks
     used: int = 0  # on disk, as a stand-in for a source of unique IDs
 
@@ -74,7 +65,8 @@ class _Agent(tpc.Coordinator):  # type: ignore[misc]
         return self, (Send(company, tpc.Decision(booking, self.log.get(booking, presumed))),)
 
     def decide(self, booking: str, state: str) -> Step[Self]:
-        node = replace(self, log=self.log | {booking: state}, missing=self.missing - {booking})
+        log = self.log | {booking: state} if state == tpc.COMMITTED else self.log
+        node = replace(self, log=log, missing=self.missing - {booking})
         saves = [node._save()] if state == tpc.COMMITTED else []
         return node, (CancelTimer(booking), *saves, *self._announcements(booking, state))
 
@@ -83,14 +75,13 @@ class _Agent(tpc.Coordinator):  # type: ignore[misc]
         if (booking := f"t{number}") not in (FIRST, SECOND):
             return self, ()
         missing = self.missing | {booking: frozenset(self.banks)}
-        node = replace(self, used=number, log=self.log - {booking}, missing=missing)
+        node = replace(self, used=number, missing=missing)
         requests = [Send(name, tpc.Prepare(booking, _AMOUNTS[name])) for name in self.banks]
         timers = [] if (self.retry, booking) == ("open", SECOND) else [SetTimer(booking, self.timeout)]
         return node, (node._save(), *requests, *timers)
 
     def _save(self) -> Save:
-        commits = Map({booking: state for booking, state in self.log.items() if state == tpc.COMMITTED})
-        return Save(commits | {_USED: self.used})
+        return Save(self.log | {_USED: self.used})
 
     def _announcements(self, booking: str, state: str) -> tuple[Send, ...]:
         return tuple(Send(name, tpc.Decision(booking, state)) for name in self.banks)
@@ -133,32 +124,30 @@ class _OneHoldHotel(_Company):
         return super().on_prepare(agent, booking, amount)
 
 
-class _OptimisticAgent(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator that saves only aborts, and presumes that a booking of which it has no record was committed."""
+@dataclass(frozen=True)
+class _MarkingAgent(tpc.Coordinator):  # type: ignore[misc]
+    """A coordinator that saves only the highest number that it has committed, and presumes the same of lower ones."""
 
-    def on_start(self, saved: Map | None) -> Any:
-        node, _ = super().on_start(saved or Map())
-        return node, ()
+    mark: int = 6  # on disk
 
-    def on_vote(self, company: str, booking: str, answer: str) -> Any:
-        if answer == "no" and booking not in self.log:
-            return self.decide(booking, tpc.ABORTED)
-        return super().on_vote(company, booking, answer)
+    def on_ask(self, company: str, booking: str) -> Step[Self]:
+        if booking in self.missing:
+            return self, ()
+        state = tpc.COMMITTED if _NUMBERS[booking] <= self.mark else tpc.ABORTED
+        return self, (Send(company, tpc.Decision(booking, state)),)
 
-    def on_ask(self, company: str, booking: str) -> Any:
-        if booking in self.missing or booking in self.log:
-            return super().on_ask(company, booking)
-        return self, (Send(company, tpc.Decision(booking, tpc.COMMITTED)),)
-
-    def decide(self, booking: str, state: str) -> Any:
-        node, effects = super().decide(booking, state)
-        return node, tuple(effect for effect in effects if state == tpc.ABORTED or not isinstance(effect, Save))
+    def decide(self, booking: str, state: str) -> Step[Self]:
+        node, announcement = replace(self, missing=self.missing - {booking}), Send(HOTEL, tpc.Decision(booking, state))
+        if state == tpc.ABORTED:
+            return node, (announcement,)
+        mark = max(self.mark, _NUMBERS[booking])
+        return replace(node, mark=mark), (Save(mark), announcement)
 
 
 def agency(**rules: Any) -> dict[str, Any]:
     """Return the nodes, with these rules for the agent. To keep the search small, only the hotel asks for news."""
     nodes = chapter.banks(2, coordinator=partial(_Agent, **rules))
-    return {**nodes, AIRLINE: _Company(asks=False), HOTEL: _Company()}
+    return {**nodes, AIRLINE: _Company(asks=False), HOTEL: _OneHoldHotel()}
 
 
 def _with_a_slow_vote() -> dict[str, Any]:
@@ -170,19 +159,24 @@ def _with_a_slow_vote() -> dict[str, Any]:
 
 
 def _with_a_full_flight() -> dict[str, Any]:
-    """Return a game in which the agent has counted the hotel's yes, and the airline's no is in flight."""
-    nodes = {**agency(), AGENT: _OptimisticAgent((AIRLINE, HOTEL))}
-    agent, (*_, timer) = nodes[AGENT].on_begin(APP, FIRST, _AMOUNTS)
-    agent, _ = agent.on_vote(HOTEL, FIRST, "yes")
-    hotel, (hold, _, reminder) = nodes[HOTEL].on_prepare(AGENT, FIRST, 0)
+    """Return a game in which the last vote on each of two requests is in flight: no to Alice's, and yes to Dan's."""
+    nodes = {**agency(), AGENT: _MarkingAgent((AIRLINE, HOTEL)), HOTEL: _Company()}
+    agent = replace(nodes[AGENT], missing=Map({FIRST: frozenset({AIRLINE}), SECOND: frozenset({HOTEL})}))
+    hotel, (*_, reminder) = nodes[HOTEL].on_prepare(AGENT, FIRST, 0)
+    hotel, (holds, yes, _) = hotel.on_prepare(AGENT, SECOND, 0)
     refusal = Map({FIRST: tpc.Entry(tpc.ABORTED, 0)})
     start = {
         APP: (nodes[APP], ()),
-        AGENT: (agent, (Save(Map()), timer)),
+        AGENT: (agent, (Save(agent.mark),)),
         AIRLINE: (replace(nodes[AIRLINE], log=refusal), (Save(refusal), Send(AGENT, tpc.Vote(FIRST, "no")))),
-        HOTEL: (hotel, (hold, reminder)),
+        HOTEL: (hotel, (holds, yes, reminder)),
     }
-    return {"nodes": nodes, "start": start}
+    return {"nodes": nodes, "start": start, "crashes": 0}
+
+
+def _no_bed_without_a_flight(world: World) -> bool:
+    """Check that the hotel doesn't commit the booking that the airline has refused."""
+    return not has_only_a_bed(world)
 
 
 def _booked(company: str, world: World) -> int:
@@ -213,12 +207,11 @@ class Numbered(Trip):
         ]
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        """Return the agent's count of the votes for each booking, or its decision."""
+        """Return the requests for which the agent is still collecting votes."""
         if name != AGENT:
             return None
-        votes = {booking: f"has {2 - len(missing)} of 2 yeses" for booking, missing in node.missing.items()}
-        decisions = {booking: OUTCOMES[state] for booking, state in node.log.items()}
-        return [("", f"{self.tag(booking)} {state}") for booking, state in sorted((decisions | votes).items())]
+        waiting = " and ".join(map(self.tag, sorted(node.missing)))
+        return [("", f"awaits {waiting}")] if waiting else []
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the bookings that the agent has committed."""
@@ -278,12 +271,6 @@ class _Retrying(Numbered):
 
     goal = "Make Alice pay for two rooms."
 
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        if name != AGENT:
-            return None
-        waiting = " and ".join(map(self.tag, sorted(node.missing)))
-        return [("", f"awaits {waiting}")] if waiting else []
-
     def explain(self, step: Happening) -> str:
         match step.subject:
             case tpc.Prepare(transfer=booking) if booking not in bookings(HOTEL, step.after):
@@ -300,46 +287,55 @@ class _Retrying(Numbered):
         return _booked(HOTEL, world)
 
 
-class _FullFlight(Trip):
-    """Shows a trip for which the airline has no seat."""
+class _FullFlight(Numbered):
+    """Shows Alice's trip, for which the airline has no seat, and Dan's, which needs only a room."""
 
     goal = "Book Alice a room that she can’t fly to."
+
+    def tag(self, booking: str) -> str:
+        return f"#{_NUMBERS[booking]}"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == AIRLINE:
             return [Entry("Sold out", shade=1, is_firm=False, symbol="ban")]
         return super().entries(name, world)
 
+    def disk(self, name: str, saved: Any) -> str:
+        return f"booked up to #{saved}" if name == AGENT else ""
+
     def timer(self, name: str, timer: Hashable) -> str:
-        return "Ask for news" if name == HOTEL else super().timer(name, timer)
+        return "Ask about #7"
 
-    def is_redundant(self, target: str, message: Any) -> bool:
-        return isinstance(message, tpc.Decision) and target == AIRLINE
-
-    def twist(self, step: Happening, before: str, after: str) -> str:
+    def explain(self, step: Happening) -> str:
+        agent: Any = step.before.nodes[AGENT]
         match step.subject:
-            case _ if step.kind is Kind.TIMER and step.name == HOTEL:
-                return "It’s still holding the room, so it asks what the agent has decided."
-            case _ if step.name == AGENT and (before, after) == ("", tpc.ABORTED):
-                return "It cancels the trip, and this time saves the decision to disk."
-            case _ if step.kind is Kind.CRASH and before:
-                return "The cancellation is safe on disk, so your old trick fails."
-            case tpc.Ask() if before:
-                return "It has a record of cancelling this trip, so it answers “Cancel”."
-            case tpc.Ask() if step.is_ignored:
-                return "It remembers that it’s waiting for the airline, so it won’t answer yet."
+            case str():
+                return "It’s still holding Alice’s room, so it asks what the agent has decided."
+            case tpc.Ask() if FIRST in agent.missing:
+                return "It’s still waiting for the airline, so it won’t answer yet."
+            case tpc.Ask() if agent.mark < _NUMBERS[FIRST]:
+                return "The log says “booked up to #6”, so #7 isn’t booked. It answers “Cancel”."
             case tpc.Ask():
-                return "“No record? Then I must have booked it.” It answers “Book it”."
-        return ""
+                return "The log says “booked up to #8”, and 7 is less than 8. It answers “Book it”!"
+            case _ if step.is_ignored:
+                pass
+            case tpc.Vote(answer="no"):
+                return "There’s no seat, so it cancels Alice’s #7."
+            case tpc.Vote():
+                return "It books Dan’s #8, and updates its log."
+            case tpc.Decision(transfer=booking) if booking == SECOND:
+                return "Dan gets his room, and puts his towel on a sunbed."
+        return super().explain(step)
 
     def stake(self, world: World) -> Stake:
+        agent: Any = world.nodes[AGENT]
         if has_only_a_bed(world):
             return Stake("Her room is 2,000 miles away.", "bad")
-        if state_of(AGENT, world):
-            return Stake("No seat, so the trip is cancelled.", "good")
+        if bookings(HOTEL, world)[FIRST] == tpc.ABORTED:
+            return Stake("No seat, no room: the protocol worked.", "good")
         if (AGENT, HOTEL, tpc.Decision(FIRST, tpc.COMMITTED)) in world.in_flight:
-            return Stake("The agent thinks the trip is booked!", "wait")
-        return Stake("The flight is sold out.", "wait")
+            return Stake("The agent thinks that #7 is booked!", "wait")
+        return Stake("Alice is #7, and Dan is #8." if FIRST in agent.missing else "Alice’s #7 is cancelled.", "wait")
 
 
 _SHORT_LOG = (
@@ -359,20 +355,19 @@ _SHORT_LOG = (
         arguments={**_with_a_slow_vote(), "always": {"one room": _at_most_one_room}},
     ),
     Change(
-        title="Save the cancellations",
-        rule="The agent now saves only cancelled trips. If it has no record of a trip, it answers “Book it”.",
-        so_far="The hotel has said yes, and is holding a room. The airline is sold out, so it has said no.",
-        hint="The agent knows about this trip, but only in memory. What if it forgot before it could cancel?",
+        title="Keep just one line",
+        rule="The agent’s whole log is now one line, such as “booked up to #6”. It uses that to answer questions.",
+        so_far="Alice (#7) and Dan (#8) each have a room on hold. Dan is driving, but Alice’s flight is sold out.",
+        hint="Suppose the hotel misses “Cancel”, and has to ask. What could change the agent’s answer?",
         why=(
-            "You crashed the agent before it had decided, so there was no cancellation on its disk. It mistook “never "
-            "decided” for “booked”. That guess is called presumed commit, and is safe only if unfinished trips are "
-            "saved too."
+            "You kept “Cancel” from the hotel, and let Dan’s booking move the log past Alice’s number. “Booked up to "
+            "#8” includes her cancelled #7. Such a number is called a high-water mark, and it can’t record a gap."
         ),
-        boast="If it isn’t cancelled, it must be booked. What else could it be?",
+        boast="I cancel properly, I number everything, and my log fits on a stamp.",
         last_word="It’s a lovely room. How well does she swim?",
         star=0,
         display=_FullFlight(),
-        arguments=_with_a_full_flight(),
+        arguments={**_with_a_full_flight(), "always": {"all or nothing": _no_bed_without_a_flight}},
     ),
 )
 

@@ -66,6 +66,7 @@ _ONE_VOTE_SHORT = (
     _up(AIRLINE, "Vote", 1),
 )
 _TIMEOUT, _QUESTION = Move(f"timer {AGENT}"), Move(f"timer {HOTEL} t1")
+_SECOND_SEAT = _down(AIRLINE, "Prepare", 2), _up(AIRLINE, "Vote", 2)
 _SO_FAR = "The airline has said yes to request #1. The hotel’s yes is still in flight."
 
 
@@ -93,17 +94,17 @@ def _draft(retry: str, answer: str) -> Draft:
             ),
             last_word="Same number, same yes, same bench.",
         )
-    second_vote = (*(_down(name, "Prepare", 2) for name in COMPANIES), _up(AIRLINE, "Vote", 2))
     if retry == "open":
         return draft(
-            so_far="The hotel’s yes to #1 was slow, so the agent tried again. Both have now said yes to #2.",
+            so_far="The hotel’s yes to #1 was slow, so the agent also sent #2. The airline has said yes to both.",
             script=(
                 *_ONE_VOTE_SHORT,
                 _TIMEOUT,
-                *second_vote,
-                _up(HOTEL, "Vote", 2, "Request #2 has both yeses, so it books the trip and charges Alice."),
-                *(_down(name, "Decision", 2) for name in COMPANIES),
-                _up(HOTEL, "Vote", 1),
+                *_SECOND_SEAT,
+                _up(HOTEL, "Vote", 1, "The slow yes arrives. Request #1 is still open, so the agent books it."),
+                *(_down(name, "Decision", 1) for name in COMPANIES),
+                _down(HOTEL, "Prepare", 2, "Room #1 is no longer on hold, so the hotel offers another."),
+                _up(HOTEL, "Vote", 2),
             ),
             why="As in round 2, the agent sent #2 without cancelling #1. The slow yes arrived, so both were booked.",
             last_word="One holiday for Alice, and one for me. Thank you.",
@@ -113,45 +114,45 @@ def _draft(retry: str, answer: str) -> Draft:
             script=(*_ONE_VOTE_SHORT, Move(f"crash {AGENT}", "The crash erases #1, which was only in memory.")),
             why=(
                 "The hotel has promised the room, so it must hold it until it hears “Book it” or “Cancel”. After the "
-                "crash, the agent will never say either. If a trip isn’t on disk, what does that prove?"
+                "crash, the agent will never say either. It saves every booking, so what does a missing record prove?"
             ),
             last_word="You can check in any time you like, but room #1 can never leave.",
         )
     cancelled = (*_ONE_VOTE_SHORT, _TIMEOUT, _down(AIRLINE, "Decision", 1), Move(f"lose {AGENT}>{HOTEL} Decision"))
-    forgotten = (
-        Move(f"crash {AGENT}", "The crash makes it forget that it cancelled #1."),
-        Move(f"start {AGENT}"),
-        _QUESTION._replace(note="It’s still holding a room for #1, so it asks."),
-    )
-    so_far = "The agent timed out, cancelled #1 and started #2. Its “Cancel” to the hotel was lost."
+    question = _QUESTION._replace(note="It’s still holding a room for #1, so it asks.")
+    so_far = "The agent has cancelled #1, forgotten it, and started #2. Its “Cancel” to the hotel was lost."
     if answer == "commit":
         return draft(
             so_far=so_far,
             script=(
                 *cancelled,
-                *forgotten,
+                question,
                 _up(HOTEL, "Ask", 1, "It has no record of #1, so it answers “Book it”."),
                 Move(f"deliver {AGENT}>{HOTEL} Decision(transfer t1, state committed", "It books the room."),
             ),
-            why="The agent told the airline “Cancel”, forgot, and told the hotel “Book it”. Which trips can it forget?",
+            why=(
+                "The agent told the airline “Cancel”, forgot #1, and then told the hotel “Book it”. It saves every "
+                "booking, so what must have happened to a request that isn’t on disk?"
+            ),
             last_word="I tried optimism in round 3. Alice is still swimming.",
         )
     return draft(
         so_far=so_far,
         script=(
             *cancelled,
-            *second_vote,
-            _up(HOTEL, "Vote", 1, "The engineer tries the old yes. It’s for the cancelled #1, so it doesn’t count."),
-            _up(HOTEL, "Vote", 2),
+            *_SECOND_SEAT,
+            _up(HOTEL, "Vote", 1, "The engineer tries the hotel’s old yes. It says #1, so it doesn’t count for #2."),
+            question,
+            _up(HOTEL, "Ask", 1, "Every booking is on disk, and #1 isn’t there. The answer is “Cancel”."),
+            _down(HOTEL, "Decision", 1, "It lets room #1 go."),
+            _down(HOTEL, "Prepare", 2),
+            _up(HOTEL, "Vote", 2, "Request #2 has both yeses, so the agent saves the booking."),
             *(_down(name, "Decision", 2) for name in COMPANIES),
-            *forgotten,
-            _up(HOTEL, "Ask", 1, "Request #1 isn’t on disk, so it was never booked. The answer is “Cancel”."),
-            _down(HOTEL, "Decision", 1, "It resells the spare room, and Alice has exactly one holiday."),
         ),
         why=(
-            "Cancelling #1 prevents a double booking. The retry is then a new attempt, so it needs a new number, or "
-            "#1’s old yes would count. A forgotten request is never booked, so no record means “Cancel”: presumed "
-            "abort."
+            "The retry had a new number, so #1’s old yes couldn’t count. The agent saves every booking, so a request "
+            "that it has forgotten can’t have been booked. Answering “Cancel” is therefore safe, and is called "
+            "presumed abort."
         ),
         last_word="So I can forget cancellations if I never reuse a number. I need a holiday.",
     )
@@ -160,20 +161,22 @@ def _draft(retry: str, answer: str) -> Draft:
 BLUEPRINTS = {
     "a short log": Blueprint(
         goal="Book Alice one whole holiday, and leave no room on hold.",
-        premise="A crash makes the agent forget unbooked trips. It never forgets which numbers it has used.",
+        premise="Back to round 1’s log: the agent saves every booking, but forgets cancelled or unfinished requests.",
         decisions=(
             Decision(
                 "retry",
                 "Request #1 times out. How does the agent retry?",
                 (
                     Option("same", "Cancel #1, and retry as #1", "It’s the same trip, so it keeps its number.", "undo"),
-                    Option("new", "Cancel #1, and retry as #2", "A new attempt, so it gets a new number.", "ticket"),
+                    Option(
+                        "new", "Cancel #1, and retry as #2", "It never reuses a number, even after a crash.", "ticket"
+                    ),
                     Option("open", "Keep #1 open, and add #2", "A slow yes never goes to waste.", "timer"),
                 ),
             ),
             Decision(
                 "answer",
-                "The hotel asks about a trip that the agent has forgotten. What’s the answer?",
+                "The hotel asks about a request that the agent has forgotten. What’s the answer?",
                 (
                     Option("unknown", "No record? Say “No idea”", "An honest agent never guesses.", "question"),
                     Option("commit", "No record? Say “Book it”", "Alice never loses her room.", "check"),

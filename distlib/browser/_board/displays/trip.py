@@ -16,7 +16,7 @@ COMPANIES = {AIRLINE: "airline", HOTEL: "hotel"}
 PRICE = 900
 
 _NO_BED, _NO_FLIGHT, _TWICE = "A flight, but no bed", "A bed, but no flight", "Two holidays, one Alice"
-OUTCOMES = {tpc.COMMITTED: "booked", tpc.ABORTED: "cancelled"}
+_OUTCOMES = {tpc.COMMITTED: "booked", tpc.ABORTED: "cancelled"}
 """The story's words for the two decisions."""
 _PICTURES = {
     AIRLINE: {
@@ -112,7 +112,7 @@ class Trip(Story):
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the agent's decision. A company's picture already shows what it has saved."""
-        return OUTCOMES.get((saved or {}).get(TRANSFER), "") if name == AGENT else ""
+        return _OUTCOMES.get((saved or {}).get(TRANSFER), "") if name == AGENT else ""
 
     def message(self, message: Any) -> Label:
         """Return a message's name on one line, because up to six envelopes share the stage."""
@@ -234,7 +234,7 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
     missing = _missing_votes(step.after.nodes[AGENT])
     match step.subject:
         case tpc.Begin() if step.is_ignored:
-            return f"It remembers that this trip is {OUTCOMES.get(before, 'in progress')}, so it ignores the retry."
+            return f"It remembers that this trip is {_OUTCOMES.get(before, 'in progress')}, so it ignores the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or _companies_that_have(tpc.ABORTED, step.before):
             return "It has forgotten cancelling, so it reopens the same trip and collects yeses again."
         case tpc.Begin():
@@ -246,7 +246,7 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Vote(answer="yes") if missing:
             return f"It counts this yes, and still needs one from the {missing[0]}."
     if step.kind is Kind.START:
-        return f"Its disk says that the trip is {OUTCOMES[after]}." if after else "It has never heard of Alice’s trip."
+        return f"Its disk says that the trip is {_OUTCOMES[after]}." if after else "It has never heard of Alice’s trip."
     if step.kind is Kind.CRASH:
         if not before:
             return "It hadn’t decided anything yet, so it had no decision to forget."
@@ -260,7 +260,7 @@ def _why_a_vote_is_ignored(voter: str, decision: str, missing: Sequence[str]) ->
     if missing:
         return f"It already has the {COMPANIES[voter]}’s yes, and needs one from the {missing[0]}."
     if decision:
-        return f"It has already {OUTCOMES[decision]} the trip, so it ignores this answer."
+        return f"It has already {_OUTCOMES[decision]} the trip, so it ignores this answer."
     return "It ignores answers until Alice asks for a trip. You can use Resend to deliver this one again later."
 
 
@@ -300,13 +300,13 @@ def _has_forgotten_an_abort(world: World) -> bool:
 class _ShortLog(Trip):
     title = "A short log"
     story = (
-        "Alice’s online travel agent needs a yes from both an airline and a hotel. With two yeses it books the trip "
-        "(a commit), but if it times out it cancels (an abort), and Alice may retry. Its log is a file on disk. "
-        "The agent saves booked trips on disk, but keeps cancelled trips only in memory."
+        "Alice’s travel agent needs a yes from both an airline and a hotel. With two yeses it books the trip, and "
+        "saves that in its log, a file on disk. If it times out, it cancels, and Alice may try again. "
+        "The agent doesn’t number Alice’s attempts, and it remembers a cancellation only in memory."
     )
     normal = "When nothing fails, both companies say yes, the agent books the trip, and Alice is off to the beach."
     goal = "Book Alice only half a holiday."
-    boast = "Why keep records of holidays that nobody takes?"
+    boast = "Same Alice, same trip. Why count attempts, or log holidays that nobody takes?"
     last_word = "Half a holiday, yes. But look how light my log travels."
     prelude = ("deliver customer", *(f"deliver coordinator>{name} Prepare" for name in COMPANIES))
     opening = (
@@ -339,9 +339,9 @@ class _ShortLog(Trip):
         "used up a “Yes”, Resend brings it back."
     )
     why = (
-        "Your crash made the agent forget that it had cancelled. Attempts aren’t numbered, so an old “Yes” or "
-        "“Cancel” still counted in Alice’s retry. One trip was both cancelled and booked, which breaks atomicity: all "
-        "or nothing."
+        "Your crash erased the cancellation, so Alice could retry. Attempts aren’t numbered, so a “Yes” or “Cancel” "
+        "from her first attempt counted in her second. One trip was both cancelled and booked, which breaks "
+        "atomicity: all or nothing."
     )
 
     def status(self, name: str, world: World) -> Label:
