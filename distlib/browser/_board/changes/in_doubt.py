@@ -212,7 +212,7 @@ _EVERYBODY_IN_DOUBT = (
     ),
     Change(
         title="Make it official",
-        rule="Only the registrar can call it off. If she does, Ann marries her ex, Dan, and Bob asks to try again.",
+        rule="Both now wait for the registrar. If she calls it off, Ann marries her ex, Dan, and Bob tries again.",
         so_far="The registrar has Bob’s “I do”, but Ann’s is still in the post. You can’t lose messages.",
         why=(
             "Ann meant her “I do” for the first wedding, which was called off. The letter didn’t say so, and the "

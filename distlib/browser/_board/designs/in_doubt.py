@@ -64,7 +64,7 @@ class _Notes(Wedding):
 
     def warning(self, world: World) -> str:
         if world.nodes[REGISTRAR] is None and those_who_are(tpc.IN_DOUBT, world) == ["Ann"]:
-            return "Ann is waiting, and the registrar is fast asleep."
+            return "Ann is waiting for a registrar who has crashed."
         return super().warning(world)
 
 
@@ -97,14 +97,14 @@ _SILENT_COMMIT: dict[str, Any] = {
         _ANNS_YES,
         _BOB_ANSWERS,
         _BOBS_YES,
-        Move("crash coordinator", "The engineer can leave the registrar asleep for years."),
+        Move("crash coordinator", "The engineer pulls her plug, and can leave it out for years."),
         _WRITE,
         Move(_READ, "Bob has had no reply either, so he gives the registrar one more year."),
         Move(f"timer p2 {_SILENCE}", "A year passes, so Bob calls it off. But “Married” is still in the post."),
     ),
     "why": (
-        "The registrar really was asleep, but had already signed the register. However long a silence lasts, it "
-        "doesn’t tell Bob what was decided."
+        "The registrar had signed the register before she crashed. However long a silence lasts, it doesn’t tell Bob "
+        "what she decided."
     ),
     "last_word": "He called it off on their first anniversary.",
 }
@@ -113,15 +113,15 @@ _NEEDLESS_WAIT: dict[str, Any] = {
     "script": (
         _ANN_ANSWERS,
         _ANNS_YES,
-        Move("crash coordinator", "The engineer can leave the registrar asleep for years."),
+        Move("crash coordinator", "The engineer pulls her plug, and can leave it out for years."),
         Move("lose coordinator>p2 Prepare", "The question is lost, so Bob has nothing to answer."),
         _WRITE,
         Move(_READ, "Bob tells Ann to hold on for a question that will never reach him."),
         Move("deliver p2>p1", "Ann keeps the dress on. The cake grows cobwebs."),
     ),
     "why": (
-        "Nobody is wrongly married, but Ann is stuck for as long as the registrar sleeps. Bob hadn’t said “I do”, so "
-        "they couldn’t be married yet, but your design didn’t take advantage of that."
+        "Ann may now wait for years, and for nothing. The registrar can’t marry them without Bob’s “I do”, so Bob "
+        "knew that they weren’t married. What could he safely have told Ann instead of “Hold on”?"
     ),
     "last_word": "I do love a long engagement.",
 }
@@ -132,15 +132,16 @@ _TERMINATION: dict[str, Any] = {
         _ANNS_YES,
         _BOB_ANSWERS,
         _BOBS_YES,
-        Move("crash coordinator", "The engineer puts the registrar to sleep, and holds back her letters."),
+        Move("crash coordinator", "The engineer pulls her plug, and holds back her letters."),
         _WRITE,
         Move(_READ, "That was your trick, but this time Bob waits. So does Ann. Seven years go by."),
-        Move("deliver coordinator>p1 Decision", "The engineer gets bored at last. Ann cuts a very hard cake."),
+        Move("start coordinator", "The engineer gets bored at last. The register still says “Ann + Bob”."),
+        Move("deliver coordinator>p1 Decision", "The letter arrives, and Ann cuts a very hard cake."),
         Move("deliver coordinator>p2 Decision", "Bob has gone grey, but he still has the ring."),
     ),
     "why": (
-        "Until Bob says “I do”, he can safely call it off. Once both have said it, they may be married already, so "
-        "waiting is the only safe choice. That’s called blocking, and no rule for Bob can do better than yours."
+        "Both had said “I do”, so they might have been married already, and had to wait. That’s called blocking. "
+        "Before his “I do”, Bob can safely call it off, because there is no wedding without it."
     ),
     "last_word": "I came to object, and stayed for the cake.",
 }
@@ -162,7 +163,10 @@ def _have_cancelled_alone(world: World) -> bool:
 BLUEPRINTS = {
     "everybody in doubt": Blueprint(
         goal="Marry both or neither, and never keep Ann waiting longer than you must.",
-        premise="Ann has said “I do”, but the registrar may sleep for years. Bob gets Ann’s note: “No reply yet”.",
+        premise=(
+            "Back to round 1’s notes. Ann has said “I do”, and writes to Bob: “No reply yet”. A crashed registrar "
+            "can stay down for years."
+        ),
         decisions=(
             Decision(
                 "unvoted",

@@ -198,7 +198,7 @@ class Wedding(Story):
 def _explain_registrar(step: Happening, before: str, after: str) -> str:
     awaited = _awaited(step.after)
     if step.kind is Kind.CRASH:
-        return "She faints and forgets everything that isn’t written in the register."
+        return "She forgets everything that isn’t written in the register."
     if step.kind is Kind.START:
         return "The decision is still in the register." if after else "Wedding? What wedding? The register is blank."
     if isinstance(step.subject, tpc.Begin):
