@@ -164,8 +164,8 @@ BLUEPRINTS = {
     "everybody in doubt": Blueprint(
         goal="Marry both or neither, and never keep Ann waiting longer than you must.",
         premise=(
-            "Back to round 1’s notes. Ann has said “I do”, and writes to Bob: “No reply yet”. A crashed registrar "
-            "can stay down for years."
+            "As in round 1, a partner may call it off. Ann has said “I do”, and tells Bob “No reply yet”. A crashed "
+            "registrar can stay down for years."
         ),
         decisions=(
             Decision(
