@@ -37,3 +37,9 @@ def test_asking_bob_fails_only_if_his_slip_is_still_in_flight():
     crash = ("crash a1", "start a1", "deliver a1>q _Question", "deliver q>a1 _Reminder")
     assert "keeping Ann out" in str(scene_after(slip, *crash, change=0)["nodes"])
     assert scene_after(*crash, ANN_BOOKS, slip, booking, change=0)["won"]["harm"] == "Bob is left outside"
+
+
+def test_the_box_office_shows_no_promise_to_bob_if_he_was_too_late_for_a_slip():
+    board = games.board(NAME)
+    keys = (*board.display.prelude, ANN_BOOKS, BOB_ASKS)
+    assert "promise to Bob" not in str(board.scene("".join(step.letters for step in board._steps_of(keys)))["nodes"])

@@ -306,9 +306,9 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="Bob always tells the truth. What does he know, and when does he learn it?",
             why=(
                 "Bob truthfully said “I have no slip”, because his was in flight. Checking the disk prevented a "
-                "second sale, but accepting Ann’s older booking broke the promise to Bob."
+                "second sale, but accepting Ann’s booking broke the promise to Bob."
             ),
-            so_far="The box office has promised Bob it will refuse Ann’s older booking.",
+            so_far="The box office has promised Bob that it will refuse Ann’s booking when it arrives.",
             display=_AskingSeat(),
             arguments=_slip_is_sent(),
         ),
@@ -317,7 +317,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Go on, pull the plug. I have a proof that it never sells a seat twice.",
             last_word="The proof says “at most one ticket”. Zero is at most one.",
             star=0,
-            rule="Promises now go on disk. A slip still blocks older bookings, but a newer slip cancels it.",
+            rule="Promises now go on disk. Only the newest slip can book the seat.",
             so_far="Both fans now get slips, so a silent fan can’t hog the seat. Ann is booking with slip 1.",
             hint="Bob’s slip can cancel Ann’s. What does Ann do when she hears “no”?",
             why=(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Self
 
@@ -18,9 +19,9 @@ from distlib.browser._board.changes.seat import (
     slip_is_honoured,
 )
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Happening, Stake
-from distlib.browser._board.displays.seat import Seat
-from distlib.consistency.paxos.protocol import Acceptor, Promise
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.seat import MEMBER, Seat
+from distlib.consistency.paxos.protocol import Acceptor, Promise, Proposer
 from distlib.consistency.paxos.reasons import agreement, chosen_values
 from distlib.consistency.paxos.runs import synod
 from distlib.node import Save, Send, SetTimer, Step, World
@@ -40,7 +41,7 @@ class _Office(CheckingOffice):
 
     def on_prepare(self, proposer: str, ballot: int) -> Step[Self]:
         node, reply = super().on_prepare(proposer, ballot)
-        if not reply or self.save == "never" or (self.duel == "leader" and ballot != BOBS_BALLOT):
+        if not reply or self.save == "never":
             return node, reply
         return node, (Save(node), *reply) if self.save == "before" else (*reply, Save(node))
 
@@ -62,42 +63,62 @@ class _PatientApp(PersistentApp):
         return super().on_timer(name) if name == "pause" else (self, ())
 
 
-class _SavingSeat(Seat):
-    """Shows the promise on the box office's disk."""
+class _ElectedApp(Proposer):
+    """A proposer that asks for a slip only on becoming the leader. Bob leads first, and a timeout promotes Ann."""
+
+    def on_timer(self, name: str) -> Step[Self]:
+        return super().on_timer(name) if self.ballot < BOBS_BALLOT else (self, ())
+
+
+class _ScriptedSeat(Seat):
+    """Explains no steps, because every step that is shown has a scripted note."""
+
+    def explain(self, step: Happening) -> str:
+        return ""
+
+
+class _LeadingSeat(_ScriptedSeat, DuellingSeat):
+    """Shows which fan is the leader."""
 
     triumph = "One seat, one ticket"
 
-    def disk(self, name: str, saved: Any) -> str:
-        return "promise to Bob" if name == "a1" and _is_on_hold(saved) else super().disk(name, saved)
+    def status(self, name: str, world: World) -> Label:
+        if name == "a1" or chosen_values(world):
+            return super().status(name, world)
+        if name == _leader(world):
+            return Label("the leader", "good")
+        return Label("waits her turn" if name == "p" else "replaced")
 
-    def explain(self, step: Happening) -> str:
-        return ""  # every step that is shown has a scripted note
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        entries = super().entries(name, world)
+        if name == _leader(world) and entries == [MEMBER]:
+            return [Entry("Asks for a slip", shade=1, symbol="crown")]
+        return entries
 
-    def warning(self, world: World) -> str:
-        if _is_on_hold(world.saved["a1"]) and ("a1", "q", Promise(BOBS_BALLOT, FREE)) not in world.in_flight:
-            return "The promise is on disk, but Bob has no slip."
-        return super().warning(world)
-
-
-def _is_on_hold(saved: Any) -> bool:
-    """Return whether a saved acceptor has promised Bob the seat, and hasn't sold it."""
-    return bool(saved and saved.accepted == FREE and saved.promised == BOBS_BALLOT)
+    def timer(self, name: str, timer: Any) -> str:
+        return "Take over" if name == "p" else ""
 
 
-class _PausingSeat(DuellingSeat):
+def _leader(world: World) -> str:
+    """Return the name of the fan that may ask for a slip."""
+    ann: Any = world.nodes["p"]
+    return "p" if ann.ballot > BOBS_BALLOT else "q"
+
+
+class _RefusingSeat(_ScriptedSeat, CheckingSeat):
+    """Shows Bob being turned away with his slip."""
+
+
+class _PausingSeat(_ScriptedSeat, DuellingSeat):
     """Shows a duel in which the fans wait before they retry."""
 
     def timer(self, name: str, timer: Any) -> str:
         return "Ask again" if timer == "pause" else ""
 
-    def explain(self, step: Happening) -> str:
-        return ""  # every step that is shown has a scripted note
-
     def stake(self, world: World) -> Stake:
         return Stake("The same duel, only slower.", "bad") if self.harm(world) else super().stake(world)
 
 
-_ANN_BOOKS = (Move("deliver p>a1 Prepare"), Move("deliver a1>p Promise"))
 _REQUEST, _SLIP = "deliver q>a1 Prepare", "deliver a1>q Promise"
 _ANNS_BOOKING, _BOBS_BOOKING = "deliver p>a1 Accept", "deliver q>a1 Accept"
 _BOB_BOOKS = Move(_SLIP, "Bob gets his slip, and sends his booking.")
@@ -153,13 +174,16 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "script": (
             Move(_REQUEST, "It saves the promise, and the engineer pulls the plug before the slip leaves.", 1),
             Move("start a1", "It finds the promise on its disk, and sends Bob his slip."),
-            Move(_ANNS_BOOKING, "Ann is turned away, and can’t get a slip to cancel Bob’s. Both your old tricks fail."),
-            _BOB_BOOKS,
-            Move(_BOBS_BOOKING, "Bob gets the only ticket, and has the seat all to himself."),
+            Move(_ANNS_BOOKING, "Ann’s old slip is refused. She isn’t the leader, so she doesn’t ask for another."),
+            Move("lose a1>q Promise", "Bob never gets his slip, so he goes quiet. Will he hog the seat?"),
+            Move("timer p timeout", "Ann has heard nothing for too long, so she replaces Bob as the leader."),
+            Move("deliver p>a1 Prepare(ballot 3", "Ann gets slip 3. Bob no longer leads, so he can’t cancel it."),
+            Move("deliver a1>p Promise(ballot 3", "Ann sends a booking with her new slip."),
+            Move(f"{_ANNS_BOOKING}(ballot 3", "Ann gets the only ticket, and has the seat all to herself."),
         ),
         "why": (
-            "Save, then send, and no crash can erase a promise. Let only one fan ask for slips, and there’s no "
-            "livelock. That fan is the leader. If he goes quiet, real systems elect a new one."
+            "Save, then send, and no crash can erase a promise. Only the leader asks for slips, so there’s no "
+            "livelock. A silent leader can’t hog the seat either: Ann replaced Bob for good."
         ),
         "last_word": "So a promise only counts if it’s in writing. My lawyer did mention that.",
     },
@@ -167,26 +191,29 @@ _ENDINGS: dict[str, dict[str, Any]] = {
 """Each attack and its explanation, keyed by the option that determines the verdict."""
 
 
-def _both_get_slips(office: _Office) -> dict[str, Any]:
-    """Return the arguments for a game in which both fans retry, and Ann is booking with the first slip."""
-    nodes: dict[str, Any] = {**synod(acceptors=1, proposer=_PatientApp), "a1": office}
+def _game(office: _Office) -> dict[str, Any]:
+    """Return the arguments for a game in which Ann is booking with the first slip, and each fan can time out."""
+    is_elected = office.duel == "leader"
+    nodes: dict[str, Any] = {**synod(acceptors=1, proposer=_ElectedApp if is_elected else _PatientApp), "a1": office}
     promised, effects = office.on_prepare("p", 1)
     saves = tuple(effect for effect in effects if isinstance(effect, Save))
-    start = {"p": nodes["p"].on_promise("a1", 1, FREE), "a1": (promised, saves)}
+    ann, booking = nodes["p"].on_promise("a1", 1, FREE)
+    timeout = (SetTimer("timeout", ann.timeout),) if is_elected else ()
+    start = {"p": (ann, (*booking, *timeout)), "a1": (promised, saves)}
     return {"nodes": nodes, "start": start, "timers": {"p": 1, "q": 1}}
 
 
 def _draft(save: str, duel: str) -> Draft:
-    office = _Office(save=save, duel=duel)
-    game = _both_get_slips(office) if duel == "wait" else {"nodes": {**synod(acceptors=1), "a1": office}}
     claims = {"agreement": agreement, "slip is honoured": slip_is_honoured, "no duel": no_duel}
     decisive = duel if save == "before" else save
     ending = _ENDINGS[decisive]
+    displays = {"after": _ScriptedSeat, "never": _RefusingSeat, "wait": _PausingSeat, "leader": _LeadingSeat}
+    bob = "Bob, the leader," if duel == "leader" else "Bob"
     return Draft(
-        display={"never": CheckingSeat, "wait": _PausingSeat}.get(decisive, _SavingSeat)(),
-        arguments={**game, "always": claims},
-        so_far="Ann’s booking is in flight, and Bob is asking for a slip.",
-        script=(*(_ANN_BOOKS if duel == "leader" else ()), *ending["script"]),
+        display=displays[decisive](),
+        arguments={**_game(_Office(save=save, duel=duel)), "always": claims},
+        so_far=f"Ann’s booking is in flight, and {bob} is asking for a slip.",
+        script=ending["script"],
         why=ending["why"],
         last_word=ending["last_word"],
     )
@@ -199,13 +226,13 @@ _SAVES = (
 )
 _DUELS = (
     Option("wait", "Wait before asking again", "A refused fan gives the other a whole second to book.", "timer"),
-    Option("leader", "Give slips only to Bob", "Ann has to let him go first.", "crown"),
+    Option("leader", "Elect one fan to ask for slips", "Bob leads. If he goes quiet, Ann replaces him.", "crown"),
 )
 
 BLUEPRINTS = {
     "a promise in memory": Blueprint(
         goal="Sell the seat once: no broken promise, no livelock.",
-        premise="The box office can crash between any two steps, and any message can be late.",
+        premise="The box office can crash between any two steps, and any message can be late or lost.",
         decisions=(
             Decision("save", "When does the box office save its promise?", _SAVES),
             Decision("duel", "How do you stop the livelock?", _DUELS),

@@ -42,8 +42,8 @@ class Seat(Story):
     title = "A promise in memory"
     story = (
         "Ann and Bob both want the last seat, and Bob, who is in the fan club, can ask for a hold slip. The box office "
-        "saves every sale to disk before confirming it. Bob’s slip promises to shut out any earlier booking, so "
-        "the office accepts his booking without checking."
+        "saves every sale to disk before confirming it. Bob’s slip is a promise to refuse Ann’s booking when it "
+        "arrives, so the office accepts his without checking."
     )
     goal = "Sell the seat to both Ann and Bob."
     prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")
@@ -133,7 +133,8 @@ class Seat(Story):
         # Each text fits on one line. Bob's booking raises `promised`, so don't imply that a lost promise survived.
         if node.accepted[0] > 1:
             return [("", "sale is final")]
-        return [("", "promise to Bob" if node.promised > 1 else "no promise")]
+        is_on_hold = node.promised > 1 and not node.accepted[0]  # once the seat is sold, Bob gets no slip
+        return [("", "promise to Bob" if is_on_hold else "no promise")]
 
     def disk(self, name: str, saved: Any) -> str:
         return f"last sale: {_OWNERS[saved.accepted[1]]}" if name == "a1" and saved and saved.accepted[0] else ""
