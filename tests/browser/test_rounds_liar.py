@@ -12,11 +12,10 @@ NAME = "a majority with a liar"
 
 
 def moves(votes):
-    """Yield the moves that deliver votes such as "a pizza". An honest voter's vote for pizza has to be forged first."""
+    """Yield the moves that deliver votes such as "a pizza". An honest voter's vote for pizza is the liar's forgery."""
     for voter, item in map(str.split, votes):
-        if voter != "liar" and item == "pizza":
-            yield Move(f"timer {voter} forge")
-        yield Move(f"deliver {voter}>c _Ballot(voter {voter}, item {item}")
+        source = "liar" if item == "pizza" else voter
+        yield Move(f"deliver {source}>c _Ballot(voter {voter}, item {item}")
 
 
 def verdict_after(*votes):
@@ -42,6 +41,11 @@ def test_delivering_the_real_vote_first_spends_the_coin():
 def test_the_pony_wins_only_once_both_honest_voters_have_been_framed():
     assert verdict_after("liar pony", "a pizza", "b bike") == "breakable"
     assert verdict_after("liar pony", "a pizza", "b bike", "b pizza") == "won"
+
+
+def test_the_forgeries_are_buttons_on_mals_card_that_name_the_vote():
+    flying = CHANGES[NAME][0].board(games.arguments(NAME)).scene("")["flying"]
+    assert {"Forge Ann’s “Pizza”", "Forge Bob’s “Pizza”"} <= {one["offer"] for one in flying if one["from"] == "liar"}
 
 
 @pytest.mark.parametrize("check", ["serial", "week", "postmark"])

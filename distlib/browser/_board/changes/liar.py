@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake, Token
 from distlib.browser._board.displays.liar import TONES, VOTERS, Liar
-from distlib.node import Message, Node, Send, SetTimer, Step, World
+from distlib.node import Message, Node, Send, Step, World
 
 
 @dataclass(frozen=True)
@@ -32,27 +32,14 @@ _CANDIDATES = ("bike", "pizza", "pony")
 
 @dataclass(frozen=True)
 class _Ballot(Message):
-    """An unsigned vote. Only the display looks at `is_forged`."""
+    """An unsigned vote, on which the sender can write any voter's name."""
 
     voter: str
     item: str
-    is_forged: bool = False
 
 
-@dataclass(frozen=True)
-class _Impersonated(Sender):
-    """An honest voter whose address the liar can spoof. A timer sends the forgery, so the voter is its source.
-
-    The forgery is for the pizza, which gives the pony no second vote.
-    """
-
-    name: str
-
-    def on_start(self, saved: None) -> Step[Self]:
-        return self, (*self.sends, SetTimer("forge", (1.0, 1.0)))
-
-    def on_timer(self, name: str) -> Step[Self]:
-        return self, (Send("c", _Ballot(self.name, "pizza", is_forged=True)),)
+_LIES = (_Ballot("liar", "pony"), _Ballot("liar", "pizza"), _Ballot("a", "pizza"), _Ballot("b", "pizza"))
+"""The votes that the liar can send. His forgeries are for the pizza, which gives the pony no second vote."""
 
 
 @dataclass(frozen=True)
@@ -106,21 +93,17 @@ class _Framing(Liar):
     """Shows Cat's count, the votes that the liar can write in any name, and the bans that they cause."""
 
     goal = "You’re Mal. Get Cat to buy you a pony."
-    top = ("a", "b")
-
-    def timer(self, name: str, timer: Hashable) -> str:
-        return f"Forge {VOTERS[name]}’s vote"
 
     def status(self, name: str, world: World) -> Label:
         (cat,) = world.of(_Teller)
         if name == "c":
-            return Label("followed the rules" if cat.bought else "counts the votes")
+            return Label("did her job" if cat.bought else "counts votes")
         if name == "liar":
             if name not in cat.voters:
                 return Label("banned", "bad")
             return Label("rides off" if self.harm(world) else "that’s you")
         if name not in cat.voters:
-            return Label("did nothing wrong", "bad")
+            return Label("innocent", "bad")
         return Label("wants a bike")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -138,15 +121,17 @@ class _Framing(Liar):
         return [Entry("Not in yet", is_firm=False, symbol="question")]
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        return f"Vote “{message.item.title()}”" if source == "liar" else ""
+        if source != "liar":
+            return ""
+        if message.voter == "liar":
+            return f"Vote for a {message.item}"
+        return f"Forge {VOTERS[message.voter]}’s “{message.item.title()}”"
 
     def message(self, message: Any) -> Label:
-        return Label(message.item.title(), TONES[message.item], "forged" if message.is_forged else "", message.item)
+        return Label(f"{VOTERS[message.voter]}: {message.item.title()}", TONES[message.item], symbol=message.item)
 
     def explain(self, step: Happening) -> str:
         (before,), (after,) = step.before.of(_Teller), step.after.of(_Teller)
-        if step.subject == "forge":
-            return f"You vote for pizza, and write “From {VOTERS[step.name]}” on the envelope. Cat can’t tell."
         voter, item = step.subject.voter, step.subject.item
         name = VOTERS[voter]
         if before.bought:
@@ -166,8 +151,8 @@ class _Framing(Liar):
             return f"Cat now has two different votes with {name}’s name on them, so she bans {name}!"
         if after.bought:
             return f"That’s a majority, so Cat buys the {item}. One count, one purchase, and no pony."
-        if step.subject.is_forged:
-            return f"The envelope says “From {name}”, so Cat believes that {name} wants a {item}."
+        if step.source != voter:
+            return f"The vote has {name}’s name on it, so Cat believes that {name} wants a {item}."
         return f"That’s one vote for the {item}, and Cat needs {after.quorum}."
 
     def stake(self, world: World) -> Stake:
@@ -246,6 +231,7 @@ def _no_jet(world: World) -> bool:
 class _TwoPolls(Liar):
     """Shows the poll that Bob is running, with the latest vote from each signer."""
 
+    role = "You deliver the post, but you have no vote."
     goal = "You’re Mal. Get Bob to buy you a private jet."
     top = ("a", "c")
 
@@ -325,20 +311,20 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="Cat counts the votes, and bans anyone who votes two ways. A majority of the rest wins.",
             hint="The pony will never get a second vote. When is one vote a majority? What gets a voter banned?",
             why=(
-                "You made Ann and Bob look two-faced, so Cat banned them, which left you as the majority. A ban is "
-                "safe only if each vote proves who sent it, which is called authentication."
+                "You made Ann and Bob look two-faced, so Cat banned them, leaving you as the majority. A ban is "
+                "safe only if each vote proves who sent it. That’s authentication."
             ),
-            so_far="Cat has Ann’s vote. You can forge votes, but only for pizza: a pony would look fishy.",
+            so_far="Cat has Ann’s vote. She trusts the name on a vote, but a forged pony would look fishy.",
             boast="One count, and cheats get banned. Honest voters have nothing to fear.",
             last_word="On the bright side, it was unanimous.",
             star=2,
             display=_Framing(),
             arguments={
                 "nodes": {
-                    "a": _Impersonated((), "a"),
-                    "b": _Impersonated((Send("c", _Ballot("b", "bike")),), "b"),
-                    "liar": Sender(tuple(Send("c", _Ballot("liar", item)) for item in ("pony", "pizza"))),
-                    "c": _Teller(frozenset({_Ballot("a", "bike")})),
+                    "a": Sender(()),
+                    "c": _Teller(frozenset({_Ballot("a", "bike")})),  # in the middle, so her tray is one column
+                    "liar": Sender(tuple(Send("c", lie) for lie in _LIES)),
+                    "b": Sender((Send("c", _Ballot("b", "bike")),)),
                 },
                 "always": {"no pony": _no_pony},
             },

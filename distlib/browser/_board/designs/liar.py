@@ -75,6 +75,12 @@ def _nodes(election: str, check: str) -> dict[str, Any]:
     return nodes
 
 
+def _old_vote(voter: str) -> str:
+    """Return the name of the old vote that contradicts a voter's vote in this week's poll."""
+    (item,) = (item for value, item in ITEMS.items() if value != _CHOICES[voter])
+    return f"{VOTERS[voter]}’s old {item} vote"
+
+
 def _has_lost(name: str, world: World) -> bool:
     """Return whether a voter has counted every vote without finding a quorum, although another voter has found one."""
     node = world.nodes[name]
@@ -107,7 +113,7 @@ class _SignedVotes(Liar):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _OldVote):
-            return Label(BALLOTS[message.value], "bad", f"{VOTERS[message.voter]}’s old vote", ITEMS[message.value])
+            return Label(_old_vote(message.voter), "bad")
         return super().message(message)
 
     def stake(self, world: World) -> Stake:
@@ -124,30 +130,32 @@ class _SignedVotes(Liar):
 _MAL_FOR_BIKE, _MAL_FOR_PIZZA = "deliver liar>a Vote(value x", "deliver liar>b Vote(value y"
 _CAT_IS_LATE = "Ann and Cat vote “Bike”, and Bob votes “Pizza”. The engineer is delaying Cat’s vote to Bob."
 _TRICKS = {
-    "postmark": "Mal puts an old signed vote of {}’s in a new envelope with today’s date, so it counts.",
-    "serial": "Mal kept back an old signed vote of {}’s. Its number has never been seen, so it counts.",
+    "postmark": "Mal has put it in a new envelope with today’s date, so it counts.",
+    "serial": "It never arrived last week, so its number looks new, and it counts.",
 }
-_FOOLED: dict[str, dict[str, Any]] = {
-    "postmark": {
-        "why": (
-            "The signature covered the vote, but not the envelope, so Mal chose the date himself. A liar can change "
-            "anything that isn’t signed."
-        ),
-        "last_word": "Forgery is such an ugly word. I prefer “recycling”.",
-    },
-    "serial": {
-        "why": (
-            "Serial numbers stop a vote from being counted twice, but this one had never been counted at all. A vote "
-            "can be new to its recipient and still belong to an old poll."
-        ),
-        "last_word": "I laid that vote down last week, like a good wine.",
-    },
+_FLAWS = {
+    "postmark": (
+        "Mal put {vote} in a new envelope with today’s date. The signature covered the vote but not the envelope, and "
+        "a liar can change anything that isn’t signed."
+    ),
+    "serial": (
+        "{vote} never reached Bob last week, so its number looked new when Mal sent it today. Numbers stop a vote "
+        "from counting twice, but they don’t say which poll it belongs to."
+    ),
 }
+_GLOATS = {
+    "postmark": "Forgery is such an ugly word. I prefer “recycling”.",
+    "serial": "I laid that vote down last week, like a good wine.",
+}
+
+
+def _fooled(check: str) -> dict[str, Any]:
+    """Return the texts that follow a replay attack, which always ends with Cat's old vote reaching Bob."""
+    return {"why": _FLAWS[check].format(vote=_old_vote("c")), "last_word": _GLOATS[check]}
 
 
 def _replay(target: str, voter: str, check: str, note: str = "") -> Move:
-    note = note or _TRICKS[check].format(VOTERS[voter])
-    return Move(f"deliver liar>{target} _OldVote(voter {voter}, serial {_WITHHELD}", note)
+    return Move(f"deliver liar>{target} _OldVote(voter {voter}, serial {_WITHHELD}", note or _TRICKS[check])
 
 
 def _draft(election: str, check: str) -> Draft:
@@ -172,7 +180,7 @@ def _draft(election: str, check: str) -> Draft:
         return Draft(
             so_far="Mal has voted both ways, and Cat votes “Bike”. The engineer is delaying three honest votes.",
             script=(*script, _replay("a", "b", check), _replay("b", "a", check), _replay("b", "c", check)),
-            **_FOOLED[check],
+            **_fooled(check),
             **protocol,
         )
     if election == "all four":
@@ -194,12 +202,12 @@ def _draft(election: str, check: str) -> Draft:
         Move(_MAL_FOR_PIZZA, "Mal has voted both ways, and the pizza now needs just one more vote."),
     )
     if check in _TRICKS:
-        return Draft(so_far=_CAT_IS_LATE, script=(*script, _replay("b", "c", check)), **_FOOLED[check], **protocol)
+        return Draft(so_far=_CAT_IS_LATE, script=(*script, _replay("b", "c", check)), **_fooled(check), **protocol)
     return Draft(
         so_far=_CAT_IS_LATE,
         script=(
             *script,
-            _replay("b", "c", check, "Mal tries an old vote of Cat’s, but she signed it for last week. Bob bins it."),
+            _replay("b", "c", check, "Cat signed it with last week’s date, so Bob bins it."),
             Move(
                 "deliver c>b",
                 "Cat’s real vote is “Bike”. The pizza can’t reach three votes, so only Ann spends the coin.",
@@ -216,8 +224,8 @@ def _draft(election: str, check: str) -> Draft:
 
 BLUEPRINTS = {
     "a majority with a liar": Blueprint(
-        goal="Never spend a coin twice, and don’t give any one voter a veto.",
-        premise="Each week brings a new coin and a new poll. Votes are signed, but Mal delivers the post.",
+        goal="Never spend a coin twice, and don’t let one voter block all the others.",
+        premise="Each week brings a new coin and a new poll. Votes are signed, and can be late. Mal collects old ones.",
         decisions=(
             Decision(
                 "election",
