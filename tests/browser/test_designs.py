@@ -58,7 +58,8 @@ def test_a_design_that_survives_has_faced_all_of_the_puzzles_faults_and_claims(n
         if design["verdict"] != "broken":
             for claims in ("always", "eventually_possible"):
                 assert {**original, **draft.arguments}.get(claims, {}).keys() >= original.get(claims, {}).keys(), keys
-            assert not draft.arguments.keys() & {"crashes", "timers", "within"}, keys
+            assert not draft.arguments.keys() & {"crashes", "within"}, keys
+            assert "timers" not in draft.arguments or original.get("timers") == 0, keys  # it can only face more
 
 
 def explore_the_design(name, keys, **more):

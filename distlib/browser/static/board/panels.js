@@ -64,7 +64,7 @@
     const looks = { look: "lose", symbol: "cross", label: text("lose", about) };
     const isCoached = run.isAtStart && !isOff && run.now.flying[0].id === id && !game.options.par && (run.now.flying.length === 1 || !game.experiments.list.length);
     const [oldest, ...later] = run.picture.flying.filter(({ from, to }) => from === message.from && to === message.to);
-    const canBeOvertaken = !run.isOrdered && oldest.id === id && later.some((other) => other.id !== id);
+    const canBeOvertaken = !run.isOrdered && !message.offer && oldest.id === id && later.some((other) => other.id !== id);
     return [
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
       mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
