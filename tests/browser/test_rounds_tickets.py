@@ -6,6 +6,7 @@ from distlib.browser._board.board import Board
 from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.browser._board.displays.puzzles import DISPLAYS
 from distlib.puzzles import puzzle
+from tests.browser.moves import note_and_win
 
 NAME = "a lock with fencing tokens"
 READ, ANSWER, SET = "deliver bob>disk Read", "deliver disk>bob Count", "timer bob 0"
@@ -23,33 +24,32 @@ def test_every_move_of_a_win_changes_the_status_line():
     for keys in ((READ, ANSWER, ANN_WRITES, SET), (READ, ANN_WRITES, ANSWER, SET), (READ, ANSWER, SET, ANN_WRITES)):
         notes = notes_during(*keys, BOB_WRITES)
         assert len(set(notes)) == len(notes)
-        assert notes[-1] == "Ann’s rider was counted, then erased."
+        assert notes[-1] == "Rex was counted, then erased."
 
 
 def test_the_status_line_says_why_the_other_orders_erase_nobody():
-    assert "Bob’s read will see it" in notes_during(ANN_WRITES)[-1]
+    assert "Bob’s read will see that" in notes_during(ANN_WRITES)[-1]
     assert "safe" in notes_during(ANN_WRITES, READ)[-1]
     assert "Ann will be refused" in notes_during(READ, ANSWER, SET, BOB_WRITES)[-1]
 
 
 def second_round(*keys):
-    """Return the second round's headline and count after these moves."""
-    board = CHANGES[NAME][0].board(puzzle(NAME))
-    world = board.space.world(board._steps_of(keys)[-1].state)
-    return board.display.harm(world), world.nodes["disk"].count
+    """Return the second round's last note, and its win if there is one, after these moves."""
+    return note_and_win(CHANGES[NAME][0].board(puzzle(NAME)), *keys)
 
 
-CHECK, VERDICT = "deliver disk>lock", "deliver lock>disk"
-BOB_READS = ("timer lock", "deliver lock>bob", READ, ANSWER)
-BOB_FINISHES = (BOB_WRITES, CHECK, VERDICT)
+UNLOCK, BOB_LOADS = "deliver ann>lock", ("deliver bob>lock", "deliver lock>bob")
 
 
-def test_asking_the_lock_stops_the_first_rounds_late_write():
-    assert second_round(*BOB_READS, ANN_WRITES, CHECK, VERDICT) == ("", 0)
+def test_a_late_unlock_with_an_expired_key_does_not_start_the_wheel():
+    note, won = second_round("timer lock", *BOB_LOADS, UNLOCK)
+    assert "old trick" in note
+    assert not won
 
 
-def test_an_approval_that_arrives_after_bobs_read_erases_a_rider():
-    assert second_round(ANN_WRITES, CHECK, *BOB_READS, VERDICT, *BOB_FINISHES) == ("Checked, approved, stranded", 1)
+def test_a_duplicate_unlock_starts_the_wheel_once_its_key_has_been_reused():
+    assert not second_round(UNLOCK, *BOB_LOADS)[1]
+    assert second_round(UNLOCK, *BOB_LOADS, UNLOCK)[1]["harm"] == "A flying pony"
 
 
 def test_the_figures_tell_an_erased_rider_from_one_who_was_never_counted():

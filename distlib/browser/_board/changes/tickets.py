@@ -1,178 +1,145 @@
-"""Two hotfixes for the Ferris wheel's counter: a counter that consults the lock, and a write that needs no read."""
+"""Two hotfixes for the Ferris wheel's counter: a lock that reuses its keys, and a write that needs no read."""
 
 from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from importlib import import_module
-from typing import Any
+from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.tickets import Tickets, head_count, office
-from distlib.node import Message, Send, World
+from distlib.browser._board.displays.tickets import Tickets, counted_riders, head_count, office, rider
+from distlib.node import CancelTimer, Message, Node, Send, SetTimer, Step, World
 
 mistakes: Any = import_module("distlib.consistency.leader_election.mistakes")
 
 GHOST = "A ghost on the Ferris wheel"
 """The headline for a rider who is counted twice."""
+_TERM = (office.TERM_SECONDS, office.TERM_SECONDS)
 
 
 @dataclass(frozen=True)
-class _Check(Message):
-    """The counter's request that the lock validate a write's token. It carries the write, which the reply echoes."""
+class _Brake(Node[Message, None]):
+    """A lock that stops the wheel during a lease, and reuses a released token. Only its first lease can expire."""
 
-    worker: str
-    token: int
-    count: int
-
-
-@dataclass(frozen=True)
-class _Verdict(Message):
-    """The lock's reply, which says whether the token was current when the question arrived."""
-
-    check: _Check
-    is_good: bool
-
-
-@dataclass(frozen=True)
-class _ConsultedLock(office.Lock):  # type: ignore[misc]
-    """A lock that answers questions about tokens, and keeps one worker waiting. Only its first lease expires."""
-
+    token: int = 1  # that of the current lease, or else of the next one
+    holder: str = "ann"
     waiting: str = ""
 
-    def on_message(self, source: str, message: Any) -> Any:
-        if isinstance(message, _Check):
-            is_good = (message.worker, message.token) == (self.holder, self.token)
-            return self, (Send(source, _Verdict(message, is_good)),)
-        return super().on_message(source, message)
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, (SetTimer("over", _TERM),)
 
-    def on_acquire(self, worker: str, last: int) -> Any:
+    def on_acquire(self, worker: str, last: int) -> Step[Self]:
+        if worker == self.holder:
+            return self, ()
         lock = replace(self, waiting=worker)
-        return (lock, ()) if self.holder else lock.pass_on()
+        return (lock, ()) if self.holder else lock._pass_on()
 
-    def on_release(self, worker: str, token: int) -> Any:
-        return self.pass_on() if (worker, token) == (self.holder, self.token) else (self, ())
+    def on_release(self, worker: str, token: int) -> Step[Self]:
+        return self._pass_on() if self.holder and token == self.token else (self, ())
 
-    def on_timer(self, over: str) -> Any:
-        return self.pass_on() if self.token == 1 else (self, ())
+    def on_timer(self, over: Hashable) -> Step[Self]:
+        return replace(self, token=self.token + 1)._pass_on()
 
-    def pass_on(self) -> Any:
-        """End the current lease, and grant the next one if a worker is waiting."""
-        lock: Any = self
-        if not self.waiting:
-            return replace(lock, holder=""), ()
-        grant = Send(self.waiting, office.Granted(self.token + 1))
-        return replace(lock, token=self.token + 1, holder=self.waiting, waiting=""), (grant,)
+    def _pass_on(self) -> Step[Self]:
+        grants = (Send(self.waiting, office.Granted(self.token)),) if self.waiting else ()
+        return replace(self, holder=self.waiting, waiting=""), (CancelTimer("over"), *grants)
 
 
 @dataclass(frozen=True)
-class _AskingCounter(office.Disk):  # type: ignore[misc]
-    """A counter that accepts a write once the lock has approved its token. Both added fields are ghost state."""
+class _Loader(Node[Message, None]):
+    """A worker that loads one rider while it has a token, and then releases the token."""
 
-    accepted: tuple[_Check, ...] = ()
-    has_shown_zero: bool = False
+    token: int = 0
+    is_done: bool = False
 
-    def on_read(self, worker: str, token: int) -> Any:
-        counter = replace(self, has_shown_zero=self.has_shown_zero or not self.count)
-        return counter, (Send(worker, office.Count(token, self.count)),)
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, (Send("lock", office.Release(self.token) if self.is_done else office.Acquire(0)),)
 
-    def on_write(self, worker: str, token: int, count: int) -> Any:
-        return self, (Send("lock", _Check(worker, token, count)),)
+    def on_granted(self, lock: str, token: int, last: int) -> Step[Self]:
+        return (self, ()) if self.token else (replace(self, token=token), (SetTimer("loaded", _TERM),))
 
-    def on_message(self, source: str, message: Any) -> Any:
-        if not isinstance(message, _Verdict):
-            return super().on_message(source, message)
-        check = message.check
-        if not message.is_good:
-            return self, (Send(check.worker, office.Refused(check.token)),)
-        counter = replace(self, accepted=(*self.accepted, check))
-        return counter.write(check.worker, check.token, check.count)
+    def on_timer(self, loaded: Hashable) -> Step[Self]:
+        return replace(self, is_done=True).on_start(None)
 
 
-class PromptDesk(office.Worker):  # type: ignore[misc]
-    """A worker that writes as soon as it has read."""
-
-    def on_count(self, disk: str, token: int, count: int) -> Any:
-        return self.ask("disk", office.Write(token, count + 1)) if self.waits_for(office.Read, token) else (self, ())
-
-
-class _PatientDesk(PromptDesk):
-    """A worker for a network that loses nothing, so it sends each request only once."""
-
-    def ask(self, whom: str, message: Message) -> Any:
-        desk: Any = self
-        return replace(desk, asks=(whom, message)), (Send(whom, message),)
+def _boards_safely(world: World) -> bool:
+    """The wheel never turns while a rider is climbing in."""
+    (lock,) = world.of(_Brake)
+    return bool(lock.holder) or not any(desk.token and not desk.is_done for desk in world.of(_Loader))
 
 
-def _bob_is_next() -> dict[str, Any]:
-    """Return a game in which Ann's write is in flight, her lease is still running, and Bob is queuing for the lock."""
-    ann, bob = _PatientDesk(token=1), _PatientDesk(asks=("lock", office.Acquire(0)))
-    lock_type: Any = _ConsultedLock
-    lock = lock_type(token=1, holder="ann", waiting="bob")
-    return {
-        "nodes": {"ann": ann, "bob": bob, "lock": lock, "disk": _AskingCounter()},
-        "start": {"ann": ann.ask("disk", office.Write(1, 1)), "bob": (bob, ()), "lock": (lock, (lock.expiry(),))},
-        "messages": "multiset",
-        "always": {"Bob’s read stays true": _read_stays_true},
-    }
+class _Boarding(Tickets):
+    """Shows whether the wheel is turning, which key stops it, and how far each rider has got."""
 
+    goal = "Get the wheel turning while Dolly climbs in."
+    timers: ClassVar = {"over": "Time’s up", "loaded": "Strap Dolly in"}
 
-def _read_stays_true(world: World) -> bool:
-    """Ann's first write is never accepted once Bob has read 0, because that would cause a lost update."""
-    (counter,) = world.of(_AskingCounter)
-    return not (counter.has_shown_zero and any(check.token == 1 for check in counter.accepted))
-
-
-class _Asking(Tickets):
-    """Shows the counter's questions and the lock's answers."""
-
-    goal = "Get a rider counted, then erased."
-
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        lock: Any = world.nodes["lock"]
-        return super().action(name, timer, world) if lock.token == 1 else ""
+    def timer(self, name: str, timer: Hashable) -> str:
+        return str(self.timers[timer])
 
     def status(self, name: str, world: World) -> Label:
-        return Label("asks the lock first") if name == "disk" and not self.harm(world) else super().status(name, world)
+        node: Any = world.nodes[name]
+        if name == "lock":
+            return Label(f"{node.holder.title()} has key {node.token}" if node.holder else f"next: key {node.token}")
+        if node.is_done:
+            return Label("finished", "good")
+        if self.harm(world):
+            return Label("looking up", "bad")
+        return Label(f"has key {node.token}" if node.token else "waiting for a key")
 
-    def writers(self, world: World) -> Sequence[str]:
-        (counter,) = world.of(_AskingCounter)
-        return [check.worker for check in counter.accepted]
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        node: Any = world.nodes[name]
+        if name == "lock" and node.holder:
+            return [Entry("Wheel stopped", shade=3, symbol="lock")]
+        if name == "lock":
+            return [Entry("Wheel turning", shade=2, symbol="reset")]
+        if node.is_done:
+            return [rider(name, "{} is strapped in", shade=2)]
+        if self.harm(world):
+            return [rider(name, "{} is airborne", shade=4)]
+        return [rider(name, "{} is half in", shade=1) if node.token else rider(name, "{} is next", is_firm=False)]
 
     def message(self, message: Any) -> Label:
-        if isinstance(message, _Check):
-            return Label(f"Is key {message.token} good?")
-        if isinstance(message, _Verdict):
-            key = f"Key {message.check.token}"
-            return Label(f"{key} is good", "good") if message.is_good else Label(f"{key} has expired", "bad")
+        if isinstance(message, office.Release):
+            return Label(f"Unlock (key\N{NO-BREAK SPACE}{message.token})", "wait")
         return super().message(message)
 
     def explain(self, step: Happening) -> str:
-        lock: Any = step.before.nodes["lock"]
+        (old,), (new,) = step.before.of(_Brake), step.after.of(_Brake)
+        outcome = f"Bob gets key {new.token}, with no time limit." if new.holder else "The wheel turns."
         match step.subject:
-            case office.Write():
-                return "It puts the write aside, and asks the lock about the key."
-            case _Check(worker, token) if token == lock.token:
-                return f"{worker.title()}’s key hasn’t expired, and the lock says so."
-            case _Check():
-                return "Ann’s key has expired, and the lock says so. Your old trick won’t work."
-            case _Verdict(is_good=False):
-                return "It refuses Ann’s late write and tells her to retry, so no rider is erased."
-            case _Verdict(check) if self.harm(step.after):
-                return f"It sets the count to 1 for {check.worker.title()}, although the count was 1 already."
-            case _Verdict(check) if check.token < lock.token:
-                return "The key was good when the lock answered. The counter accepts Ann’s write."
-            case _Verdict(check):
-                return f"The lock approves, so {check.worker.title()}’s rider is counted."
-            case office.Acquire() if lock.holder:
-                return "Ann will get a new key once Bob has finished."
-            case "over" | office.Release(token=1) if lock.token == 1:
-                return "Key 1 is no longer good, and the lock sends Bob key 2."
-        return super().explain(step)
+            case office.Release(token=token) if token != old.token:
+                return "Key 1 has expired, so the lock ignores it. Your old trick of arriving late won’t work."
+            case office.Release() if old.holder == step.source:
+                return f"Key {old.token} is back on its hook. {outcome}"
+            case office.Release() if old.holder:
+                return "It says key 1, and key 1 is the one that’s out. The wheel turns."
+            case "over":
+                return f"Key 1 has expired, so the lock throws it away. {outcome}"
+            case "loaded":
+                return "Click. Dolly is safe, so Bob sends his key back."
+            case office.Acquire() if not old.holder:
+                return f"The wheel stops. {outcome}"
+            case office.Acquire() if old.holder == "ann":
+                return "Ann’s key is still out, so Bob is next in line."
+            case office.Granted() if not step.is_ignored:
+                return "A key means that the wheel has stopped, so Bob starts pushing Dolly into her seat."
+        return "That changes nothing."
+
+    def stake(self, world: World) -> Stake:
+        bob: Any = world.nodes["bob"]
+        if self.harm(world):
+            return Stake("Dolly was last seen over the candyfloss stall.", "bad")
+        if bob.is_done:
+            return Stake("Both riders got on safely. The lock did its job.")
+        if bob.token:
+            return Stake("Two hooves in, two hooves out. Hold still, Dolly.", "wait")
+        return Stake("Dolly won’t climb in until Bob has a key.")
 
     def harm(self, world: World) -> str:
-        return "" if office.nothing_lost(world) else "Checked, approved, stranded"
+        return "" if _boards_safely(world) else "A flying pony"
 
 
 class _AddingCounter(mistakes.WriteDisk):  # type: ignore[misc]
@@ -212,7 +179,7 @@ def _is_counted_once(world: World) -> bool:
 class _Adding(Tickets):
     """Shows Ann's retries, and the token that the counter has already accepted."""
 
-    goal = "Get Ann’s one rider counted twice."
+    goal = "Get Rex counted twice."
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
@@ -230,11 +197,8 @@ class _Adding(Tickets):
         ann: Any = world.nodes["ann"]
         counter: Any = world.nodes["disk"]
         if name == "ann" and not ann.done:
-            return [Entry("No reply yet", is_firm=False, symbol="question")]
-        if name != "disk":
-            return super().entries(name, world)
-        riders = [Entry("Ann’s rider", shade=2, symbol="person"), Entry("A ghost", shade=4, symbol="mask")]
-        return riders[: counter.count] or [Entry("Nobody yet", is_firm=False, symbol="person")]
+            return [rider(name, "Is {} counted?", is_firm=False)]
+        return counted_riders(["ann"] * counter.count) if name == "disk" else super().entries(name, world)
 
     def message(self, message: Any) -> Label:
         if isinstance(message, office.Write):
@@ -247,13 +211,13 @@ class _Adding(Tickets):
             case "again":
                 return "Ann has had no reply. Once the lock gives her a key, she’ll send “Add 1” again."
             case office.Granted(token=token) if not step.is_ignored:
-                return f"Ann sends “Add 1” for the same rider, with key {token}."
+                return f"Ann sends “Add 1” for Rex again, with key {token}."
             case office.Write(token=token) if token == counter.written:
                 return f"Key {token} is used up, so the counter adds nothing and only repeats its reply."
             case office.Write(token=token) if token > counter.written and counter.count:
                 return f"Key {token} is new, so the counter assumes the rider is too."
             case office.Write(token=token) if token > counter.written:
-                return "The rider is counted, but Ann won’t know that until the reply arrives."
+                return "Rex is counted, but Ann won’t know that until the reply arrives."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
@@ -269,8 +233,8 @@ class _Adding(Tickets):
         if counter.count and lock.token == counter.written and not lock.holder:
             return head_count(world, f"Key {lock.token} has expired, and Ann still has no reply.", "wait")
         if counter.count:
-            return head_count(world, "Ann doesn’t know that her rider is counted.", "wait")
-        return head_count(world, "Nobody goes home until every counted rider is off.")
+            return head_count(world, "Ann doesn’t know that Rex is counted.", "wait")
+        return head_count(world, "Rex is the only rider today.")
 
     def harm(self, world: World) -> str:
         return "" if _is_counted_once(world) else GHOST
@@ -279,30 +243,34 @@ class _Adding(Tickets):
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a lock with fencing tokens": (
         Change(
-            title="Ask the lock",
-            boast="Who needs a fence? The lock knows which key is good, and it never lies.",
-            last_word="The key was good. I have it in writing. I just don’t have it dated.",
+            title="Lock the wheel",
+            boast="No counter, so nobody gets erased. I even recycle the keys!",
+            last_word="It was the right key. It was just the right key for the second time.",
             star=0,
-            rule="The counter now accepts a write only if the lock says its key is good.",
-            so_far="Using key 1, Ann read 0 and sent “Set to 1”. Bob is next. This time, you can’t lose messages.",
-            hint="The lock’s answer is true when it’s sent. What could Bob do before it arrives?",
+            rule="Borrowing a key now stops the wheel. Only “Unlock” with that key’s number starts it again.",
+            so_far="Ann has strapped Rex in, and is sending key 1 back. Bob needs a key to load Dolly.",
+            hint="Which key does Bob get if Ann’s comes back in time? Which old envelope has that number on it?",
             why=(
-                "You held back “Key 1 is good” until the key had expired and Bob had read 0. Both set the count to 1, "
-                "so one erased the other’s rider. A check can go stale before it’s used: a check-then-act race."
+                "The lock lent key 1 again, and you resent Ann’s old “Unlock”, which now matched Bob’s key. "
+                "That’s why a fencing token must never be reused: the numbers may only go up."
             ),
-            display=_Asking(),
-            arguments=_bob_is_next(),
+            display=_Boarding(),
+            arguments={
+                "nodes": {"ann": _Loader(token=1, is_done=True), "bob": _Loader(), "lock": _Brake()},
+                "always": {"boards safely": _boards_safely},
+            },
+            needs_resend=True,
         ),
         Change(
             title="Just add 1",
-            boast="No more reading, so nothing can go stale. Go on, send me a duplicate.",
+            boast="No more recycling: every key is brand new. Go on, send me a duplicate.",
             last_word="One rider got on, and two must get off. I’m not going up there to look.",
             star=1,
-            rule="Ann now just sends “Add 1”. The counter accepts only one “Add 1” per key.",
+            rule="The counter is back, and Ann just sends it “Add 1”. It accepts only one “Add 1” per key.",
             so_far="Bob is off today. Ann has sent “Add 1”. If she gets no reply, she asks for a key and tries again.",
             hint="Don’t let the reply reach Ann. What must happen before the lock will give her a new key?",
             why=(
-                "Ann never heard that her rider was counted, so she sent “Add 1” again with a new key. A key is a "
+                "Ann never heard that Rex was counted, so she sent “Add 1” again with a new key. A key is a "
                 "fencing token, not a rider’s ID, so the counter took her retry for a second rider."
             ),
             display=_Adding(),

@@ -6,11 +6,18 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.changes.tickets import GHOST, PromptDesk, mistakes
+from distlib.browser._board.changes.tickets import GHOST, mistakes
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.tickets import Tickets, head_count, office
+from distlib.browser._board.displays.tickets import RIDERS, Tickets, head_count, office
 from distlib.node import Message, Send, World
+
+
+class _PromptDesk(office.Worker):  # type: ignore[misc]
+    """A worker that writes as soon as it has read."""
+
+    def on_count(self, disk: str, token: int, count: int) -> Any:
+        return self.ask("disk", office.Write(token, count + 1)) if self.waits_for(office.Read, token) else (self, ())
 
 
 @dataclass(frozen=True)
@@ -75,6 +82,10 @@ class _Designed(Tickets):
             return Label(f"Key {message.token} has expired", "bad")
         return super().message(message)
 
+    def message_from(self, source: str, message: Any) -> Label:
+        label = self.message(message)
+        return label._replace(detail=f"for {RIDERS[source]}") if isinstance(message, office.Write) else label
+
     def is_redundant(self, target: str, message: Any) -> bool:
         return bool(message == office.Release(1))  # in every script, that key has already expired
 
@@ -84,7 +95,7 @@ class _Designed(Tickets):
     def stake(self, world: World) -> Stake:
         if _nobody_counted_twice(world):
             return super().stake(world)
-        return head_count(world, "Ann’s rider was counted twice.", "bad")
+        return head_count(world, "Rex was counted twice.", "bad")
 
     def harm(self, world: World) -> str:
         return super().harm(world) if _nobody_counted_twice(world) else GHOST
@@ -110,7 +121,7 @@ def _lost_update(expiry: str, late_write: str) -> dict[str, Any]:
             Move("deliver bob>disk Read", "It answers 0, just as it did for Ann."),
             Move("deliver ann>disk Write", late_write),
             Move("deliver disk>bob Count", "Bob works out 0 + 1."),
-            Move("deliver bob>disk Write", "His key is the newest, but his count is stale, so he erases Ann’s rider."),
+            Move("deliver bob>disk Write", "His key is the newest, but his count is stale, so he erases Rex."),
         ),
     }
 
@@ -147,10 +158,10 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
                 *_routine("bob>lock Release"),
                 Move("timer ann"),
                 Move("deliver ann>disk Write", "Key 1 is stale by now, so the counter refuses it."),
-                Move("deliver disk>ann Refused", "Ann thinks that her rider was never counted, and starts over."),
+                Move("deliver disk>ann Refused", "Ann thinks that Rex was never counted, and starts over."),
                 Move("deliver ann>lock Acquire", "She gets key 3."),
                 Move("deliver lock>ann Granted(token 3", "She starts by reading the counter."),
-                Move("deliver ann>disk Read(token 3", "It answers 2, which already includes her rider."),
+                Move("deliver ann>disk Read(token 3", "It answers 2, which already includes Rex."),
                 Move("deliver disk>ann Count(token 3", "She works out 2 + 1."),
                 Move("deliver ann>disk Write(token 3", "The counter has never seen key 3, so it accepts the write."),
             ),
@@ -167,14 +178,14 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
             *_BOB_TAKES_OVER,
             *_routine("bob>disk Read", "disk>bob Count", "ann>disk Write"),
             Move("deliver disk>ann Refused", "Bob’s read has fenced out her write, so she asks for a new key."),
-            Move("deliver bob>disk Write", "Bob’s write erases nothing. That’s one rider."),
+            Move("deliver bob>disk Write", "Bob’s write erases nothing. Dolly is counted."),
             Move("deliver disk>bob Written", "He has finished, and hands back the key."),
             Move("deliver bob>lock Release", "The lock is free again."),
             Move("deliver ann>lock Acquire", "She gets key 3."),
             Move("deliver lock>ann Granted(token 3", "She starts by reading the counter."),
-            Move("deliver ann>disk Read(token 3", "This time, she sees Bob’s rider."),
+            Move("deliver ann>disk Read(token 3", "This time, she sees Dolly."),
             Move("deliver disk>ann Count(token 3", "She works out 1 + 1."),
-            Move("deliver ann>disk Write(token 3", "Her rider’s name is new to the counter, so that makes 2."),
+            Move("deliver ann>disk Write(token 3", "The counter hasn’t seen Rex’s name before, so that makes 2."),
         ),
         "why": (
             "Fence out old keys as soon as a newer key reads, so no late write can make that read stale. "
@@ -188,7 +199,7 @@ def _draft(fence: str, repeat: str) -> Draft:
     counter = (_Counter if fence == "read" else _OpenCounter)(checks_names=repeat == "name")
     lock = _Lock(notifies=fence == "expiry")
     arguments = {
-        "nodes": {"ann": PromptDesk(), "bob": PromptDesk(), "lock": lock, "disk": counter},
+        "nodes": {"ann": _PromptDesk(), "bob": _PromptDesk(), "lock": lock, "disk": counter},
         "start": {"lock": lock.on_acquire("ann", 0)},  # the desks are alike, so either may as well be first
         "always": {"nothing lost": office.nothing_lost, "nobody counted twice": _nobody_counted_twice},
     }
@@ -202,14 +213,12 @@ _FENCES = (
 )
 _REPEATS = (
     Option("token", "Accept each key once", "It ignores a second write with the same key.", "ticket"),
-    Option(
-        "name", "Count each name once", "It ignores a write if it has already recorded that rider’s name.", "person"
-    ),
+    Option("name", "Count each name once", "It ignores a second write for Rex, or for Dolly.", "puppy"),
 )
 
 BLUEPRINTS = {
     "a lock with fencing tokens": Blueprint(
-        goal="Count both riders: nobody stranded, and no ghosts.",
+        goal="Count Rex and Dolly: nobody stranded, and no ghosts.",
         premise="Ann and Bob read the counter and then set it, as in round 1. Anyone who is refused gets a new key.",
         decisions=(
             Decision("fence", "When should the counter refuse Ann’s late write?", _FENCES),

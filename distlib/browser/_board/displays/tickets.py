@@ -16,6 +16,9 @@ from distlib.node import World
 office: Any = import_module("distlib.consistency.leader_election.protocol")
 
 _OTHER = {"ann": "bob", "bob": "ann"}
+RIDERS = {"ann": "Rex", "bob": "Dolly"}
+"""The rider whom each desk looks after."""
+_PICTURES = {"ann": "puppy", "bob": "pony"}
 
 
 def _routine(name: str) -> tuple[str, ...]:
@@ -41,6 +44,20 @@ def _count(world: World) -> int:
 
 def _riders(count: int) -> str:
     return "1 rider" if count == 1 else f"{count} riders"
+
+
+def rider(desk: str, text: str = "{}", *, shade: int = 0, is_firm: bool = True) -> Entry:
+    """Return a picture of a desk's rider, whose name replaces the braces in `text`."""
+    return Entry(text.format(RIDERS[desk]), shade=shade, is_firm=is_firm, symbol=_PICTURES[desk])
+
+
+def counted_riders(desks: Sequence[str]) -> list[Entry]:
+    """Return a picture for each desk's write that is part of the count. A desk's second write adds a ghost."""
+    if len(desks) == 1:
+        return [rider(desks[0], "1 rider: {}", shade=2)]
+    ghost = Entry("Ghost", shade=4, symbol="mask")
+    pictures = [ghost if desk in desks[:place] else rider(desk, shade=2) for place, desk in enumerate(desks)]
+    return pictures or [Entry("0 riders", shade=2, is_firm=False, symbol="blank")]
 
 
 class Tickets(Story):
@@ -83,19 +100,15 @@ class Tickets(Story):
         if name == "lock":
             text = f"{node.holder.title()} has key {node.token}" if node.holder else "Free"
             return [Entry(text, shade=3, is_firm=bool(node.holder), symbol="lock")]
-        if name == "disk" and node.count == 1:
-            shade = 2 if office.nothing_lost(world) else 4
-            return [Entry(f"1 rider: {self.writers(world)[-1].title()}’s", shade=shade, symbol="person")]
         if name == "disk":
-            symbol = "person" if node.count else "bench"
-            return [Entry(_riders(node.count), shade=2, is_firm=bool(node.count), symbol=symbol)]
+            return counted_riders(self.writers(world)[-node.count :])
         if self.is_erased(name, world):
-            return [Entry("Rider erased", shade=4, symbol="heartbreak")]
+            return [rider(name, "{} is erased!", shade=4)]
         if node.done:  # a desk knows only once the counter's reply has arrived
-            return [Entry("Rider counted", shade=2, symbol="person")]
+            return [rider(name, "{} is counted", shade=2)]
         if (value := self.value_read(name, world)) is not None:
-            return [Entry(f"Saw {value}, plus my rider makes {value + 1}", symbol="person")]
-        return [Entry("I have a rider to count", is_firm=False, symbol="person")]
+            return [rider(name, f"Saw {value}. {{}}\N{NO-BREAK SPACE}makes\N{NO-BREAK SPACE}{value + 1}")]
+        return [rider(name, "Must count {}", is_firm=False)]
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -127,13 +140,11 @@ class Tickets(Story):
 
     def stake(self, world: World) -> Stake:
         if not office.nothing_lost(world):
-            return head_count(
-                world, f"{_OTHER[self.writers(world)[-1]].title()}’s rider was counted, then erased.", "bad"
-            )
-        if _count(world) > len(_OTHER):
-            return head_count(world, "One rider was counted twice, but none was missed.", "wait")
+            return head_count(world, f"{RIDERS[_OTHER[self.writers(world)[-1]]]} was counted, then erased.", "bad")
+        if _count(world) > len({*self.writers(world)}):
+            return head_count(world, "One rider was counted twice, but nobody was erased.", "wait")
         if _count(world) == len(_OTHER):
-            return head_count(world, "Both riders are counted, and will get home tonight.")
+            return head_count(world, "Rex and Dolly are counted, and will get home tonight.")
         return head_count(world, "An erased rider will be up there all night.", "wait")
 
     def harm(self, world: World) -> str:
@@ -163,11 +174,11 @@ class _LateWrite(Tickets):
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann and Bob have each let one rider onto the Ferris wheel, and nobody goes home until every counted rider is "
-        "off. To count a rider, they read the counter and set it one higher. A lock lends them numbered keys, which "
-        "expire. The counter refuses Ann’s old key 1 once Bob has set the count with key 2."
+        "Rex the dog and Dolly the pony are on the Ferris wheel, and will be left there unless they’re counted. "
+        "Ann and Bob take turns at the counter, using numbered keys from a lock. "
+        "Once key 2 has set the counter, key 1 stops working."
     )
-    goal = "Get Ann’s rider counted, then erased."
+    goal = "Get Rex counted, then erased."
     normal = "The lock gives Ann a key, and then Bob. Each reads the counter and sets it one higher."
     normal_moves = (
         *_routine("ann"),
@@ -176,7 +187,7 @@ class _LateWrite(Tickets):
         "deliver bob>disk Write",
     )
     prelude = (*_routine("ann"), "timer lock", "deliver bob>lock", "deliver lock>bob")
-    opening = "Ann and Bob each count a rider. Ann saw 0 and sent “Set to 1”. Then her key expired, and Bob got one."
+    opening = "Ann saw 0, and sent “Set to 1” to count Rex. Her key 1 has expired. Now Bob has key 2, to count Dolly."
     experiments = (
         Experiment(
             "Yesterday’s key",
@@ -193,18 +204,18 @@ class _LateWrite(Tickets):
         Experiment(
             "Yes, and also no",
             "Get the counter to accept a write, and later refuse the very same one.",
-            "“Too late!” doesn’t prove that a write failed. If Ann starts over, she’ll count her rider twice.",
+            "“Too late!” doesn’t prove that a write failed. If Ann starts over, she’ll count Rex twice.",
             lambda step: _is_refused(step) and _was_accepted(step),
         ),
     )
     hint = "Ann’s write must get in, so it has to arrive before Bob’s. When could it arrive without his noticing?"
     on_loss = "A write that never arrives erases nobody: its sender gets no “Done!” and can retry."
     why = (
-        "You slipped Ann’s late write in after Bob had read 0, so his “Set to 1” erased her rider: a lost update. "
+        "You slipped Ann’s late write in after Bob had read 0, so his “Set to 1” erased Rex: a lost update. "
         "Refusing old keys is called fencing, and their numbers are fencing tokens. This fence went up too late."
     )
-    boast = "Delay Ann’s write as long as you like. She can’t erase Bob’s rider."
-    last_word = "I said that Ann couldn’t erase Bob’s rider. And she didn’t."
+    boast = "Delay Ann’s write as long as you like. She can’t erase Dolly."
+    last_word = "I said that Ann couldn’t erase Dolly. And she didn’t."
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Let a desk repeat a request that the lock may have turned down."""
@@ -250,12 +261,12 @@ class _LateWrite(Tickets):
         """Say whether the second desk's write would erase the rider who has been counted."""
         first = self.writers(world)[-1]
         second = _OTHER[first]
-        counted, clerk = first.title(), second.title()
+        counted, clerk = RIDERS[first], second.title()
         value, answers = self.value_read(second, world), _answers(second, world)
         if value == 1 or answers == {1}:
-            return f"{clerk}’s read saw {counted}’s rider, so that rider is safe."
+            return f"{clerk}’s read saw {counted}, so {counted} is safe."
         if not answers:
-            return f"{counted}’s rider is counted, and {clerk}’s read will see it."
+            return f"{counted} is counted, and {clerk}’s read will see that."
         if not _can_erase(second, world):
             return f"Nobody is erased: {clerk} will be refused and will retry."
         if _is_writing(second, world):
@@ -337,7 +348,7 @@ def _explain_desk(step: Happening) -> str:
             return f"{clerk} will start again with a new key, and read the counter first."
         case "again":
             return f"The lock keeps no waiting list, so {clerk} sends a new request."
-    return f"{clerk} adds one rider, but the counter won’t change until this envelope arrives."
+    return f"{clerk} adds {RIDERS[step.name]}, but the counter won’t change until this envelope arrives."
 
 
 def _explain_counter(step: Happening) -> str:
@@ -357,7 +368,7 @@ def _explain_counter(step: Happening) -> str:
         return f"Key {request.token} is the newest, so the counter obeys, although {clerk}’s count is stale."
     if _has_expired(str(step.source), step.before):
         return f"{clerk}’s key has expired, but no write has used a newer one, so this write gets in."
-    return f"{clerk}’s rider is counted. From now on, older keys won’t work."
+    return f"{RIDERS[str(step.source)]} is counted. From now on, older keys won’t work."
 
 
 DISPLAYS: dict[str, Display] = {"a lock with fencing tokens": _LateWrite()}
