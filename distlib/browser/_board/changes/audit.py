@@ -8,7 +8,7 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.audit import Audit, cushion, in_words, logbook, tally_sheet
+from distlib.browser._board.displays.audit import PLACES, Audit, clock_and_logbook, cushion, in_words, tally_sheet
 from distlib.node import CancelTimer, Map, Message, Node, Send, SetTimer, Step, World
 from distlib.transactions.isolation.sharded import Writer
 
@@ -264,10 +264,11 @@ class _Logged(_Thrown):
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node, shade = world.nodes[name], [*world.nodes].index(name)
         if isinstance(node, _LoggingGuard):
-            if node.logged_at is None:
-                return [logbook(name, "crown here" if node.crowns else "no crown", shade, is_written=False)]
-            line = f"crown {'arrived' if node.crowns else 'left'} {_time_of_day(node.logged_at)}"
-            return [logbook(name, line, shade, is_written=True)]
+            line = "crown here" if node.crowns else "no crown"
+            if node.logged_at is not None:
+                line = f"{'arrived' if node.crowns else 'left'} {_time_of_day(node.logged_at)}"
+            time = _time_of_day(_true_time(world) + node.skew)
+            return clock_and_logbook(time, line, shade, has_crown=bool(node.crowns))
         (auditor,) = world.of(_Auditor)
         form = auditor.form
         if node is auditor:
@@ -287,12 +288,13 @@ class _Logged(_Thrown):
         node: Any = step.after.nodes[step.name]
         if isinstance(node, _Auditor):
             return ("No crown anywhere!", "One crown, as it should be.", "Two crowns at noon!")[step.subject.total()]
-        answer = f"For noon, this guard’s logbook says {in_words(node.crowns_at_noon)}."
+        answer = f"For noon, the {PLACES[step.name]}’s logbook says {in_words(node.crowns_at_noon)}."
         if isinstance(step.subject, NoonForm):
             return answer
         if step.subject == "pass time":
             return "Both clocks tick on." if node.minute < 0 else f"Time for the audit. {answer}"
-        logged = f"The guard logs the {'catch' if node.crowns else 'throw'} at {_time_of_day(node.logged_at)}"
+        move = "catch" if node.crowns else "throw"
+        logged = f"The {PLACES[step.name]} guard logs the {move} at {_time_of_day(node.logged_at)}"
         if node.minute > 0:
             return f"{logged}. Your old trick is no use, because the audit asks only about noon."
         return f"{logged}, which is {'before' if node.logged_at < 0 else 'after'} noon."
@@ -302,16 +304,15 @@ class _Logged(_Thrown):
         tower, palace = (_time_of_day(now + guard.skew) for guard in guards)
         figures = [("Tower clock", tower), ("Palace clock", palace)]
         total = sum(guard.crowns_at_noon for guard in guards)
+        claim = f"{'Both logbooks claim' if total else 'Neither logbook claims'} the crown at noon."
         if self.harm(world):
-            return Stake(
-                f"{'Both logbooks show' if total else 'Neither logbook shows'} the crown at noon.", "bad", figures
-            )
+            return Stake(claim, "bad", figures)
         if not any(guard.crowns for guard in guards):
             return Stake("The crown is in mid-air. It lands in a second.", "wait", figures)
         if total != 1:
-            return Stake("The logbooks disagree. Here comes the auditor…", "wait", figures)
+            return Stake(claim, "wait", figures)
         if now > 0:
-            return Stake("The logbooks agree: one crown at noon.", "good", figures)
+            return Stake("Only one logbook claims the crown at noon.", "good", figures)
         return Stake("The audit starts once both clocks pass noon.", "good", figures)
 
     def harm(self, world: World) -> str:

@@ -9,7 +9,14 @@ from typing import Any, NamedTuple, Self
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.audit import Audit, given_answers, has_committed, in_words, logbook
+from distlib.browser._board.displays.audit import (
+    PLACES,
+    Audit,
+    clock_and_logbook,
+    given_answers,
+    has_committed,
+    in_words,
+)
 from distlib.node import Map, Send, SetTimer, Step, World
 from distlib.transactions.isolation import runs
 from distlib.transactions.isolation.protocol import Ok
@@ -80,7 +87,7 @@ def _clock_time(timestamp: int) -> str:
 
 
 class _NoonReports(Audit):
-    """Shows each guard's logbook, and the timestamps that are proposed and chosen for the move."""
+    """Shows each guard's clock and logbook, and the timestamps that are proposed and chosen for the move."""
 
     triumph = "Exactly one crown"
 
@@ -101,12 +108,13 @@ class _NoonReports(Audit):
         node, shade = world.nodes[name], [*world.nodes].index(name)
         if isinstance(node, Reader):
             return [entry._replace(text=f"{entry.text} at noon") for entry in super().entries(name, world)]
-        if not isinstance(node, Shard):
+        if not isinstance(node, _NoonShard):
             return super().entries(name, world)
-        if not has_committed(node):
-            return [logbook(name, "crown here" if name == "x" else "no crown", shade, is_written=False)]
-        line = f"crown {'left' if name == 'x' else 'arrived'} {_clock_time(max(node.versions))}"
-        return [logbook(name, line, shade, is_written=True)]
+        line = "crown here" if name == "x" else "no crown"
+        if has_committed(node):
+            line = f"{'left' if name == 'x' else 'arrived'} {_clock_time(max(node.versions))}"
+        time = "12:00" if node.is_afternoon and node.clock == _NOON else _clock_time(node.clock)
+        return clock_and_logbook(time, line, shade, has_crown=self.holder(world) == name)
 
     def message_from(self, source: str, message: Any) -> Label:
         label = super().message_from(source, message)
@@ -114,7 +122,8 @@ class _NoonReports(Audit):
 
     def explain(self, step: Happening) -> str:
         if step.subject == "noon":
-            return f"The guard checks the logbook, and reports {in_words(given_answers(step.after).get(step.name, 0))}."
+            report = in_words(given_answers(step.after).get(step.name, 0))
+            return f"The {PLACES[step.name]} guard checks the logbook, and reports {report}."
         return super().explain(step)
 
     def message(self, message: Any) -> Label:
@@ -150,9 +159,11 @@ _PALACE_IS_READY = (Move("deliver writer>y"), Move("deliver y>writer"))
 def _old_trick(choice: str, commit: str) -> tuple[Move, ...]:
     """Return the attack in which the Tower guard hears of the move after noon, with captions for its key steps."""
     return (
-        Move("timer x", "“Get ready” hasn’t arrived, so this guard isn’t busy and reports immediately: “It’s here”."),
+        Move(
+            "timer x", "The Tower’s clock is first to reach noon. Its guard knows of no move, and reports “It’s here”."
+        ),
         Move("deliver x>reader"),
-        Move("timer y", "This guard is busy with the move, so your rule applies: the report waits for “Move it”."),
+        Move("timer y", "The guard is ready for the move, so by your rule the report waits for “Move it”."),
         Move(
             "deliver writer>x", "Only now, at 12:01, does the Tower guard get ready. The noon report was sent earlier."
         ),
@@ -186,7 +197,7 @@ _TOO_SOON = _Attack(
         Move("deliver x>writer", "Both guards say 11:59, so the move belongs in both noon reports."),
         Move("deliver writer>x", "The crown leaves the Tower. The engineer delays the Palace’s “Move it”."),
         Move("timer x"),
-        Move("timer y", "The guard is busy with the move, but reports immediately: “Not here”."),
+        Move("timer y", "The guard hasn’t had “Move it”, but reports immediately: “Not here”."),
         Move("deliver y>reader"),
         Move("deliver x>reader"),
     ),
@@ -202,7 +213,7 @@ _FOILED = _Attack(
         "The guard signs the crown in at 12:01. At noon the Palace had no crown, so the report says “Not here”.",
     ),
     why=(
-        "One move, one timestamp: take the later one, and make busy guards await “Move it”. A move must never change "
+        "One move, one timestamp: take the later one, and make ready guards await “Move it”. A move must never change "
         "an answer already given. Asking everyone about one moment is called a snapshot read."
     ),
     last_word="One crown, no arrests, and nobody had to fib. I’m almost disappointed.",
@@ -227,25 +238,26 @@ def _draft(timestamp: str, midway: str) -> Draft:
 BLUEPRINTS = {
     "an audit without locks": Blueprint(
         goal="The crown must move, and the auditor must count it exactly once.",
-        premise="Guards report where the crown was at noon, but their clocks disagree. The Queen directs the move.",
+        premise=(
+            "As in round 1, the Queen says “Get ready”, then “Move it”. As in round 3, each guard has a clock, "
+            "and reports who had the crown at noon."
+        ),
         decisions=(
             Decision(
                 "timestamp",
-                "One guard says “Ready” at 11:59, the other at 12:01. What do they log?",
+                "The Tower’s noon report said “It’s here”. What time do they log for the move?",
                 (
-                    Option("own", "Each keeps their timestamp", "Guards trust their own clocks.", "person"),
-                    Option("earlier", "Both use the earlier timestamp", "The move began at 11:59.", "undo"),
-                    Option("later", "Both use the later timestamp", "The move was agreed at 12:01.", "timer"),
+                    Option("own", "Each logs their own time", "The Palace logs 11:59, the Tower 12:01.", "person"),
+                    Option("earlier", "Both log the earlier time", "11:59, when the Palace got ready.", "undo"),
+                    Option("later", "Both log the later time", "12:01, when the Tower got ready.", "timer"),
                 ),
             ),
             Decision(
                 "midway",
-                "“Get ready” makes a guard busy. What if noon strikes before “Move it”?",
+                "At noon, a guard is ready, but hasn’t been told the move’s time. What then?",
                 (
-                    Option("answer", "Busy guards report anyway", "The logbook shows no move yet.", "bolt"),
-                    Option(
-                        "wait", "Busy guards wait for “Move it”", "A guard who isn’t busy reports at noon.", "pause"
-                    ),
+                    Option("answer", "Ready guards report anyway", "The logbook shows no move yet.", "bolt"),
+                    Option("wait", "Ready guards wait for “Move it”", "It says what time to log.", "pause"),
                 ),
             ),
         ),

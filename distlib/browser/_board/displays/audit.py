@@ -14,7 +14,9 @@ from distlib.node import World
 from distlib.transactions.isolation import sharded as snapshots
 from distlib.transactions.isolation.protocol import OPENING, Ok
 
-_PLACES = {"x": "Tower", "y": "Palace"}
+PLACES = {"x": "Tower", "y": "Palace"}
+_QUEENS_DAY = (("Tower to Palace", "suitcase"), ("One guard ready. Tea?", "cup"), ("Both ready. Off we go!", "pony"))
+"""The caption and the picture on the Queen's card, by the number of guards who have told her that they are ready."""
 
 
 def _crowns(guard: str, value: int) -> int:
@@ -62,7 +64,7 @@ def _signing(step: Happening) -> str:
 def _is_ordered(world: World) -> bool:
     """Return whether the Queen has said “Move it”."""
     (queen,) = world.of(snapshots.Writer)
-    return len(queen.votes) == len(_PLACES)
+    return len(queen.votes) == len(PLACES)
 
 
 def in_words(crowns: int) -> str:
@@ -75,7 +77,7 @@ def tally_sheet(tally: Mapping[str, int], shade: int, when: str = "") -> list[En
     symbols = {guard: "crown" if crowns else "cross" for guard, crowns in tally.items()}
     return [
         Entry(place + when, shade=shade, is_firm=guard in tally, symbol=symbols.get(guard, "question"))
-        for guard, place in _PLACES.items()
+        for guard, place in PLACES.items()
     ]
 
 
@@ -86,9 +88,12 @@ def cushion(has_crown: bool, shade: int) -> Entry:
     return Entry("Empty cushion", shade=shade, is_firm=False, symbol="cross")
 
 
-def logbook(guard: str, line: str, shade: int, *, is_written: bool) -> Entry:
-    """Return a picture of a guard's logbook, open at its last line."""
-    return Entry(f"{_PLACES[guard]} log: {line}", shade=shade, is_firm=is_written, symbol="page")
+def clock_and_logbook(time: str, line: str, shade: int, *, has_crown: bool) -> list[Entry]:
+    """Return pictures of a guard's clock and of the logbook's last line, which shows the crown if the guard has it."""
+    return [
+        Entry(time, shade=shade, symbol="timer"),
+        Entry(f"Log: {line}", shade=shade, is_firm=has_crown, symbol="crown" if has_crown else "page"),
+    ]
 
 
 def _is_right_but_stale(world: World) -> bool:
@@ -164,7 +169,8 @@ class Audit(Story):
             return tally_sheet(_tally(world), shade)
         if name == "writer":
             if snapshots.consistent_snapshot(world):
-                return [Entry("Tower to Palace", shade=shade, is_firm=False, symbol="suitcase")]
+                text, symbol = _QUEENS_DAY[len(world.of(snapshots.Writer)[0].votes)]
+                return [Entry(text, shade=shade, is_firm=_is_ordered(world), symbol=symbol)]
             return [Entry(f"Jailed for {'forgery' if counted(world) else 'theft'}", shade=shade, symbol="lock")]
         guard: Any = world.nodes[name]
         has_crown = crown_holder(world) == name
@@ -213,13 +219,13 @@ class Audit(Story):
                 chore = "packs the crown" if step.name == "x" else "plumps the cushion"
                 return f"The guard {chore}, and won’t answer the auditor until “Move it” arrives."
             case snapshots.PreparedAt() if len(node.votes) < len(node.writes):
-                return "She won’t move the crown until the other guard is ready too."
+                return "She needs the other guard’s “Ready” too, so she rings for tea."
             case snapshots.PreparedAt():
-                return "Both guards are ready, so she gives the order."
+                return "Both guards are ready. She calls for her horse, and gives the order."
             case snapshots.ReadAt() if node.delayed:
                 return "“Not now, I’m busy.” The auditor will get an answer after the move."
             case snapshots.ReadAt() if has_committed(node):
-                return f"This guard is free again, and answers {said}."
+                return f"The {PLACES[step.name]} guard is free again, and answers {said}."
             case snapshots.ReadAt():
                 return f"The guard hasn’t heard of any move, and answers immediately: {said}."
             case snapshots.CommitAt():
@@ -252,7 +258,7 @@ def _outlook(world: World) -> tuple[str, str]:
     answers = given_answers(world)
     if not snapshots.consistent_snapshot(world):
         return "The same crown was counted twice." if counted(world) else "The crown slipped past the audit.", "bad"
-    if len(answers) == len(_PLACES):
+    if len(answers) == len(PLACES):
         if sum(answers.values()) == 1:
             return "That adds up to one crown. Try another order.", "good"
         return f"Both guards have said {in_words(answers['x'])}…", "wait"
@@ -261,9 +267,21 @@ def _outlook(world: World) -> tuple[str, str]:
             return "Both answers will now come after the move.", "good"
         return "Neither guard has answered the auditor yet.", "good"
     ((guard, crowns),) = answers.items()
-    if guard == "x" and crowns and has_committed(world.nodes["y"]):
-        return "The crown has moved, but the audit isn’t over…", "wait"
-    return f"The {_PLACES[guard]} guard has answered {in_words(crowns)}.", "good"
+    if crowns == (guard == "x"):  # the answer is from before the move
+        return _going_stale(world, guard, in_words(crowns))
+    return f"The {PLACES[guard]} guard has answered {in_words(crowns)}.", "good"
+
+
+def _going_stale(world: World, guard: str, answer: str) -> tuple[str, str]:
+    """Say how much longer the only answer so far will be true, and return a tone to match."""
+    (queen,), guards = world.of(snapshots.Writer), world.of(snapshots.Shard)
+    said = f"The {PLACES[guard]} said {answer}."
+    if has_committed(world.nodes["y"]):
+        return f"{said} That’s no longer true!", "wait"
+    if _is_ordered(world):
+        return f"{said} But the crown is on the move!", "wait"
+    steps = len(queen.votes) + sum(bool(each.prepared) for each in guards)
+    return f"{said} {('True, for now.', 'Still true.', 'Not for long…', 'Any moment now…')[steps]}", "good"
 
 
 DISPLAYS: dict[str, Display] = {"an audit without locks": Audit()}
