@@ -251,7 +251,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             so_far="Ann has strapped Rex in, and is sending key 1 back. Bob needs a key to load Dolly.",
             hint="Which key does Bob get if Ann’s comes back in time? Which old envelope has that number on it?",
             why=(
-                "The lock lent key 1 again, and you resent Ann’s old “Unlock”, which now matched Bob’s key. "
+                "The lock reused key 1 for Bob, so your duplicate of Ann’s old “Unlock” matched his key. "
                 "That’s why a fencing token must never be reused: the numbers may only go up."
             ),
             display=_Boarding(),
