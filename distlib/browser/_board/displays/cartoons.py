@@ -98,15 +98,15 @@ CARTOONS = {
     "One text, counted twice": "speech-balloon parrot speech-balloon",
     "Bob breathes fire": "hot-pepper fire fire-extinguisher",
     # The fairground
-    "Stranded on the Ferris wheel": "crescent-moon ferris-wheel owl",
-    "Checked, approved, stranded": "thumbs-up ferris-wheel owl",
+    "Stranded on the Ferris wheel": "crescent-moon ferris-wheel dog-face",
+    "A flying pony": "cloud horse ferris-wheel",
     "A ghost on the Ferris wheel": "crescent-moon ghost ferris-wheel",
     "Everyone gets home": "ferris-wheel house-with-garden balloon",
     # The crown
     "It arrived before it left": "crown mantelpiece-clock dizzy",
     "One crown too many": "crown police-car crown",
     "The crown is missing": "handbag -crown magnifying-glass-tilted-left",
-    "There and back again": "crown dashing-away crown",
+    "There and back again": "castle crown boomerang",
     "The crown is out to lunch": "sandwich crown teapot",
     "Exactly one crown": "castle crown check-mark-button",
     # The circus, whose scenery shows a performer who has landed in the custard
