@@ -233,13 +233,13 @@ BLUEPRINTS = {
                     Option(
                         "received",
                         "Delete it on “Got #1”",
-                        "The warehouse replies as soon as the order arrives.",
+                        "The warehouse replies before saving the order.",
                         "check",
                     ),
                     Option(
                         "shipped",
                         "Delete it on “Shipped #1”",
-                        "The warehouse replies later, once the bike has left.",
+                        "The warehouse replies after saving and shipping.",
                         "parcel",
                     ),
                 ),
