@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from distlib.browser._board import games
+from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.browser._board.changes.scores_hold import ON_HOLD
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from tests.browser.moves import guarantees_broken, last_frame
@@ -38,6 +39,14 @@ def test_an_expired_call_that_arrives_last_gets_the_hold_message_cached():
     assert board.scene(frame["run"])["won"]["harm"] == "The score is “Please hold”"
 
 
-def test_a_lease_must_be_timed_from_its_sending_and_fenced_by_the_goal():
+def test_the_old_score_counts_as_stuck_only_once_the_new_one_has_been_refused():
+    board = CHANGES[LEASE][1].board(games.arguments(LEASE))
+    frame = last_frame(board, "deliver database>cache", "timer r1", "deliver r1>cache Get", "deliver r1>cache Fill")
+    last = board.scene(frame["run"])["won"]["aftermath"][-1]
+    assert "used up Ann’s lease" in last["event"]["note"]
+    assert not last["scene"]["flying"]
+
+
+def test_both_the_reporter_and_the_scoreboard_must_go_by_the_leases_number():
     designs = BLUEPRINTS[LEASE].level(games.arguments(LEASE))["designs"]
-    assert [design["keys"] for design in designs if design["verdict"] == "holds"] == [("sending", "goal")]
+    assert [design["keys"] for design in designs if design["verdict"] == "holds"] == [("older", "number")]

@@ -14,7 +14,9 @@ from distlib.browser._board.displays.scores_nodes import site
 from distlib.browser._board.displays.scores_story import FANS, SCORE, Scores, holder_of, node_of
 from distlib.node import CancelTimer, Node, Send, World
 
-_ERROR = "Please hold"
+ERROR = "Please hold"
+HOLD_SCORE = (Entry("Home: Please", shade=0, symbol="shield"), Entry("Away: Hold", shade=3, symbol="star"))
+"""The scoreboard's picture once it has stored the error."""
 
 
 @dataclass(frozen=True)
@@ -90,7 +92,7 @@ class _Database(Node[Any, Any]):
         return self, ()
 
     def on_fetch(self, reader: str, page: str) -> Any:
-        return _Database((site.Query(reader, page, 1),)), (*self._replies(_ERROR), site.timer("slice", 1.0))
+        return _Database((site.Query(reader, page, 1),)), (*self._replies(ERROR), site.timer("slice", 1.0))
 
     def on_timer(self, name: Hashable) -> Any:
         return _Database(), self._replies(SCORE)
@@ -101,7 +103,7 @@ class _Database(Node[Any, Any]):
 
 def _caches_no_error(world: World) -> bool:
     """The cache never stores an error."""
-    return bool(node_of("cache", world).pages != _ERROR)
+    return bool(node_of("cache", world).pages != ERROR)
 
 
 class _Holding(Scores):
@@ -131,7 +133,7 @@ class _Holding(Scores):
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         node = node_of(name, world)
         if name == "cache" and self.harm(world):
-            return [Entry("Home: Please", shade=0, symbol="shield"), Entry("Away: Hold", shade=3, symbol="star")]
+            return HOLD_SCORE
         if name == "cache" and not node.pages:
             return lease_clock(world)
         if name not in FANS or node.state == "waiting":
@@ -139,16 +141,16 @@ class _Holding(Scores):
         text, symbol = {
             "": ("Calling the reporter", "phone"),
             SCORE: (f"{SCORE}! Hooray!", "heart"),
-            _ERROR: (f"“{_ERROR}”! What a result!", "heart"),
+            ERROR: (f"“{ERROR}”! What a result!", "heart"),
         }[node.heard]
         return [Entry(text, shade=[*FANS].index(name), symbol=symbol)]
 
     def message(self, message: Any) -> Label:
         match message:
-            case _Row(text=text) if text == _ERROR:
-                return Label(_ERROR, "bad", symbol="pause")
-            case _Fill(text=text) if text == _ERROR:
-                return Label("Post", "bad", f"“{_ERROR}”")
+            case _Row(text=text) if text == ERROR:
+                return Label(ERROR, "bad", symbol="pause")
+            case _Fill(text=text) if text == ERROR:
+                return Label("Post", "bad", f"“{ERROR}”")
             case _Refusal():
                 return Label("Refused", "bad", "lease expired")
         return super().message(message)
@@ -161,8 +163,8 @@ class _Holding(Scores):
                 return f"Time’s up. The scoreboard takes the lease back, but doesn’t tell {holder_of(step.before)}."
             case site.Fetch() if node.running:
                 return f"No stampede this time! The reporter puts {FANS[node.running[0].reader]} on hold for {fan}."
-            case _Row(text=text) if text == _ERROR:
-                return f"“{_ERROR}” is an odd score, but {fan} passes it on to the scoreboard."
+            case _Row(text=text) if text == ERROR:
+                return f"“{ERROR}” is an odd score, but {fan} passes it on to the scoreboard."
             case _Fill() if step.source != node.holder:
                 return f"{fan}’s lease has expired, so the scoreboard refuses the post without reading it."
             case _Fill(text=text):
@@ -173,14 +175,15 @@ class _Holding(Scores):
 
     def stake(self, world: World) -> Stake:
         if self.harm(world):
-            return Stake(f"Every fan who asks will be told “{_ERROR}”.", "bad")
+            return Stake(f"Every fan who asks will be told “{ERROR}”.", "bad")
         if node_of("cache", world).pages:
             return Stake("The real score is up. Undo, or start over.")
         holder = holder_of(world)
-        return Stake(f"Only {holder} may post." if holder else "The next fan to ask gets the lease.", "wait")
+        note = f"The scoreboard will accept only {holder}’s post." if holder else "The next fan to ask gets the lease."
+        return Stake(note, "wait")
 
     def harm(self, world: World) -> str:
-        return "" if _caches_no_error(world) else f"The score is “{_ERROR}”"
+        return "" if _caches_no_error(world) else f"The score is “{ERROR}”"
 
 
 def _with_holds() -> dict[str, Any]:
@@ -197,13 +200,13 @@ def _with_holds() -> dict[str, Any]:
 
 ON_HOLD = Change(
     title="One call at a time",
-    boast="No more stampedes, and I check every post. I even chose the hold music.",
+    boast="No more stampedes, and only the lease holder’s post counts. Enjoy the music!",
     last_word="In my defence, that nonsense had a perfectly valid lease.",
-    rule="A new call puts the previous caller on hold. Only the lease holder may post what they hear.",
+    rule="A new call puts the previous caller on hold. Fans automatically post whatever they hear.",
     so_far="Ann has the lease, and has just dialled. Bob wants the score too. You can’t lose messages.",
     hint="A fan on hold posts nonsense. Whose post would be accepted, and whose call must therefore arrive last?",
     why=(
-        "The call that arrived last was the older one, so the reporter put the leaseholder on hold. The scoreboard "
+        "The call that arrived last was the older one, so the reporter put the lease holder on hold. The scoreboard "
         "checked who was posting, but not what. Real caches serve error pages to everybody in the same way."
     ),
     star=2,

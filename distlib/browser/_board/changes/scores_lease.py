@@ -8,7 +8,7 @@ from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.scores import PAGE
-from distlib.browser._board.changes.scores_hold import ON_HOLD
+from distlib.browser._board.changes.scores_hold import ERROR, ON_HOLD
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores import Leased
 from distlib.browser._board.displays.scores_nodes import runs, site
@@ -28,14 +28,14 @@ class _Grant(site.Miss):  # type: ignore[misc]
 
 
 @dataclass(frozen=True)
-class _Fetch(site.Fetch):  # type: ignore[misc]
+class Fetch(site.Fetch):  # type: ignore[misc]
     """A query, with the number of its lease."""
 
     lease: int
 
 
 @dataclass(frozen=True)
-class _Row(site.Row):  # type: ignore[misc]
+class Row(site.Row):  # type: ignore[misc]
     """A query's result, with the number of its lease."""
 
     lease: int
@@ -43,7 +43,7 @@ class _Row(site.Row):  # type: ignore[misc]
 
 
 @dataclass(frozen=True)
-class _Fill(site.Fill):  # type: ignore[misc]
+class Fill(site.Fill):  # type: ignore[misc]
     """A score for the cache to store, with the number of the lease under which it was fetched."""
 
     lease: int
@@ -63,46 +63,36 @@ class _Goal(Message):
 
 
 @dataclass(frozen=True)
-class Started(Message):
-    """A notice to the cache that a lease's timer should start."""
-
-    lease: int
-
-
-@dataclass(frozen=True)
 class Reader(runs.PatientReader):  # type: ignore[misc]
     """A reader that quotes its lease's number, and asks again as soon as it is turned away."""
 
     state: str = "away"
     score: str = ""
-    starts_clock: bool = False
 
     def on_message(self, source: str, message: Any) -> Any:
         if self.state != "waiting":
             return self, ()
         if isinstance(message, _Grant):
-            notice = (Send("cache", Started(message.lease)),) if self.starts_clock else ()
-            return self, (*notice, Send("database", _Fetch(PAGE, message.lease)))
+            return self, (Send("database", Fetch(PAGE, message.lease)),)
         if isinstance(message, site.Wait):
             return self.on_timer("again")
-        fill = (Send("cache", _Fill(PAGE, message.lease, message.score)),) if isinstance(message, _Row) else ()
-        return replace(self, state="served", score=message.score), fill
+        fill = (Send("cache", Fill(PAGE, message.lease, message.score)),) if isinstance(message, Row) else ()
+        return self if message.score == ERROR else replace(self, state="served", score=message.score), fill
 
 
 @dataclass(frozen=True)
 class Cache(Node[Any, Any]):
     """A cache that numbers its leases. An invalidation erases its score and cancels the current lease.
 
-    `checks` says what a post needs in order to be stored: the holder's "name", a "score" with at least as many goals
-    as the last post's, or the number of a lease that was granted after the last "goal".
+    `checks` says what a post needs in order to be stored: the holder's "name", a real "score" with at least as many
+    goals as the last post's, or the "number" of the current lease.
     """
 
     checks: str
-    starts_clock: bool = False  # if not, a lease's timer starts only when `Started` arrives
+    has_expiry: bool = False
     pages: str = ""  # the cached score
     lease: int = 0
     holder: str = ""
-    fence: int = 0  # the highest lease number that the "goal" check refuses
     last_post: str = ""  # the lowest score that the "score" check accepts
     knows_of_goal: bool = False
 
@@ -118,7 +108,7 @@ class Cache(Node[Any, Any]):
         if self.holder or (lease >= _LAST_LEASE and reader != "r2"):
             return self, (Send(reader, site.Wait()),)
         node = replace(self, lease=lease, holder=reader)
-        return node, (Send(reader, _Grant(lease)), *(node.clock() if self.starts_clock else ()))
+        return node, (Send(reader, _Grant(lease)), *node.clock())
 
     def on_timer(self, name: Hashable) -> Any:
         return replace(self, holder=""), ()
@@ -126,43 +116,40 @@ class Cache(Node[Any, Any]):
     def on_message(self, source: str, message: Any) -> Any:
         if isinstance(message, site.Get):
             return self.on_get(source, message.page)
-        if isinstance(message, Started) and self.holder and message.lease == self.lease:
-            return self, self.clock()
         if isinstance(message, _Goal) and not self.knows_of_goal:
-            fence = self.lease if self.checks == "goal" else 0
-            return replace(self, pages="", holder="", fence=fence, knows_of_goal=True), (CancelTimer(PAGE),)
-        if isinstance(message, _Fill) and self.accepts(source, message):
+            return replace(self, pages="", holder="", knows_of_goal=True), (CancelTimer(PAGE),)
+        if isinstance(message, Fill) and self.accepts(source, message):
             last_post = message.score if self.checks == "score" else ""
             return replace(self, pages=message.score, holder="", last_post=last_post), (CancelTimer(PAGE),)
         return self, ()
 
     def clock(self) -> tuple[Any, ...]:
         """Return the effects that make the current lease expire."""
-        return (site.timer(PAGE, 1.0),) if self.lease < _LAST_LEASE else ()
+        return (site.timer(PAGE, 1.0),) if self.has_expiry and self.lease < _LAST_LEASE else ()
 
-    def accepts(self, reader: str, post: _Fill) -> bool:
+    def accepts(self, reader: str, post: Fill) -> bool:
         """Return whether to store a reader's post."""
         if self.checks == "name":
             return reader == self.holder
-        return post.score >= self.last_post if self.checks == "score" else post.lease > self.fence
+        if self.checks == "score":
+            return post.score != ERROR and post.score >= self.last_post
+        return bool(self.holder) and post.lease == self.lease
 
 
 @dataclass(frozen=True)
-class Database(Node[Any, Any]):
+class _Database(Node[Any, Any]):
     """A database that answers immediately."""
 
-    starts_clock: bool = False
     running: ClassVar = ()
 
     def on_start(self, saved: Any) -> Any:
         return self, ()
 
     def on_message(self, source: str, message: Any) -> Any:
-        notice = (Send("cache", Started(message.lease)),) if self.starts_clock else ()
-        return self, (*notice, Send(source, _Row(PAGE, message.lease, NEW)))
+        return self, (Send(source, Row(PAGE, message.lease, NEW)),)
 
 
-def _is_fresh(world: World) -> bool:
+def is_fresh(world: World) -> bool:
     """Once the cache has heard of the goal, it never holds the old score."""
     cache: Any = world.nodes["cache"]
     return not (cache.knows_of_goal and cache.pages == OLD)
@@ -181,10 +168,10 @@ class Live(Scores):
         node: Any = world.nodes[name]
         if name == "cache" and node.holder:
             return Label(f"lease {node.lease}: {FANS[node.holder]}", "wait")
-        if name == "cache" and not _is_fresh(world):
+        if name == "cache" and not is_fresh(world):
             return Label("stale", "bad")
         if name in FANS and node.state == "served" and node.score == OLD:
-            return Label("missed the goal", "calm" if _is_fresh(world) else "bad")
+            return Label("missed the goal", "calm" if is_fresh(world) else "bad")
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -197,20 +184,20 @@ class Live(Scores):
 
     def message(self, message: Any) -> Label:
         match message:
-            case Started():
-                return Label("Start the clock", symbol="timer")
             case _Goal():
                 return Label("Goal!", "good", f"forget {OLD}")
             case _Grant():
                 return Label(f"Lease {message.lease}", detail="call the reporter", symbol="lock")
-            case _Fill():
+            case Fetch():
+                return Label("Phone call", detail=f"lease {message.lease}", symbol="phone")
+            case Fill():
                 return Label(f"Post {message.score}", detail=f"lease {message.lease}")
             case _Hit():
                 return Label(f"It’s {message.score}")
         return super().message(message)
 
     def stake(self, world: World) -> Stake:
-        if not _is_fresh(world):
+        if not is_fresh(world):
             return Stake(f"It’s {NEW}, but the scoreboard will tell everyone {OLD}.", "bad")
         return super().stake(world)
 
@@ -218,7 +205,7 @@ class Live(Scores):
         cache: Any = world.nodes["cache"]
         if cache.pages == OLD:
             return f"The scoreboard says {OLD}, but “Goal!” will erase that."
-        if not any(isinstance(message, _Fill) and message.score == OLD for *_, message in world.in_flight):
+        if not any(isinstance(message, Fill) and message.score == OLD for *_, message in world.in_flight):
             return "The old score is gone. Undo, or start over."
         return f"It’s {NEW}, but Ann’s {OLD} is still in flight."
 
@@ -231,16 +218,20 @@ class Live(Scores):
                 return "It erases the old score, so that didn’t stick."
             case _Goal():
                 return f"Ann may have fetched the old score, so the scoreboard cancels lease {old.lease}."
-            case _Fill() if step.is_ignored:
+            case Fill(score=score) if score == NEW and old.pages == OLD:
+                return f"Refused! The old {OLD} has used up {fan}’s lease."
+            case Fill() if step.is_ignored:
                 return f"{fan} doesn’t hold the lease, so the scoreboard refuses the score."
-            case _Fill(lease=lease) if lease != old.lease:
-                return f"This score is from lease {lease}, not lease {old.lease}. But the name is right, so in it goes!"
-            case _Fill():
+            case Fill(lease=lease) if lease != old.lease:
+                return f"It’s from lease {lease}, but the name is right, so up it goes. That uses up lease {old.lease}."
+            case Fill():
                 return f"{fan} holds the lease, so the scoreboard posts {new.pages}."
             case site.Get() if new.lease > old.lease:
                 return f"It has no score, so it sends {fan} a new lease: number {new.lease}."
             case site.Get() if old.pages:
                 return f"It answers with the score that it has posted: {old.pages}."
+            case _Grant() if not is_fresh(step.before):
+                return f"{fan} doesn’t know that this lease is used up, and calls the reporter."
             case site.Wait():
                 return f"{fan} sighs, and asks again."
             case site.Fetch():
@@ -251,11 +242,11 @@ class Live(Scores):
 
     def harm(self, world: World) -> str:
         bob: Any = world.nodes["r2"]
-        return "The goal that never was" if bob.score == OLD and not _is_fresh(world) else ""
+        return "The goal that never was" if bob.score == OLD and not is_fresh(world) else ""
 
 
 class _Stale(Live):
-    """Shows a game without Bob, which ends as soon as the old score sticks."""
+    """Shows a game without Bob, which ends once the old score has kept the new one out."""
 
     goal = "Get the old score stuck on the scoreboard."
 
@@ -265,32 +256,35 @@ class _Stale(Live):
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == "database" and self.harm(world):
             return [Entry(f"“It’s {NEW}, you useless plank!”", shade=4, symbol="bolt")]
+        if name == "r1" and self.harm(world):
+            return [Entry(f"Her {NEW} was refused", symbol="ban")]
         return super().entries(name, world)
 
     def stake(self, world: World) -> Stake:
-        return super().stake(world) if self.harm(world) else Stake(self.outlook(world), "wait")
+        if self.harm(world):
+            return super().stake(world)
+        return Stake(self.outlook(world) if is_fresh(world) else f"{OLD} is up. Can Ann still correct it?", "wait")
 
     def harm(self, world: World) -> str:
-        return "" if _is_fresh(world) else f"Stuck at {OLD}"
+        return "" if is_fresh(world) or world.in_flight else f"Stuck at {OLD}"
 
 
-def after_a_goal(ann: Any, bob: Any, cache: Cache, database: Database) -> dict[str, Any]:
+def after_a_goal(ann: Any, bob: Any, cache: Cache, database: Any) -> dict[str, Any]:
     """Return a game in which Ann has lease 1, and her old score is racing its invalidation to the cache."""
     leased, _ = cache.on_get("r1", PAGE)
-    has_begun = cache.starts_clock or ann.starts_clock or database.starts_clock
-    fill = Send("cache", _Fill(PAGE, 1, OLD))
+    fill = Send("cache", Fill(PAGE, 1, OLD))
     start = {
         "r1": (replace(ann, state="served", score=OLD), (fill, site.timer("come", 1.0))),
-        "cache": (leased, leased.clock() if has_begun else ()),
+        "cache": (leased, leased.clock()),
         "database": (database, (Send("cache", _Goal()),)),
     }
     nodes = {"r1": ann, "r2": bob, "cache": cache, "database": database}
-    return {"nodes": nodes, "start": start, "always": {"the cache is fresh": _is_fresh}}
+    return {"nodes": nodes, "start": start, "always": {"the cache is fresh": is_fresh}}
 
 
 def _with_names() -> dict[str, Any]:
     """Return the `after_a_goal` game without Bob. Leases never expire, so the player has one button fewer."""
-    arguments = after_a_goal(Reader(), Reader(), Cache("name"), Database())
+    arguments = after_a_goal(Reader(), Reader(), Cache("name"), _Database())
     del arguments["nodes"]["r2"]
     return {**arguments, "messages": "multiset"}
 
@@ -301,12 +295,12 @@ _SHORTCUTS = (
         title="Just check the name",
         boast="No more hold music. And a goal cancels the lease, so no old score can sneak in.",
         last_word="Right fan, wrong lease. I never forget a face, only a number.",
-        rule="A goal cancels the lease. The scoreboard posts a score only if its sender holds a lease.",
+        rule="A lease is good for one post, and a goal cancels it. The scoreboard checks the sender’s name.",
         so_far=f"Bob is off making tea. Ann heard {OLD} under lease 1, and sent it in. Then somebody scored!",
         hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
         why=(
-            "The scoreboard put Ann’s name on lease 2 as soon as she asked again. It checks only the name, so it took "
-            "her old score from lease 1. A cached value that is out of date is called stale."
+            f"Ann’s name was on lease 2, so the scoreboard took her stale {OLD} from lease 1. That used up lease 2, "
+            f"and her {NEW} was refused. Only a blank scoreboard gives out leases, so nobody can fix it."
         ),
         star=1,
         display=_Stale(),

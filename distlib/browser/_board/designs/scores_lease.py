@@ -1,17 +1,20 @@
-"""The lease's blueprint: when a lease's timer starts, and which scores the cache stores."""
+"""The lease's blueprint: which of two overlapping queries the database drops, and which posts the cache stores."""
 
 from __future__ import annotations
 
-from dataclasses import replace
+from collections.abc import Hashable, Sequence
+from dataclasses import dataclass, replace
 from typing import Any
 
-from distlib.browser._board.changes.scores_lease import NEW, OLD, Cache, Database, Live, Reader, after_a_goal
+from distlib.browser._board.changes.scores import PAGE
+from distlib.browser._board.changes.scores_hold import ERROR, HOLD_SCORE
+from distlib.browser._board.changes.scores_lease import NEW, OLD, Cache, Fill, Live, Reader, Row, after_a_goal
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Happening
+from distlib.browser._board.display import Entry, Label, Stake
 from distlib.browser._board.displays.scores_nodes import runs, site
-from distlib.browser._board.displays.scores_story import Scores, has_ann_walked_off
-from distlib.node import CancelTimer, World
+from distlib.browser._board.displays.scores_story import FANS, Scores, is_fetching, node_of
+from distlib.node import CancelTimer, Node, Send, World
 
 
 class _TidyReader(Reader):
@@ -36,96 +39,174 @@ class _Bob(_TidyReader, runs.StubbornReader):  # type: ignore[misc]
     """A reader that also retries on a timer, and never leaves."""
 
 
+class _QuietCache(Cache):
+    """A cache that ignores a request while the lease is taken, because “Wait” would only enlarge the search."""
+
+    def on_get(self, reader: str, page: str) -> Any:
+        node, effects = super().on_get(reader, page)
+        return node, tuple(effect for effect in effects if effect != Send(reader, site.Wait()))
+
+
+@dataclass(frozen=True)
+class _Query:
+    """A reader's query, with the number of its lease."""
+
+    reader: str
+    lease: int
+
+    def reply(self, score: str) -> Send:
+        return Send(self.reader, Row(PAGE, self.lease, score))
+
+
+@dataclass(frozen=True)
+class _Database(Node[Any, Any]):
+    """A database that runs one query at a time.
+
+    Of two queries, it sends an error to the "first" to arrive, to the "second", or to the one with the "older" lease.
+    """
+
+    drops: str
+    running: tuple[_Query, ...] = ()
+
+    def on_start(self, saved: Any) -> Any:
+        return self, ()
+
+    def on_message(self, source: str, message: Any) -> Any:
+        new = _Query(source, message.lease)
+        if self.running in {(), (new,)}:
+            return replace(self, running=(new,)), (site.timer("slice", 1.0),)
+        (old,) = self.running
+        keeps_new = new.lease > old.lease if self.drops == "older" else self.drops == "first"
+        kept, dropped = (new, old) if keeps_new else (old, new)
+        return replace(self, running=(kept,)), (dropped.reply(ERROR),)
+
+    def on_timer(self, name: Hashable) -> Any:
+        return replace(self, running=()), tuple(query.reply(NEW) for query in self.running)
+
+
+def _caches_no_error(world: World) -> bool:
+    """The cache never stores an error."""
+    return bool(node_of("cache", world).pages != ERROR)
+
+
 class _Designed(Live):
     """Shows any of the designs."""
 
     triumph = "Bob gets to cheer"
 
-    def explain(self, step: Happening) -> str:
-        return "Ann leaves for pizza." if step.subject == "patience" else super().explain(step)
+    def status(self, name: str, world: World) -> Label:
+        if name == "cache" and not _caches_no_error(world):
+            return Label("very wrong", "bad")
+        if name == "r2" and not _caches_no_error(world):
+            return Label("humming along")
+        if name in FANS and is_fetching(name, world) and node_of("cache", world).holder != name:
+            return Label("no lease", "wait")
+        return super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name == "cache" and not _caches_no_error(world):
+            return HOLD_SCORE
+        if name in FANS and any(target == name and _is_error(message) for _, target, message in world.in_flight):
+            return [Entry("On hold", shade=[*FANS].index(name), symbol="pause")]
+        return super().entries(name, world)
+
+    def message(self, message: Any) -> Label:
+        if not _is_error(message):
+            return super().message(message)
+        if isinstance(message, Fill):
+            return Label(f"Post “{ERROR}”", "bad", f"lease {message.lease}")
+        return Label(ERROR, "bad", symbol="pause")
+
+    def stake(self, world: World) -> Stake:
+        if _caches_no_error(world):
+            return super().stake(world)
+        return Stake(f"Every fan who asks will be told “{ERROR}”.", "bad")
 
     def outlook(self, world: World) -> str:
         return Scores.outlook(self, world)
 
-
-class _Abandoned(_Designed):
-    """Shows a lease whose timer never starts."""
-
-    when_stuck = "Ann has left, and her ten seconds will never start."
-
     def harm(self, world: World) -> str:
-        return "An endless pizza break" if ("cache", "r2", site.Wait()) in world.in_flight else ""
+        return super().harm(world) if _caches_no_error(world) else f"The score is “{ERROR}”"
 
 
-class _Unanswered(_Abandoned):
-    """Shows a lease whose timer never starts because its holder's query is lost."""
-
-    def is_conceded(self, world: World) -> bool:
-        return has_ann_walked_off(world)
+def _is_error(message: Any) -> bool:
+    return isinstance(message, Row | Fill) and message.score == ERROR
 
 
-_SO_FAR = f"Ann fetched {OLD} under lease 1, and the engineer is holding it back. Then somebody scored!"
 _GOAL = Move("deliver database>cache", "The scoreboard hears of the goal, and cancels lease 1.")
-_RELOAD = tuple(map(Move, (_GOAL.key, "timer r1 come")))
-_AFTER_RELOAD = "A goal has cancelled lease 1. Ann has asked for the new score."
-_SECOND_LEASE = Move("deliver r1>cache Get", "The scoreboard sends Ann lease 2.")
-_ANN_LEAVES = Move("timer r1 patience", "The engineer keeps Ann waiting until she leaves for pizza.")
+_BOTH_DIAL = tuple(
+    map(
+        Move,
+        (
+            *(_GOAL.key, "timer r1 come", "deliver r1>cache Get", "deliver cache>r1"),
+            *("timer cache", "timer r2 come", "deliver r2>cache Get", "deliver cache>r2"),
+        ),
+    )
+)
+_BOTH_HAVE_DIALLED = "Ann dialled with lease 2, which has since expired. Bob has just dialled with lease 3."
+_ANNS_CALL, _BOBS_CALL = "deliver r1>database", "deliver r2>database"
+_OLD_POST = "deliver r1>cache Fill(page page 1, lease 1"
+_BOB_POSTS_NONSENSE = (
+    Move("deliver database>r2", f"Bob hears “{ERROR}”, and posts it."),
+    Move("deliver r2>cache Fill", "Lease 3 is the current lease, so up it goes."),
+)
 
 _ENDINGS: dict[str, dict[str, Any]] = {
     "score": {
-        "script": (_GOAL, Move("deliver r1>cache _Fill", f"Nobody has posted a higher score, so up goes Ann’s {OLD}.")),
+        "so_far": f"Ann fetched {OLD} under lease 1, and the engineer is holding it back. Then somebody scored!",
+        "script": (_GOAL, Move("deliver r1>cache Fill", f"Nobody has posted a higher score, so up goes Ann’s {OLD}.")),
         "why": (
             f"Nobody had posted {NEW} yet, so Ann’s {OLD} looked fine to the scoreboard. You can’t tell that a score "
             "is stale just by looking at it."
         ),
         "last_word": "The best score so far! It was also the only one.",
     },
-    "arrival": {
-        "display": _Abandoned(),
-        "so_far": _AFTER_RELOAD,
-        "script": (*_RELOAD, _SECOND_LEASE, Move(_ANN_LEAVES.key, "The engineer delays it until Ann leaves.")),
-        "why": (
-            "Ann left before her lease arrived, so she never started the timer. Her lease will never expire, and Bob "
-            "will never get a turn."
-        ),
-        "last_word": "You’ve reinvented the lock. I have the patent.",
-    },
-    "pickup": {
-        "display": _Unanswered(),
-        "so_far": _AFTER_RELOAD,
+    "first": {
+        "so_far": _BOTH_HAVE_DIALLED,
         "script": (
-            *_RELOAD,
-            _SECOND_LEASE,
-            Move("deliver cache>r1 _Grant", "Ann dials. The reporter will start the timer when the phone rings."),
-            Move("lose r1>database", "The reporter’s phone never rings."),
-            _ANN_LEAVES,
+            *_BOTH_DIAL,
+            Move(_OLD_POST),
+            Move(_BOBS_CALL, "The engineer lets Bob’s call arrive first."),
+            Move(_ANNS_CALL, "Ann’s call arrives second, so the reporter puts Bob on hold."),
+            *_BOB_POSTS_NONSENSE,
         ),
         "why": (
-            "Ann’s call was lost, so the reporter never started the timer. Her lease will never expire, and Bob will "
-            "never get a turn."
+            "Bob’s call arrived first, so he was put on hold, just as in round 2. He had the current lease, so the "
+            "scoreboard accepted his nonsense."
         ),
-        "last_word": "She still has all ten seconds. You can’t say fairer than that.",
+        "last_word": "I learned that one from you.",
     },
-    "sending": {
-        "so_far": f"A goal has cancelled lease 1, but Ann’s {OLD} is still in flight. She has been sent lease 2.",
+    "second": {
+        "so_far": _BOTH_HAVE_DIALLED,
         "script": (
-            *_RELOAD,
-            Move("timer r2 come"),
-            Move(_SECOND_LEASE.key),
-            Move(
-                "deliver r1>cache _Fill", "Your old trick! But the post says “lease 1”, which was cancelled. Refused!"
-            ),
-            _ANN_LEAVES,
-            Move("timer cache", "Ann never got lease 2, but the scoreboard’s timer ends it anyway."),
-            Move("deliver r2>cache Get", "Bob gets lease 3."),
-            Move("deliver cache>r2"),
-            Move("deliver r2>database"),
+            *_BOTH_DIAL,
+            Move(_OLD_POST),
+            Move(_ANNS_CALL, "The engineer lets Ann’s call arrive first."),
+            Move(_BOBS_CALL, "Bob’s call arrives second, so the reporter puts him on hold."),
+            *_BOB_POSTS_NONSENSE,
+        ),
+        "why": (
+            "Bob’s call arrived second, so he was put on hold. He had the current lease, so the scoreboard accepted "
+            "his nonsense. The network decides which call arrives first."
+        ),
+        "last_word": "You swapped the rule, so I swapped the calls.",
+    },
+    "older": {
+        "so_far": f"Bob is on the phone with lease 3. Ann’s old {OLD} and her expired call are still in flight.",
+        "script": (
+            *_BOTH_DIAL,
+            Move(_BOBS_CALL),
+            Move(_OLD_POST, f"First, the stale {OLD}. It says “lease 1”, but the current lease is 3. Refused!"),
+            Move(_ANNS_CALL, "Next, the late call. Lease 2 is older than lease 3, so Ann goes on hold."),
+            Move("deliver database>r1", f"Ann hears “{ERROR}”, and posts it."),
+            Move("deliver r1>cache Fill(page page 1, lease 2", "It says “lease 2”. Refused again!"),
+            Move("timer database", "Nobody has interrupted Bob’s call."),
             Move("deliver database>r2", f"{NEW}! Bob has the right score."),
-            Move("deliver r2>cache _Fill", f"No goal has cancelled lease 3, so the scoreboard posts {NEW}."),
+            Move("deliver r2>cache Fill", f"Lease 3 is the current lease, so up goes {NEW}."),
         ),
         "why": (
-            "The scoreboard’s own timer stops a missing fan from blocking Bob. Checking the lease’s number, called a "
-            "fencing token, stops round 3’s stale score."
+            "The network can reorder messages, but it can’t change their lease numbers. Both the reporter and the "
+            "scoreboard check that number, so an old lease can do no harm. Such a number is called a fencing token."
         ),
         "last_word": "Checking tickets at the door. At a football ground! Who’d have thought?",
     },
@@ -133,40 +214,36 @@ _ENDINGS: dict[str, dict[str, Any]] = {
 """Each attack and its explanation, keyed by the option that it targets."""
 
 
-def _draft(starts: str, checks: str) -> Draft:
-    ending = {"display": _Designed(), "so_far": _SO_FAR, **_ENDINGS[starts if checks == "goal" else checks]}
-    ann, bob = (kind(starts_clock=starts == "arrival") for kind in (_Ann, _Bob))
-    cache, database = Cache(checks, starts_clock=starts == "sending"), Database(starts_clock=starts == "pickup")
-    return Draft(arguments=after_a_goal(ann, bob, cache, database), **ending)
+def _draft(drops: str, checks: str) -> Draft:
+    arguments = after_a_goal(_Ann(), _Bob(), _QuietCache(checks, has_expiry=True), _Database(drops))
+    arguments["always"]["no error is cached"] = _caches_no_error
+    return Draft(display=_Designed(), arguments=arguments, **_ENDINGS[drops if checks == "number" else checks])
 
 
 BLUEPRINTS = {
     "a page for two, for a while": Blueprint(
-        goal="Get Bob the score, and never let an old score stick.",
+        goal="Get Bob the score. Don’t let nonsense or an old score stick.",
         premise=(
-            "Calls may still overlap: that’s the price of never locking Bob out. Fans may leave, messages get lost, "
-            "and a goal cancels the lease."
+            "To prevent stampedes, round 2’s hold music is back, and fans still post whatever they hear. Every call "
+            "and post carries its lease’s number."
         ),
         decisions=(
             Decision(
-                "starts",
-                "Who starts a lease’s ten-second timer?",
+                "drops",
+                "Two calls overlap. Which goes on hold?",
                 (
-                    Option("arrival", "The fan starts the timer", "It starts when the fan gets the lease.", "timer"),
-                    Option("sending", "The scoreboard starts the timer", "It starts when the lease is sent.", "send"),
-                    Option("pickup", "The reporter starts the timer", "It starts when the phone rings.", "phone"),
+                    Option("first", "The first call goes on hold", "The reporter takes the latest to arrive.", "phone"),
+                    Option("older", "The older lease goes on hold", "Even if that fan is already talking.", "timer"),
+                    Option("second", "The second call goes on hold", "A late call can’t interrupt anybody.", "pause"),
                 ),
             ),
             Decision(
                 "checks",
-                "How does the scoreboard spot an old score?",
+                "How does the scoreboard check a post?",
                 (
-                    Option("score", "Check the number of goals", f"Once it has shown {NEW}, it refuses {OLD}.", "star"),
+                    Option("score", "Check the score", f"It refuses nonsense, and {OLD} after a {NEW}.", "star"),
                     Option(
-                        "goal",
-                        "Check the lease’s number",
-                        "It refuses posts from a cancelled lease, whoever sends them.",
-                        "ticket",
+                        "number", "Check the lease’s number", "It accepts anything from the current lease.", "ticket"
                     ),
                 ),
             ),
