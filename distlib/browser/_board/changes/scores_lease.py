@@ -251,6 +251,8 @@ class _Stale(Live):
     goal = "Get the old score stuck on the scoreboard."
 
     def status(self, name: str, world: World) -> Label:
+        if name == "r1" and self.harm(world):
+            return Label("lease used up", "bad")
         return Label("furious", "bad") if name == "database" and self.harm(world) else super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:

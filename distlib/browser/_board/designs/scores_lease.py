@@ -114,7 +114,7 @@ class _Designed(Live):
         if not _is_error(message):
             return super().message(message)
         if isinstance(message, Fill):
-            return Label(f"Post “{ERROR}”", "bad", f"lease {message.lease}")
+            return Label(f"Post: {ERROR}", "bad", f"lease {message.lease}")
         return Label(ERROR, "bad", symbol="pause")
 
     def stake(self, world: World) -> Stake:
