@@ -78,7 +78,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "A free bike": [("Mia", "I never knew that shopping could be so affordable.")],
     "Paid for, never sent": [("Mia", "I’ve paid, so it must be coming. I’ll just wait here by the door.")],
     "“Failed”, but delivered": [("Mia", "It said “Failed”, so I bought one somewhere else!")],
-    "No free bikes": [("Mia", "I was told there’d be a free bike.")],
+    "No free bikes": [("Mia", "No bike without paying? Well, I’ve certainly done the paying.")],
     "The photo is back": [
         ("Ann", "I deleted that. I watched myself delete that."),
         ("Ann", "Why is this the only photo that never gets lost?"),
@@ -124,7 +124,6 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "There and back again": [("Auditor", "I checked twice. Mind you, it did feel rather warm.")],
     "The crown is out to lunch": [("Auditor", "It left at 11:59 and arrived at 12:01. Where was it at noon?")],
     "Exactly one crown": [("Auditor", "One. Seven years of training, and the answer is one.")],
-    "An endless pizza break": [("Bob", "How big is that pizza?")],
     "Lola in custard": [("Lola", "I said I was ready. I never said that he was.")],
     "Hugo in custard": [("Hugo", "Twenty years in the circus, and I end up as a trifle.")],
     "Ringmaster in custard": [("Ringmaster", "Ladies and gentlemen, this is all part of the show.")],
