@@ -3,25 +3,40 @@
 from __future__ import annotations
 
 from collections.abc import Hashable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
 from distlib.browser._board.changes.one_yes import Ringmaster, RollCall
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.display import Label
 from distlib.browser._board.displays.banks import TRANSFER, tpc
-from distlib.browser._board.displays.circus import ACROBATS
+from distlib.browser._board.displays.circus import ACROBATS, LOLA
 from distlib.browser._board.displays.payments import REQUEST
-from distlib.node import SetTimer
+from distlib.node import Map, SetTimer, World
 from distlib.puzzles import tpc as chapter
 
-_GUESS = "guess"
+_GUESS, _QUIT = "guess", "quit"
 _GUESSES = {"leave": tpc.ABORTED, "swing": tpc.COMMITTED}
 
 
 @dataclass(frozen=True)
-class _GuessingAcrobat(tpc.Bank):  # type: ignore[misc]
+class _Acrobat(tpc.Bank):  # type: ignore[misc]
+    """A participant that may abort until it has voted, and asks only the coordinator for the decision."""
+
+    def on_start(self, saved: Map | None) -> Any:
+        node, effects = tpc.Bank.on_start(replace(self, others=()), saved)
+        return node, effects if node.log else (*effects, SetTimer(_QUIT, self.timeout))
+
+    def on_timer(self, timer: str) -> Any:
+        if timer != _QUIT:
+            return super().on_timer(timer)
+        return (self, ()) if self.log else self.settle(TRANSFER, tpc.ABORTED)
+
+
+@dataclass(frozen=True)
+class _GuessingAcrobat(_Acrobat):
     """A participant that decides on its own if it times out after voting yes."""
 
     guess: str = tpc.ABORTED
@@ -37,8 +52,23 @@ class _GuessingAcrobat(tpc.Bank):  # type: ignore[misc]
 class _Timeouts(RollCall):
     """Shows any of the designs."""
 
+    can_hurry = False
+
     def timer(self, name: str, timer: Hashable) -> str:
-        return "Time out" if timer == _GUESS else super().timer(name, timer)
+        if name in ACROBATS and timer == TRANSFER:
+            return "Ask “Any news?”"
+        return "Quit" if timer == _QUIT else "Time out"
+
+    def message(self, message: Any) -> Label:
+        if isinstance(message, tpc.Ask):
+            return Label("Any news?", "wait", symbol="question")
+        return super().message(message)
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return not isinstance(message, tpc.Ask) and super().is_redundant(target, message)
+
+    def verdict(self, world: World) -> str:
+        return "Lola swung out, but Hugo had gone home." if self.victim(world) == LOLA else super().verdict(world)
 
 
 _LOLA_VOTES, _HUGO_VOTES = (f"deliver coordinator>{name} Prepare" for name in ACROBATS)
@@ -55,12 +85,12 @@ _HUGO_MISSES_GO = (
 
 _STORIES: dict[str, dict[str, Any]] = {
     "commit": {
-        "so_far": "Lola has called “Ready!”, and has told Hugo to hurry up.",
+        "so_far": "Lola has called “Ready!” Hugo has yet to hear the question.",
         "script": (
             Move(_LOLA_VOTES),
-            Move(f"timer p1 {TRANSFER}"),
-            Move("deliver p1>p2 Ask", "The engineer copies your trick. Hugo is rushed before he’s ready, and quits."),
             Move(_LOLAS_YES, "The ringmaster ticks Lola’s name, and waits for Hugo."),
+            Move("lose coordinator>p2 Prepare", "The engineer loses Hugo’s “Are you ready?”"),
+            Move(f"timer p2 {_QUIT}", "“Nobody ignores an artist!” Hugo hasn’t promised anything, and quits."),
             Move(_TIMEOUT, "Hugo hasn’t objected, so the ringmaster shouts “Go!”"),
         ),
         "why": "Silence isn’t a promise. An acrobat who has gone home is just as quiet as one who has no objection.",
@@ -94,13 +124,13 @@ _STORIES: dict[str, dict[str, Any]] = {
         "so_far": _ONE_TICK,
         "script": (
             *_HUGO_MISSES_GO,
-            Move(f"timer p2 {TRANSFER}", "Hugo has heard nothing. He stays on his ladder, and calls to Lola."),
-            Move("deliver p2>p1 Ask", "Lola has heard the order, and passes it on."),
-            Move("deliver p1>p2 Decision", "“Go!” at last. Hugo swings out and catches her."),
+            Move(f"timer p2 {TRANSFER}", "Hugo has heard nothing. He stays on his ladder, and asks “Any news?”"),
+            Move("deliver p2>coordinator Ask", "The ringmaster’s order is final, so he repeats it."),
+            Move("deliver coordinator>p2 Decision", "“Go!” at last. Hugo swings out and catches Lola."),
         ),
         "why": (
-            "The ringmaster may give up, because he has promised nothing yet. An acrobat who has called “Ready!” must "
-            "wait for the order, which may be “Go!” or “It’s off”. That’s two-phase commit."
+            "The ringmaster may call it off, because nobody swings before his “Go!” A ready acrobat can’t tell which "
+            "order was lost, and so must ask instead of guessing. That’s two-phase commit."
         ),
         "last_word": "It holds! Now, what do I do with 900 litres of custard?",
     },
@@ -109,7 +139,7 @@ _STORIES: dict[str, dict[str, Any]] = {
 
 
 def _draft(silence: str, doubt: str) -> Draft:
-    acrobat = partial(_GuessingAcrobat, guess=_GUESSES[doubt]) if doubt in _GUESSES else tpc.Bank
+    acrobat = partial(_GuessingAcrobat, guess=_GUESSES[doubt]) if doubt in _GUESSES else _Acrobat
     nodes = chapter.banks(2, coordinator=partial(Ringmaster, silence=silence), bank=acrobat)
     story = _STORIES[doubt if silence == "abort" else silence]
     script = (Move(REQUEST), *story["script"])
@@ -119,25 +149,23 @@ def _draft(silence: str, doubt: str) -> Draft:
 BLUEPRINTS = {
     "one yes": Blueprint(
         goal="Keep everybody out of the custard.",
-        premise="Two ticks mean “Go!”, and the ringmaster’s first order is now final. But any message may be lost.",
+        premise="Two ticks mean “Go!”, and orders are now final. Messages get lost, and an unready acrobat may quit.",
         decisions=(
             Decision(
                 "silence",
                 "What if the ringmaster gets no answer?",
                 (
-                    Option("commit", "He shouts “Go!”", "Anybody with an objection has had time to say so.", "thumb"),
-                    Option("abort", "He shouts “It’s off”", "Even though both acrobats may be ready.", "ban"),
+                    Option("commit", "No answer? Shout “Go!”", "Anybody who objects has had time to say so.", "thumb"),
+                    Option("abort", "No answer? Call it off", "Even though both acrobats may be ready.", "ban"),
                 ),
             ),
             Decision(
                 "doubt",
                 "What if a ready acrobat gets no order?",
                 (
-                    Option("leave", "The acrobat goes home", "Nobody ever fell off a bus stop.", "suitcase"),
-                    Option(
-                        "stay", "The acrobat stays up there", "And calls “Hurry up!”, all night if need be.", "ladder"
-                    ),
-                    Option("swing", "The acrobat swings out", "“Ready!” was a promise, after all.", "trapeze"),
+                    Option("leave", "No order? Go home", "Nobody ever fell off a bus stop.", "suitcase"),
+                    Option("stay", "No order? Ask “Any news?”", "And keep asking, while the crowd boos.", "ladder"),
+                    Option("swing", "No order? Swing out", "“Ready!” was a promise, after all.", "trapeze"),
                 ),
             ),
         ),
