@@ -19,6 +19,7 @@ RUSTY, SPARKY, MAYOR = "p1", "p2", "coordinator"
 ROBOTS = {RUSTY: "Rusty", SPARKY: "Sparky"}
 _PARTNERS = {RUSTY: ROBOTS[SPARKY], SPARKY: ROBOTS[RUSTY]}
 _HALF, _TWO_HEADS, _NO_HORSE = "Half a horse", "A horse with two heads", "A parade with no horse"
+_REMINDER = "check for news later"
 _VERDICTS = {
     _HALF: "One end is parading, and the other has gone fishing.",
     _TWO_HEADS: "The horse is setting off in both directions.",
@@ -90,7 +91,7 @@ class Horse(Story):
             return [Entry("Two heads", shade=2, symbol="heads")]
         if len(_robots_that_are(tpc.COMMITTED, world)) == len(ROBOTS):
             return [Entry(f"The {end}", shade=2, symbol="pony")]
-        text = harm if harm == _HALF else f"The {end}"
+        text = harm if harm == _HALF else f"Horse’s {end}"
         return [Entry(text, shade=2, is_firm=record.state == tpc.COMMITTED, symbol=end)]
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
@@ -121,7 +122,12 @@ class Horse(Story):
         return Label("We want a horse" if isinstance(message, tpc.Begin) else "I’m back")
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return ""
+        return _REMINDER if name in ROBOTS and timer == TRANSFER else ""
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        """Give a robot's reminder no button, because it only appears on a to-do list."""
+        label = self.timer(name, timer)
+        return "" if label == _REMINDER else label
 
     def pauses(self, step: Happening) -> bool:
         return isinstance(step.subject, tpc.Prepare) and step.name not in self.without_plug
@@ -146,15 +152,14 @@ class Horse(Story):
 
     def warning(self, world: World) -> str:
         """Return a warning about what could still go wrong in a state with no visible harm, or an empty string."""
-        is_go = state_of(MAYOR, world) == tpc.COMMITTED
+        is_go, dressed = state_of(MAYOR, world) == tpc.COMMITTED, _robots_that_are(tpc.COMMITTED, world)
         for name, robot in ROBOTS.items():
-            if has_forgotten(name, world):
+            if has_forgotten(name, world) and not dressed:
                 return f"{robot} forgot, but hasn’t pulled out." if is_go else f"{robot} said yes, and forgot!"
             if state_of(name, world) == tpc.ABORTED:
                 has_promised = has_sent_yes(name, world)
                 return f"{robot} is out, but its yes still counts!" if has_promised else f"{robot} never promised."
-        dressed = _robots_that_are(tpc.COMMITTED, world)
-        return f"{_PARTNERS[dressed[0]]} is only late, so the parade waits." if dressed else ""
+        return f"No half horse: {_PARTNERS[dressed[0]]} is only late." if dressed else ""
 
     def harm(self, world: World) -> str:
         dressed, gone = _robots_that_are(tpc.COMMITTED, world), _robots_that_are(tpc.ABORTED, world)
@@ -265,12 +270,15 @@ class _VoteThenSave(Horse):
     )
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return "Ask Sparky “Still on?”" if name == RUSTY else ""
+        return "Ask Sparky “Still on?”" if name == RUSTY else super().timer(name, timer)
 
     def explain(self, step: Happening) -> str:
         is_dressing = step.name == RUSTY and change_in(step) == (tpc.IN_DOUBT, tpc.COMMITTED)
         if is_dressing and state_of(SPARKY, step.after) in ("", tpc.IN_DOUBT):
-            return "Rusty stops asking “Still on?”, and waits for Sparky, who hasn’t pulled out."
+            return (
+                "Now that it knows, it can’t ask “Still on?” any more. "
+                "It waits for Sparky, who hasn’t pulled out and would still obey “Go!”"
+            )
         return super().explain(step)
 
     def is_redundant(self, target: str, message: Any) -> bool:
