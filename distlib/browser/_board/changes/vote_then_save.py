@@ -7,16 +7,20 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.payments import AmountBank, AmountCoordinator, CommitWithAmount, adds_up, voting
+from distlib.browser._board.changes.payments import adds_up, voting
 from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
-from distlib.browser._board.displays.horse import MAYOR, RUSTY, SPARKY, Horse, has_forgotten, part
-from distlib.browser._board.displays.payments import change_in, has_sent_yes
+from distlib.browser._board.displays.horse import MAYOR, RUSTY, SPARKY, Horse, part
+from distlib.browser._board.displays.payments import change_in
 from distlib.node import Map, Message, Save, Send, SetTimer, World
 from distlib.puzzles import banks as mistakes
+from distlib.runtimes.trace import Kind
 
 JOB = "job"
 """The name of the timer that offers a robot a pizza delivery, and of the log entry that records its acceptance."""
+_BUSY = "busy"
+"""The name of the log entry that is present while a robot's sign says BUSY."""
+_MARK = tpc.Entry(tpc.COMMITTED, 0)
 _DELIVERING = "The horse delivers pizza"
 
 
@@ -84,7 +88,7 @@ class _CheckedBank(mistakes.HastyBank):  # type: ignore[misc]
         return super().on_message(source, message)
 
 
-class WorkingRobot(AmountBank):
+class WorkingRobot(tpc.Bank):  # type: ignore[misc]
     """A participant that accepts another job unless it is reserved for the transaction."""
 
     def is_reserved(self) -> bool:
@@ -103,20 +107,50 @@ class WorkingRobot(AmountBank):
             return super().on_timer(name)
         if self.is_reserved():
             return self, self.await_job()
-        log = self.log | {JOB: tpc.Entry(tpc.COMMITTED, 0)}
+        log = self.log | {JOB: _MARK}
         return replace(self, log=log), (Save(log),)
 
 
-class _DisklessRobot(WorkingRobot):
-    """A participant that keeps its promise only in memory, and learns its part from the commit if it has forgotten."""
+@dataclass(frozen=True)
+class _JobDone(Message):
+    """The end of an earlier job, which releases the lock without saying whose lock it is."""
+
+
+class _RobotWithSign(WorkingRobot):
+    """A participant that saves a lock before it accepts any job, but doesn't record which job holds the lock."""
 
     def on_start(self, saved: Map | None) -> Any:
-        node, effects = super().on_start(saved)
-        return node, (*effects, *node.await_job())
+        node = replace(self, log=saved or Map())
+        return node, node.await_job()
 
     def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
-        node, effects = super().on_prepare(coordinator, transfer, amount)
-        return node, tuple(effect for effect in effects if isinstance(effect, Send))
+        if transfer in self.log or _BUSY in self.log:
+            is_promised = transfer in self.log and self.is_reserved()
+            return self, (Send(coordinator, tpc.Vote(transfer, "yes" if is_promised else "no")),)
+        log = self.log | {_BUSY: _MARK, transfer: tpc.Entry(tpc.IN_DOUBT, amount)}
+        return replace(self, log=log), (Save(log), Send(coordinator, tpc.Vote(transfer, "yes")))
+
+    def on_timer(self, name: str) -> Any:
+        if _BUSY in self.log:
+            return self, self.await_job()
+        log = self.log | {_BUSY: _MARK, JOB: _MARK}
+        return replace(self, log=log), (Save(log),)
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if not isinstance(message, _JobDone):
+            return super().on_message(source, message)
+        log = self.log - {_BUSY}
+        return (replace(self, log=log), (Save(log),)) if _BUSY in self.log else (self, ())
+
+
+def _after_lunch() -> dict[str, Any]:
+    """Return a game in which Rusty is still locked for an earlier job, whose release is in flight."""
+    game = voting(tpc.Coordinator, _RobotWithSign, counted=[SPARKY])
+    mayor, (save, *effects) = game["start"][MAYOR]
+    rusty = replace(game["nodes"][RUSTY], log=Map({_BUSY: _MARK}))
+    game["start"][MAYOR] = mayor, (save, Send(RUSTY, _JobDone()), *effects)
+    game["start"][RUSTY] = rusty, (Save(rusty.log), *rusty.await_job())
+    return game
 
 
 def has_job(world: World) -> bool:
@@ -168,7 +202,7 @@ class Pizza(Horse):
     goal = "Make the horse deliver a pizza."
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return "Take a pizza order" if timer == JOB else ""
+        return "Take a pizza order" if timer == JOB else super().timer(name, timer)
 
     def pauses(self, step: Happening) -> bool:
         return False
@@ -185,44 +219,80 @@ class Pizza(Horse):
     def disk(self, name: str, saved: Any) -> str:
         return super().disk(name, saved) or ("pizza order" if JOB in (saved or {}) else "")
 
-    def message(self, message: Any) -> Label:
-        if isinstance(message, CommitWithAmount):
-            return Label("Go!", "good", f"as the {part(message.amount)}")
-        return super().message(message)
-
-    def explain(self, step: Happening) -> str:
-        before, after = change_in(step)
-        if step.subject == JOB:
-            return (
-                "Rusty recalls no promise, so it takes the order."
-                if has_job(step.after)
-                else "“Sorry, I’m a horse today.”"
-            )
-        if step.name != RUSTY:
-            return super().explain(step)
-        match step.subject:
-            case tpc.Prepare() if not after:
-                return "Rusty has a pizza to deliver, so it says no."
-            case tpc.Prepare() if not before:
-                return "Rusty says yes, and will turn down every pizza order."
-            case tpc.Decision() if has_job(step.after) and after == tpc.COMMITTED:
-                return "“Go!” is an order, so Rusty climbs into the costume, pizza and all."
-            case tpc.Decision() if has_job(step.after):
-                return "Rusty carries on with its pizza."
-            case CommitWithAmount() if not before:
-                return "Rusty had forgotten, but “Go!” names its part. Your old trick isn’t enough."
-        return super().explain(step)
-
-    def warning(self, world: World) -> str:
-        if has_job(world):
-            return "Rusty said yes, and is now busy!" if has_sent_yes(RUSTY, world) else "Rusty never promised."
-        return "Rusty said yes, and forgot!" if has_forgotten(RUSTY, world) else super().warning(world)
-
     def harm(self, world: World) -> str:
         return super().harm(world) if one_job_at_a_time(world) else _DELIVERING
 
     def verdict(self, harm: str) -> str:
         return "The tail keeps stopping to ring doorbells." if harm == _DELIVERING else super().verdict(harm)
+
+
+def _is_busy(world: World) -> bool:
+    log: Any = world.saved[RUSTY]
+    return _BUSY in log
+
+
+def _jobs(world: World) -> list[Entry]:
+    """Return a picture of each job that Rusty has accepted since the game began."""
+    log: Any = world.saved[RUSTY]
+    is_in_horse = state_of(RUSTY, world) in (tpc.IN_DOUBT, tpc.COMMITTED)
+    horse = [Entry("Tail", shade=2, symbol=part(log[TRANSFER].amount))] if is_in_horse else []
+    return [*horse, Entry("Pizza", symbol="pizza")] if has_job(world) else horse
+
+
+class _BusySign(Pizza):
+    """Shows the sign on Rusty's disk, and the jobs that Rusty has accepted."""
+
+    def status(self, name: str, world: World) -> Label:
+        if name != RUSTY or self.harm(world):
+            return super().status(name, world)
+        return Label("refuses new jobs", "wait") if _is_busy(world) else Label("takes any job", "good")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name != RUSTY or self.harm(world) or state_of(name, world) == tpc.ABORTED:
+            return super().entries(name, world)
+        if jobs := _jobs(world):
+            return jobs
+        return [Entry("Mayor’s lunch", shade=3, symbol="sushi")] if _is_busy(world) else super().entries(name, world)
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> None:
+        return None
+
+    def disk(self, name: str, saved: Any) -> str:
+        return "" if name != RUSTY else "BUSY" if _BUSY in (saved or {}) else "FREE"
+
+    def message(self, message: Any) -> Label:
+        return Label("Job done", symbol="sushi") if isinstance(message, _JobDone) else super().message(message)
+
+    def explain(self, step: Happening) -> str:
+        if step.name != RUSTY:
+            return super().explain(step)
+        before, after = change_in(step)
+        was_busy = _is_busy(step.before)
+        if step.kind is Kind.START and was_busy:
+            return "Its disk still says BUSY. Your old trick won’t work this time."
+        if step.subject == JOB:
+            return "“Sorry, I’m BUSY.”" if was_busy else "Rusty is FREE, so it takes the order."
+        match step.subject:
+            case _JobDone() if not was_busy:
+                return "Rusty is FREE already."
+            case _JobDone() if _jobs(step.before):
+                return "That was about lunch, but Rusty doesn’t check which job is done. It’s FREE again!"
+            case _JobDone():
+                return "The mayor has had lunch, so Rusty is FREE for another job."
+            case tpc.Prepare() if not after:
+                return "Rusty is BUSY, so it says no."
+            case tpc.Prepare() if not before:
+                return "Rusty saves BUSY first, and only then says yes."
+            case tpc.Decision() if self.harm(step.after):
+                return "“Go!” is an order, so Rusty climbs into the costume, pizza and all."
+        return super().explain(step)
+
+    def warning(self, world: World) -> str:
+        if len(jobs := _jobs(world)) > 1:
+            return "Rusty has promised to do both jobs!"
+        if jobs and not _is_busy(world):
+            return "Rusty has a job, but its disk says FREE!"
+        return super().warning(world)
 
 
 _VOTE_THEN_SAVE = (
@@ -247,20 +317,21 @@ _VOTE_THEN_SAVE = (
         },
     ),
     Change(
-        title="Put the part in “Go!”",
-        rule="“Go!” now names each robot’s part, so a robot needn’t save it. After a yes, it turns down other work.",
-        so_far="Sparky has promised to be the head. Rusty, who also delivers pizzas, is being asked to be the tail.",
+        title="Add a BUSY sign",
+        rule="Rusty saves BUSY to disk before it takes a job, and refuses other jobs. “Job done” makes it FREE.",
+        so_far="Sparky will be the head. Rusty, who also delivers food, is still BUSY with the mayor’s lunch.",
         why=(
-            "The crash erased Rusty’s promise, so it took another job. “Go!” could remind it of its part, but couldn’t "
-            "cancel the pizza. A yes reserves something (a database calls this a lock), and that must be saved too."
+            "You resent the “Job done” for lunch, and it freed Rusty from a different job. A database calls the BUSY "
+            "sign a lock. A lock must survive a crash, and only the job that took it may release it."
         ),
-        hint="Rusty says no if it’s busy. After a yes, it turns down pizzas, but for how long?",
-        boast="New plan: let them forget! “Go!” will remind them.",
+        hint="A crash can’t clear BUSY. What can, and does it work only once?",
+        needs_resend=True,
+        boast="Fine, it saves first. Pull the plug all you like: BUSY means BUSY.",
         last_word="On the bright side, it arrived in under 30 minutes.",
         star=2,
-        display=Pizza(),
+        display=_BusySign(),
         arguments={
-            **voting(AmountCoordinator, _DisklessRobot, counted=[SPARKY]),
+            **_after_lunch(),
             "crashes": {RUSTY: 1},
             "always": {"one job at a time": one_job_at_a_time},
         },

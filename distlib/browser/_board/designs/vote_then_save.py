@@ -143,7 +143,7 @@ def _draft(order: str, recovery: str) -> Draft:
 BLUEPRINTS = {
     "vote, then save": Blueprint(
         goal="Parade one whole horse, with no pizza.",
-        premise="A robot can crash at any moment, and the mayor may give up waiting. Rusty still delivers pizzas.",
+        premise="“Job done” is fixed. But a robot can still crash at any moment, and the mayor may give up waiting.",
         decisions=(
             Decision(
                 "order",
@@ -176,13 +176,13 @@ BLUEPRINTS = {
                     Option(
                         "hold",
                         "On restart, ask and sit idle",
-                        "It asks the mayor for news, and turns down all work until it hears.",
+                        "It asks the mayor for news, and refuses all jobs until it hears.",
                         "lock",
                     ),
                     Option(
                         "ask",
                         "On restart, ask and keep working",
-                        "It asks the mayor for news, and makes itself useful until it hears.",
+                        "It asks the mayor for news, and takes other jobs until it hears.",
                         "question",
                     ),
                 ),

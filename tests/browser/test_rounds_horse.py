@@ -1,0 +1,21 @@
+"""Rusty's BUSY sign survives a crash, and fails only because an earlier job's message can clear it."""
+
+from distlib import explore
+from distlib.browser._board import games
+from distlib.browser._board.changes.puzzles import CHANGES
+from tests.browser.moves import note_and_win
+
+NAME = "vote, then save"
+BUSY_SIGN = CHANGES[NAME][1]
+JOB_DONE, QUESTION = "deliver coordinator>p1 _JobDone", "deliver coordinator>p1 Prepare"
+
+
+def test_no_crash_beats_the_busy_sign_without_a_duplicate():
+    assert not explore(**{**games.arguments(NAME), **BUSY_SIGN.arguments, "messages": "multiset"}).violations
+
+
+def test_a_duplicate_from_an_earlier_job_releases_the_lock_for_the_parade():
+    board = BUSY_SIGN.board(games.arguments(NAME))
+    go = "deliver p1>coordinator Vote", "deliver coordinator>p1 Decision"
+    _, won = note_and_win(board, JOB_DONE, QUESTION, JOB_DONE, "timer p1 job", *go)
+    assert won["harm"] == "The horse delivers pizza"
