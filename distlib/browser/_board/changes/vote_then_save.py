@@ -321,7 +321,7 @@ _VOTE_THEN_SAVE = (
         rule="Rusty saves BUSY to disk before it takes a job, and refuses other jobs. “Job done” makes it FREE.",
         so_far="Sparky will be the head. Rusty, who also delivers food, is still BUSY with the mayor’s lunch.",
         why=(
-            "You resent the “Job done” for lunch, and it freed Rusty from a different job. A database calls the BUSY "
+            "Your duplicate “Job done” was about lunch, but it freed Rusty from another job. Databases call the BUSY "
             "sign a lock. A lock must survive a crash, and only the job that took it may release it."
         ),
         hint="A crash can’t clear BUSY. What can, and does it work only once?",
