@@ -75,10 +75,11 @@ EMOJI = {
 def _horse_halves(horse: str) -> dict[str, str]:
     """Return the drawings for a horse costume that has gone wrong, given that of a horse facing left."""
     head = f'<svg width="16" height="32" viewBox="0 0 16 32">{horse}</svg>'
-    tail = f'<svg x="17.7" width="14" height="32" viewBox="17.7 0 14 32">{horse}</svg>'  # just behind the mane
+    tail = f'<svg x="16" width="16" height="32" viewBox="16 0 16 32">{horse}</svg>'
+    missing = f'<g opacity=".3">{horse}</g>'  # half a horse is hard to recognize without the other half
     return {
-        "head": f'<g transform="translate(7)">{head}</g>',
-        "tail": f'<g transform="translate(-10 -3) scale(1.1)">{tail}</g>',
+        "head": missing + head,
+        "tail": missing + tail,
         "heads": f'{head}<g transform="matrix(-1 0 0 1 32 0)">{head}</g>',
     }
 

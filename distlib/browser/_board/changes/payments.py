@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
-from typing import Any, Self
+from typing import Any
 
 from distlib.browser._board.display import Happening
 from distlib.browser._board.displays.banks import OWNERS, TRANSFER, is_settled, state_of, tpc
-from distlib.node import Map, Save, Send, Step, World
+from distlib.node import Map, Save, Send, World
 from distlib.puzzles import tpc as chapter
 from distlib.runtimes.trace import Kind
 
@@ -60,37 +59,3 @@ def adds_up(world: World) -> bool:
     logs: list[Any] = [world.saved[bank] for bank in OWNERS]
     moved = [log[TRANSFER].amount for log in logs if log[TRANSFER].state == tpc.COMMITTED]
     return same_outcome(world) and not sum(moved)
-
-
-@dataclass(frozen=True)
-class CommitWithAmount(tpc.Decision):  # type: ignore[misc]
-    """A decision to commit that repeats the bank's amount."""
-
-    amount: int
-
-
-@dataclass(frozen=True)
-class AmountCoordinator(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator that includes each bank's amount when it announces a commit."""
-
-    amounts: Map = Map()  # in memory; supports only one transfer
-
-    def on_begin(self, customer: str, transfer: str, amounts: Map) -> Step[Self]:
-        node, effects = super().on_begin(customer, transfer, amounts)
-        return replace(node, amounts=amounts), effects
-
-    def decide(self, transfer: str, state: str) -> Step[Self]:
-        node, (cancel, save, *tell) = super().decide(transfer, state)
-        if state == tpc.COMMITTED:
-            tell = [Send(bank, CommitWithAmount(transfer, state, self.amounts[bank])) for bank in self.banks]
-        return node, (cancel, save, *tell)
-
-
-class AmountBank(tpc.Bank):  # type: ignore[misc]
-    """A bank that takes the amount from `Commit` if it has no record of the transfer."""
-
-    def on_message(self, source: str, message: Any) -> Any:
-        if not isinstance(message, CommitWithAmount):
-            return super().on_message(source, message)
-        log = Map({message.transfer: tpc.Entry(tpc.IN_DOUBT, message.amount)}) | self.log
-        return replace(self, log=log).settle(message.transfer, message.state)

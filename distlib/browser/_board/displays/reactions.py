@@ -124,7 +124,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "There and back again": [("Auditor", "I checked twice. Mind you, it did feel rather warm.")],
     "The crown is out to lunch": [("Auditor", "It left at 11:59 and arrived at 12:01. Where was it at noon?")],
     "Exactly one crown": [("Auditor", "One. Seven years of training, and the answer is one.")],
-    "Lola in custard": [("Lola", "I said I was ready. I never said that he was.")],
+    "Lola in custard": [("Lola", "I let go. That’s usually when somebody catches me.")],
     "Hugo in custard": [("Hugo", "Twenty years in the circus, and I end up as a trifle.")],
     "Ringmaster in custard": [("Ringmaster", "Ladies and gentlemen, this is all part of the show.")],
     "Off, on, and in custard": [("Ringmaster", "When I said “off”, I meant “off you go”.")],
