@@ -65,12 +65,12 @@
     const isCoached = run.isAtStart && !isOff && run.now.flying[0].id === id && !game.options.par && (run.now.flying.length === 1 || !game.experiments.list.length);
     const [oldest, ...later] = run.picture.flying.filter(({ from, to }) => from === message.from && to === message.to);
     const canBeOvertaken = !run.isOrdered && !message.offer && oldest.id === id && later.some((other) => other.id !== id);
+    const isInLine = isOff && !run.isMidway && run.isOrdered && oldest.id !== id;
+    const tag = isInLine ? text("inLine", view.cast.about(oldest)) : run.isDuplicate(message) ? text("duplicateTag") : canBeOvertaken && text("sentEarlier");
     return [
       el("button.letter", { ...attributes, click: () => game.act(() => game.deliver(id)) }, view.face(message)),
       mayLose && isTargetUp && !run.isMidway && offer(game, `lose ${id}`, () => game.lose(id), looks),
-      isOff && !run.isMidway && run.isOrdered && oldest.id !== id && el("span.queued", { "aria-hidden": true }, text("inLine", view.cast.about(oldest))),
-      canBeOvertaken && el("span.queued", { "aria-hidden": true }, text("sentEarlier")),
-      run.isDuplicate(message) && el("span.queued", { "aria-hidden": true }, text("duplicateTag")),
+      tag && el("span.queued", { "aria-hidden": true }, tag),
       isCoached && el("span.coach", { "aria-hidden": true }, text("coach")),
     ];
   };
