@@ -16,7 +16,7 @@ from distlib.transactions.isolation.protocol import OPENING, Ok
 
 PLACES = {"x": "Tower", "y": "Palace"}
 _QUEENS_DAY = (("Tower to Palace", "suitcase"), ("One guard ready. Tea?", "cup"), ("Both ready. Off we go!", "pony"))
-"""The caption and the picture on the Queen's card, by the number of guards who have told her that they are ready."""
+"""The caption and picture on the Queen's card, indexed by the number of guards who have told her they are ready."""
 
 
 def _crowns(guard: str, value: int) -> int:
@@ -89,7 +89,7 @@ def cushion(has_crown: bool, shade: int) -> Entry:
 
 
 def clock_and_logbook(time: str, line: str, shade: int, *, has_crown: bool) -> list[Entry]:
-    """Return pictures of a guard's clock and of the logbook's last line, which shows the crown if the guard has it."""
+    """Return pictures of a guard's clock and latest log entry. The entry shows the crown if the guard has it."""
     return [
         Entry(time, shade=shade, symbol="timer"),
         Entry(f"Log: {line}", shade=shade, is_firm=has_crown, symbol="crown" if has_crown else "page"),
@@ -273,7 +273,7 @@ def _outlook(world: World) -> tuple[str, str]:
 
 
 def _going_stale(world: World, guard: str, answer: str) -> tuple[str, str]:
-    """Say how much longer the only answer so far will be true, and return a tone to match."""
+    """Say how close the first guard's answer is to going stale, and return a tone to match."""
     (queen,), guards = world.of(snapshots.Writer), world.of(snapshots.Shard)
     said = f"The {PLACES[guard]} said {answer}."
     if has_committed(world.nodes["y"]):

@@ -305,10 +305,10 @@ class _Savings(_Markers):
             hint="Where could the $20 be, if it isn’t in anybody’s piggy bank?",
             headline="Ann settles for a guppy",
             why=(
-                "Bob counted after the $20 left, and Cat counted before it arrived. Money that is “in flight” is in "
-                "nobody’s piggy bank. It arrives late: after Cat’s count."
+                "Bob counted after the $20 left, and Cat counted before it arrived. The money was “in flight”, in "
+                "nobody’s piggy bank. It reached Cat too late to be counted."
             ),
-            last_word="Fine, Cat can add it when it comes. Does the guppy fetch?",
+            last_word="Fine, Cat can add any late money. Does the guppy fetch?",
             display=_WithoutLateMoney(),
         ),
         Guarantee(

@@ -125,7 +125,7 @@ class Horse(Story):
         return _REMINDER if name in ROBOTS and timer == TRANSFER else ""
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Give a robot's reminder no button, because it only appears on a to-do list."""
+        """Hide the button for a robot's reminder, which appears only on its to-do list."""
         label = self.timer(name, timer)
         return "" if label == _REMINDER else label
 
@@ -159,7 +159,7 @@ class Horse(Story):
             if state_of(name, world) == tpc.ABORTED:
                 has_promised = has_sent_yes(name, world)
                 return f"{robot} is out, but its yes still counts!" if has_promised else f"{robot} never promised."
-        return f"No half horse: {_PARTNERS[dressed[0]]} is only late." if dressed else ""
+        return f"No harm done: {_PARTNERS[dressed[0]]} is just late." if dressed else ""
 
     def harm(self, world: World) -> str:
         dressed, gone = _robots_that_are(tpc.COMMITTED, world), _robots_that_are(tpc.ABORTED, world)
@@ -276,7 +276,7 @@ class _VoteThenSave(Horse):
         is_dressing = step.name == RUSTY and change_in(step) == (tpc.IN_DOUBT, tpc.COMMITTED)
         if is_dressing and state_of(SPARKY, step.after) in ("", tpc.IN_DOUBT):
             return (
-                "Now that it knows, it can’t ask “Still on?” any more. "
+                "Rusty has its answer, so it can’t ask “Still on?” again. "
                 "It waits for Sparky, who hasn’t pulled out and would still obey “Go!”"
             )
         return super().explain(step)

@@ -1,4 +1,4 @@
-"""Two puzzles about two-phase commit: the coordinator that tells before it writes, and the tellers who time out."""
+"""Two puzzles about two-phase commit: a coordinator that announces before it logs, and tellers who time out."""
 
 from __future__ import annotations
 
@@ -91,7 +91,7 @@ class _TellThenWrite(Banks):
             return "It sends each bank the amount, and asks for its vote."
         is_in_doubt = state_of(step.name, step.after) == tpc.IN_DOUBT
         if is_in_doubt and step.kind is Kind.START:
-            return "It finds its promise there, and asks for news."
+            return "It finds its promise on disk and asks for news."
         if is_in_doubt and step.kind is Kind.TIMER:
             return "It has voted yes and heard nothing since, so it asks what was decided."
         return super().explain(step)
@@ -212,7 +212,7 @@ class GoldRun(Story):
         return _explain_teller(step, before, after) if step.name in TELLERS else ""
 
     def twist(self, step: Happening, before: str, after: str) -> str:
-        """Explain a step that applies this round's own rule, given the node's state before and after it."""
+        """Explain a step in which this round's special rule applies, given the node's state before and after it."""
         return ""
 
     def harm(self, world: World) -> str:
@@ -246,31 +246,29 @@ def _explain_office(step: Happening, before: str, after: str) -> str:
     if before:
         return "It has already decided, and never changes its mind."
     if after == tpc.COMMITTED:
-        return "That makes two, so it says “Go”." + (" It can’t see the empty desk." if _at_lunch(step.after) else "")
+        return "That’s two yeses, so it says “Go”." + (" It can’t see the empty desk." if _at_lunch(step.after) else "")
     if after:
-        return "The job takes two, so it’s off."
+        return "The job needs both tellers, so it’s off."
     return f"It still needs to hear from {awaited(step.after)}." if awaited(step.after) else ""
 
 
 def _explain_teller(step: Happening, before: str, after: str) -> str:
     teller = TELLERS[step.name]
     if step.kind is Kind.TIMER:
-        return f"It’s noon and there’s no news, so {teller} assumes that it’s off and leaves."
+        return f"It’s noon and there’s no news, so {teller} assumes the job is off and leaves."
     if step.kind is not Kind.DELIVER:
         return ""
     if isinstance(step.subject, tpc.Prepare):
         return f"{teller} has left, so the answer is no." if after == tpc.ABORTED else f"{teller} says yes."
     if before == after:
-        return f"{teller} is at lunch, and won’t be back today." if after == tpc.ABORTED else f"{teller} knew that."
+        return f"{teller} is at lunch, and won’t be back today." if after == tpc.ABORTED else f"{teller} already knows."
     if after == tpc.ABORTED:
         return f"{teller} goes to lunch."
-    return (
-        "She puts the gold out for Dan." if step.name == CAT else "He rides past the door for the gold, and on to town."
-    )
+    return "She puts the gold out for Dan." if step.name == CAT else "He stops by for the gold, then rides to town."
 
 
 def _has_broken_promise(world: World) -> bool:
-    """Return whether a teller has left although head office may still count that teller's yes."""
+    """Return whether a teller has left after voting yes, while head office is still undecided."""
     return not state_of(OFFICE, world) and any(has_sent_yes(name, world) for name in _at_lunch(world))
 
 
@@ -281,7 +279,7 @@ class _HungryTellers(GoldRun):
     plays_on = True
     story = (
         "A desert bank is moving its gold. If both tellers say yes, head office says “Go”: Cat puts the gold outside, "
-        "and Dan rides off with it. A teller who has said yes, but has no news by noon, goes to lunch."
+        "and Dan rides off with it. A teller who says yes but hears nothing by noon goes to lunch."
     )
     goal = "Make one teller do the job alone."
     normal = "Both tellers say yes, head office says “Go”, and Dan rides off with the gold."

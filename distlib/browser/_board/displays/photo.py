@@ -55,7 +55,7 @@ class Photo(Story):
     )
     goal = "Make Ann’s deleted photo return to her phone."
     prelude = ("timer a update",)
-    opening = "Ann regrets this photo. “Sync” copies it to her laptop. Her phone is nearly full, and loves to tidy up."
+    opening = "Ann regrets this photo. “Sync” copies it to her laptop. Her phone is nearly full and loves to tidy up."
     normal = "Ann deletes the photo, and the tombstone turns the laptop’s old copy away."
     normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
     experiments = (
@@ -143,7 +143,7 @@ class Photo(Story):
             case "update":
                 return "A tombstone takes its place. It says “Ann deleted this. Don’t let it back in.”"
             case "gossip" if old.data != new.data:
-                return "The phone bins the tombstone, and frees twelve bytes! Then it syncs what’s left: nothing."
+                return "The phone bins the tombstone and frees twelve bytes! Then it syncs what’s left: nothing."
             case "gossip" if new.data.value:
                 return f"The {self.device(step)} sends a copy of the photo, lampshade and all."
             case "gossip":
@@ -157,7 +157,7 @@ class Photo(Story):
         return "The tombstone turns the old copy away. Not today, lampshade."
 
     def device(self, step: Happening) -> str:
-        """Return the device at which a step happens, for use in a sentence."""
+        """Return the name of the device that takes a step, for use in a sentence."""
         return self.name(step.name).lower()
 
     def stake(self, world: World) -> Stake:

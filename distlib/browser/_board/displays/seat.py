@@ -42,8 +42,8 @@ class Seat(Story):
     title = "A promise in memory"
     story = (
         "Ann and Bob both want the last seat, and Bob, who is in the fan club, can ask for a hold slip. The box office "
-        "saves every sale to disk before confirming it. Bob’s slip is a promise to refuse Ann’s booking when it "
-        "arrives, so the office accepts his without checking."
+        "saves every sale to disk before confirming it. The slip is a promise to refuse Ann’s booking, "
+        "so the office accepts Bob’s booking without checking."
     )
     goal = "Sell the seat to both Ann and Bob."
     prelude = ("deliver p>a1 Prepare", "deliver a1>p Promise")

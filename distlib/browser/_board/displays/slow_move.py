@@ -161,7 +161,7 @@ class _SlowMove(_Deadline):
     )
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
     prelude = ("timer directory move", "deliver directory>s1")
-    opening = "Ann pressed Save just as her blank file left. If she gets no reply, she can ask for directions."
+    opening = "Ann pressed Save just as her file began to move. If she gets no reply, she can ask for directions."
     experiments = (
         Experiment(
             "Cold shoulder",
@@ -187,12 +187,12 @@ class _SlowMove(_Deadline):
             "Ann’s essay never lands in the fish tank.",
             _lands_in_fish_tank,
             rule="The fish move in only after the librarian starts telling everybody “Use new server”.",
-            hint="New directions can’t change an envelope that Ann has already sent. How long can you keep one?",
+            hint="New directions can’t change an envelope that Ann has already sent. How long can you delay one?",
             headline="The guppy ate my homework",
             why=(
                 "Ann addressed her save to the old server, but by the time you delivered it, the fish had moved in. "
                 "New directions can’t fix a message that is already in flight. "
-                "An address that has gone out of date is called stale."
+                "Engineers call an out-of-date address stale."
             ),
             last_word="It’s our new liquid-cooled storage.",
             on_loss="A lost save lands nowhere. It has to be delivered.",

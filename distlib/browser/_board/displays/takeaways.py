@@ -68,7 +68,7 @@ TAKEAWAYS = {
     "a bank times out": Takeaway(
         "Blocking",
         "The gold run is two-phase commit: head office is the coordinator, and the tellers are databases. A timeout "
-        "can’t tell a database what was decided, so once it has voted yes, it must wait for the answer. This is the "
+        "doesn’t reveal the decision, so a database that has voted yes must wait for it. This blocking is the "
         "protocol’s best-known weakness.",
     ),
     "everybody in doubt": Takeaway(

@@ -17,7 +17,7 @@ office: Any = import_module("distlib.consistency.leader_election.protocol")
 
 _OTHER = {"ann": "bob", "bob": "ann"}
 RIDERS = {"ann": "Rex", "bob": "Dolly"}
-"""The rider whom each desk looks after."""
+"""The rider that each desk must count."""
 _PICTURES = {"ann": "puppy", "bob": "pony"}
 
 
@@ -52,7 +52,7 @@ def rider(desk: str, text: str = "{}", *, shade: int = 0, is_firm: bool = True) 
 
 
 def counted_riders(desks: Sequence[str]) -> list[Entry]:
-    """Return a picture for each desk's write that is part of the count. A desk's second write adds a ghost."""
+    """Return one picture per write included in the count. A desk's second write appears as a ghost."""
     if len(desks) == 1:
         return [rider(desks[0], "1 rider: {}", shade=2)]
     ghost = Entry("Ghost", shade=4, symbol="mask")
@@ -176,7 +176,7 @@ class _LateWrite(Tickets):
     story = (
         "Rex the dog and Dolly the pony are on the Ferris wheel, and will be left there unless they’re counted. "
         "Ann and Bob take turns at the counter, using numbered keys from a lock. "
-        "Once key 2 has set the counter, key 1 stops working."
+        "Once key 2 has set the counter, key 1 can’t change it."
     )
     goal = "Get Rex counted, then erased."
     normal = "The lock gives Ann a key, and then Bob. Each reads the counter and sets it one higher."
@@ -187,7 +187,7 @@ class _LateWrite(Tickets):
         "deliver bob>disk Write",
     )
     prelude = (*_routine("ann"), "timer lock", "deliver bob>lock", "deliver lock>bob")
-    opening = "Ann saw 0, and sent “Set to 1” to count Rex. Her key 1 has expired. Now Bob has key 2, to count Dolly."
+    opening = "Ann read 0 and sent “Set to 1” to count Rex. Her key expired. Now Bob has key 2 and must count Dolly."
     experiments = (
         Experiment(
             "Yesterday’s key",
@@ -264,7 +264,7 @@ class _LateWrite(Tickets):
         counted, clerk = RIDERS[first], second.title()
         value, answers = self.value_read(second, world), _answers(second, world)
         if value == 1 or answers == {1}:
-            return f"{clerk}’s read saw {counted}, so {counted} is safe."
+            return f"{clerk}’s read included {counted}, so {counted} is safe."
         if not answers:
             return f"{counted} is counted, and {clerk}’s read will see that."
         if not _can_erase(second, world):

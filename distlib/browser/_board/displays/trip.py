@@ -300,8 +300,8 @@ def _has_forgotten_an_abort(world: World) -> bool:
 class _ShortLog(Trip):
     title = "A short log"
     story = (
-        "Alice’s travel agent needs a yes from both an airline and a hotel. With two yeses it books the trip, and "
-        "saves that in its log, a file on disk. If it times out, it cancels, and Alice may try again. "
+        "Alice’s travel agent needs a yes from both an airline and a hotel. With two yeses it books the trip and "
+        "records the booking in its log, a file on disk. If it times out, it cancels, and Alice may try again. "
         "The agent doesn’t number Alice’s attempts, and it remembers a cancellation only in memory."
     )
     normal = "When nothing fails, both companies say yes, the agent books the trip, and Alice is off to the beach."
@@ -340,7 +340,7 @@ class _ShortLog(Trip):
     )
     why = (
         "Your crash erased the cancellation, so Alice could retry. Attempts aren’t numbered, so a “Yes” or “Cancel” "
-        "from her first attempt counted in her second. One trip was both cancelled and booked, which breaks "
+        "from her first attempt counted towards her second. One trip was both cancelled and booked, which breaks "
         "atomicity: all or nothing."
     )
 
