@@ -126,9 +126,9 @@ class _ThreePhases(GoldRun):
             case _PreCommit() if before == tpc.ABORTED and not state_of(OFFICE, step.after):
                 return "She’s at lunch and sends no OK, so head office can’t say “Go”. Your old trick fails."
             case _PreCommit() if before == tpc.IN_DOUBT:
-                return "She answers “OK”. At noon she’ll now start work." if step.name == CAT else "He answers “OK”."
+                return "She answers “OK”. Now she’ll start work at noon." if step.name == CAT else "He answers “OK”."
             case tpc.Vote() if not step.is_ignored and _has_warned(step.after):
-                return "That makes two, but it sends “Stand by” first, to check that both tellers are still there."
+                return "That’s two yeses, but it sends “Stand by” first, to check that both tellers are still there."
         return ""
 
 
@@ -177,7 +177,7 @@ _A_BANK_TIMES_OUT = (
         rule="Head office says “Stand by”, and needs two OKs before “Go”. On standby, Cat starts work at noon.",
         so_far="Both tellers have said yes. Dan has brought sandwiches, so only Cat is watching the clock.",
         why=(
-            "Cat was on standby, so she started at noon, but head office lacked an OK and called the job off. This "
+            "Cat was on standby, so she started at noon, but head office was one OK short and called the job off. This "
             "protocol, three-phase commit, is safe only if messages arrive on time."
         ),
         hint="Suppose Cat is on standby, but her OK never arrives. What will she do? And head office?",
@@ -193,7 +193,7 @@ _A_BANK_TIMES_OUT = (
     ),
     Change(
         title="Ask before you leave",
-        rule="Two yeses mean “Go” again. Cat may leave only once head office has her yes and crosses it out.",
+        rule="Two yeses mean “Go” again. Cat may leave only after head office gets her yes and crosses it out.",
         so_far="Both tellers have said yes. Dan still has his sandwiches, but Cat is hungry.",
         why=(
             "Head office crossed out Cat’s yes and let her leave, but it kept the job open. Your duplicate of her yes "

@@ -238,7 +238,7 @@ _DEAF_BANK = (
         hint="When would the duplicate order look new to the manager? Which other letter must you duplicate?",
         needs_resend=True,
         why=(
-            "The manager had shredded the order, so its duplicate looked new, and your duplicate “Go ahead” paid it. "
+            "The manager had shredded the order, so its duplicate looked new. A second “Go ahead” made him pay again. "
             "A server can only recognize a duplicate if it has kept a record."
         ),
         boast="I’ve bought a shredder! He can’t pay an order twice if it’s confetti.",

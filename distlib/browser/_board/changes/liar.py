@@ -314,7 +314,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "You made Ann and Bob look two-faced, so Cat banned them, leaving you as the majority. A ban is "
                 "safe only if each vote proves who sent it. That’s authentication."
             ),
-            so_far="Cat has Ann’s vote. She trusts the name on a vote, but a forged pony would look fishy.",
+            so_far="Cat has Ann’s vote. She trusts the name on a vote, but a forged “Pony” would look fishy.",
             boast="One count, and cheats get banned. Honest voters have nothing to fear.",
             last_word="On the bright side, it was unanimous.",
             star=2,

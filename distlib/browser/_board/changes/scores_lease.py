@@ -302,7 +302,7 @@ _SHORTCUTS = (
         hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
         why=(
             f"Ann’s name was on lease 2, so the scoreboard took her stale {OLD} from lease 1. That used up lease 2, "
-            f"and her {NEW} was refused. Only a blank scoreboard gives out leases, so nobody can fix it."
+            f"and her {NEW} was refused. The scoreboard grants leases only when it’s blank, so nobody can fix it."
         ),
         star=1,
         display=_Stale(),

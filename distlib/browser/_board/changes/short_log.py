@@ -126,7 +126,7 @@ class _OneHoldHotel(_Company):
 
 @dataclass(frozen=True)
 class _MarkingAgent(tpc.Coordinator):  # type: ignore[misc]
-    """A coordinator that saves only the highest number that it has committed, and presumes the same of lower ones."""
+    """A coordinator that saves only its highest committed number, and presumes that all lower ones committed too."""
 
     mark: int = 6  # on disk
 
@@ -361,7 +361,7 @@ _SHORT_LOG = (
         hint="Suppose the hotel misses “Cancel”, and has to ask. What could change the agent’s answer?",
         why=(
             "You kept “Cancel” from the hotel, and let Dan’s booking move the log past Alice’s number. “Booked up to "
-            "#8” includes her cancelled #7. Such a number is called a high-water mark, and it can’t record a gap."
+            "#8” includes her cancelled #7. That #8 is called a high-water mark, and it can’t record a gap."
         ),
         boast="I cancel properly, I number everything, and my log fits on a stamp.",
         last_word="It’s a lovely room. How well does she swim?",

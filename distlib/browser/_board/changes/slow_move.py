@@ -111,7 +111,7 @@ class Forwarded(CarefulMove):
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
-        return stake if no_forwarding_loop(world) else stake._replace(note="Each server leaves the save to the other.")
+        return stake if no_forwarding_loop(world) else stake._replace(note="Each server passes the save to the other.")
 
     def outlook(self, world: World) -> tuple[str, str]:
         if disks_with_essay(world):

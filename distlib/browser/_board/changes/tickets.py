@@ -23,7 +23,7 @@ _TERM = (office.TERM_SECONDS, office.TERM_SECONDS)
 class _Brake(Node[Message, None]):
     """A lock that stops the wheel during a lease, and reuses a released token. Only its first lease can expire."""
 
-    token: int = 1  # that of the current lease, or else of the next one
+    token: int = 1  # the current lease's token, or the next one to be granted
     holder: str = "ann"
     waiting: str = ""
 
@@ -115,7 +115,7 @@ class _Boarding(Tickets):
             case office.Release() if old.holder == step.source:
                 return f"Key {old.token} is back on its hook. {outcome}"
             case office.Release() if old.holder:
-                return "It says key 1, and key 1 is the one that’s out. The wheel turns."
+                return "Ann’s old “Unlock” says key 1, which matches Bob’s key. The wheel turns."
             case "over":
                 return f"Key 1 has expired, so the lock throws it away. {outcome}"
             case "loaded":

@@ -113,7 +113,7 @@ class WorkingRobot(tpc.Bank):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class _JobDone(Message):
-    """The end of an earlier job, which releases the lock without saying whose lock it is."""
+    """A notice that a job has ended. It releases the lock, but doesn't identify the job."""
 
 
 class _RobotWithSign(WorkingRobot):
@@ -324,7 +324,7 @@ _VOTE_THEN_SAVE = (
             "Your duplicate “Job done” was about lunch, but it freed Rusty from another job. Databases call the BUSY "
             "sign a lock. A lock must survive a crash, and only the job that took it may release it."
         ),
-        hint="A crash can’t clear BUSY. What can, and does it work only once?",
+        hint="A crash can’t clear BUSY. Which message can, and could it arrive twice?",
         needs_resend=True,
         boast="Fine, it saves first. Pull the plug all you like: BUSY means BUSY.",
         last_word="On the bright side, it arrived in under 30 minutes.",

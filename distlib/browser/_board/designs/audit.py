@@ -197,7 +197,7 @@ _TOO_SOON = _Attack(
         Move("deliver x>writer", "Both guards say 11:59, so the move belongs in both noon reports."),
         Move("deliver writer>x", "The crown leaves the Tower. The engineer delays the Palace’s “Move it”."),
         Move("timer x"),
-        Move("timer y", "The guard hasn’t had “Move it”, but reports immediately: “Not here”."),
+        Move("timer y", "The guard hasn’t received “Move it”, but reports immediately: “Not here”."),
         Move("deliver y>reader"),
         Move("deliver x>reader"),
     ),
@@ -213,7 +213,7 @@ _FOILED = _Attack(
         "The guard signs the crown in at 12:01. At noon the Palace had no crown, so the report says “Not here”.",
     ),
     why=(
-        "One move, one timestamp: take the later one, and make ready guards await “Move it”. A move must never change "
+        "One move, one timestamp: take the later one. Once ready, guards wait for “Move it”. A move must never change "
         "an answer already given. Asking everyone about one moment is called a snapshot read."
     ),
     last_word="One crown, no arrests, and nobody had to fib. I’m almost disappointed.",
@@ -245,7 +245,7 @@ BLUEPRINTS = {
         decisions=(
             Decision(
                 "timestamp",
-                "The Tower’s noon report said “It’s here”. What time do they log for the move?",
+                "At noon, the Tower reported “It’s here”. What time do the guards log for the move?",
                 (
                     Option("own", "Each logs their own time", "The Palace logs 11:59, the Tower 12:01.", "person"),
                     Option("earlier", "Both log the earlier time", "11:59, when the Palace got ready.", "undo"),
@@ -254,10 +254,10 @@ BLUEPRINTS = {
             ),
             Decision(
                 "midway",
-                "At noon, a guard is ready, but hasn’t been told the move’s time. What then?",
+                "At noon, a guard is ready, but doesn’t know what time to log. What then?",
                 (
                     Option("answer", "Ready guards report anyway", "The logbook shows no move yet.", "bolt"),
-                    Option("wait", "Ready guards wait for “Move it”", "It says what time to log.", "pause"),
+                    Option("wait", "Ready guards wait for “Move it”", "That message says what time to log.", "pause"),
                 ),
             ),
         ),

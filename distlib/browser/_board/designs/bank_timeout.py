@@ -113,7 +113,7 @@ _OVERTAKEN: dict[str, Any] = {
         Move(_CATS_YES, "Here comes her delayed yes. That makes two, so head office says “Go”."),
     ),
     "why": (
-        "Cat’s yes hadn’t arrived, but it was still in flight. Head office let her leave but kept the job open, so "
+        "Cat’s yes was still in flight when her request arrived. Head office let her leave but kept the job open, so "
         "the delayed yes made it say “Go”."
     ),
     "last_word": "There was nothing to cross out, until I delivered it.",
@@ -128,7 +128,7 @@ _STARVED: dict[str, Any] = {
         Move(_DANS_REQUEST_IS_LOST, "The engineer loses that one too. The horse is getting nervous."),
     ),
     "why": (
-        "The gold is safe, but Dan waited for nothing. He hadn’t said yes, so head office couldn’t possibly have "
+        "The gold is safe, but Dan didn’t need to wait. He hadn’t said yes, so head office couldn’t possibly have "
         "said “Go”."
     ),
     "last_word": "I can lose lunch requests all week.",
@@ -141,14 +141,14 @@ _BLOCKING: dict[str, Any] = {
         _CAT_ASKS,
         Move(_CATS_REQUEST, "It calls the whole job off."),
         Move(_CATS_YES, "The engineer tries your trick with the late yes, but the job is already off."),
-        Move("lose coordinator>p1 Decision", "The engineer loses Cat’s answer instead."),
+        Move("lose coordinator>p1 Decision", "The engineer loses the reply to Cat instead."),
         Move("timer p1", "She doesn’t guess. She asks again."),
         Move(_CATS_REQUEST, "It repeats “It’s off”."),
         Move("deliver coordinator>p1 Decision", "Cat joins Dan in time for pudding."),
     ),
     "why": (
         "Dan had promised nothing, so he could just leave. Cat had said yes, so she had to wait for the decision, "
-        "which is called blocking. Give up whenever you like before your yes, but never on your own after it."
+        "which is called blocking. You may give up on your own before you say yes, but never afterwards."
     ),
     "last_word": "So they can go to lunch, as I said all along. You just filled in the details.",
 }
@@ -169,7 +169,7 @@ def _draft(before: str, after: str, early: str) -> Draft:
 
 BLUEPRINTS = {
     "a bank times out": Blueprint(
-        goal="Nobody works alone, or waits needlessly for lunch.",
+        goal="Let nobody work alone or wait needlessly for lunch.",
         premise="Two yeses still mean “Go”. Any message may be late or lost.",
         decisions=(
             Decision(
@@ -182,7 +182,7 @@ BLUEPRINTS = {
             ),
             Decision(
                 "after",
-                "And if the teller has said yes?",
+                "At noon, what if a teller has said yes?",
                 (
                     Option("leave", "After a yes, send “No” and leave", "Take the yes back, and don’t wait.", "send"),
                     Option("ask", "After a yes, ask for lunch", "Wait until head office answers.", "timer"),

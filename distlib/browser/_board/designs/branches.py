@@ -79,7 +79,7 @@ _HIDDEN_PAYMENT = (
     Move("timer b a, 20", "Bob mails Ann $20 before he counts, so it has no stamp. The engineer holds it back."),
     Move("deliver a>b Marker", "Bob counts $80, and tells Ann that he has sent one payment."),
 )
-_DECOY = Move("timer b a, 5", "Now he mails Ann another $5. He has counted it, so it’s stamped.")
+_DECOY = Move("timer b a, 5", "Now he mails Ann another $5. He has already counted, so it’s stamped.")
 _DECOY_ARRIVES = "deliver b>a Payment(amount 5"
 
 _EARLY_MISTAKES: dict[str, dict[str, Any]] = {

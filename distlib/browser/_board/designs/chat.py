@@ -214,7 +214,7 @@ _ANN_HAS_SUSHI = (Move("deliver cat>ann"), Move("deliver ann>bob"))
 _BOB_RESTARTS, _BOB_REPLIES = "timer bob restart", "deliver cat>bob"
 _PIZZA = "deliver bob>ann Numbered(number 1, content Post"
 _REPLY = "deliver bob>ann Numbered(number {}, content Ack"
-_BOB_LEAVES = Move(_BOB_REPLIES, "Bob answers “Sushi” with #2. He isn’t missing any texts, so he leaves for pizza.")
+_BOB_LEAVES = Move(_BOB_REPLIES, "Bob’s reply to “Sushi” is #2. He isn’t missing any texts, so he leaves for pizza.")
 
 _STORIES: dict[str, dict[str, Any]] = {
     "ask": {
@@ -297,7 +297,7 @@ BLUEPRINTS = {
                 "Ann has Bob’s #2. What should she do about the missing #1?",
                 (
                     Option("timeout", "Skip it after five minutes", "One slow text shouldn’t ruin dinner.", "timer"),
-                    Option("wait", "Keep asking for it", "Ann stays at home until it comes, however hungry.", "pause"),
+                    Option("wait", "Keep asking for it", "However hungry she gets, Ann waits until it comes.", "pause"),
                 ),
             ),
         ),

@@ -97,7 +97,7 @@ _SILENT_COMMIT: dict[str, Any] = {
         _ANNS_YES,
         _BOB_ANSWERS,
         _BOBS_YES,
-        Move("crash coordinator", "The engineer pulls her plug, and can leave it out for years."),
+        Move("crash coordinator", "The engineer crashes the registrar, who may stay down for years."),
         _WRITE,
         Move(_READ, "Bob has had no reply either, so he gives the registrar one more year."),
         Move(f"timer p2 {_SILENCE}", "A year passes, so Bob calls it off. But “Married” is still in the post."),
@@ -113,14 +113,14 @@ _NEEDLESS_WAIT: dict[str, Any] = {
     "script": (
         _ANN_ANSWERS,
         _ANNS_YES,
-        Move("crash coordinator", "The engineer pulls her plug, and can leave it out for years."),
+        Move("crash coordinator", "The engineer crashes the registrar, who may stay down for years."),
         Move("lose coordinator>p2 Prepare", "The question is lost, so Bob has nothing to answer."),
         _WRITE,
         Move(_READ, "Bob tells Ann to hold on for a question that will never reach him."),
         Move("deliver p2>p1", "Ann keeps the dress on. The cake grows cobwebs."),
     ),
     "why": (
-        "Ann may now wait for years, and for nothing. The registrar can’t marry them without Bob’s “I do”, so Bob "
+        "Ann may now wait for years, quite needlessly. The registrar can’t marry them without Bob’s “I do”, so Bob "
         "knew that they weren’t married. What could he safely have told Ann instead of “Hold on”?"
     ),
     "last_word": "I do love a long engagement.",
@@ -132,7 +132,7 @@ _TERMINATION: dict[str, Any] = {
         _ANNS_YES,
         _BOB_ANSWERS,
         _BOBS_YES,
-        Move("crash coordinator", "The engineer pulls her plug, and holds back her letters."),
+        Move("crash coordinator", "The engineer crashes the registrar, and holds back her letters."),
         _WRITE,
         Move(_READ, "That was your trick, but this time Bob waits. So does Ann. Seven years go by."),
         Move("start coordinator", "The engineer gets bored at last. The register still says “Ann + Bob”."),

@@ -130,8 +130,8 @@ class _SignedVotes(Liar):
 _MAL_FOR_BIKE, _MAL_FOR_PIZZA = "deliver liar>a Vote(value x", "deliver liar>b Vote(value y"
 _CAT_IS_LATE = "Ann and Cat vote “Bike”, and Bob votes “Pizza”. The engineer is delaying Cat’s vote to Bob."
 _TRICKS = {
-    "postmark": "Mal has put it in a new envelope with today’s date, so it counts.",
-    "serial": "It never arrived last week, so its number looks new, and it counts.",
+    "postmark": "Mal put this old vote in a new envelope with today’s date, so it counts.",
+    "serial": "This vote never arrived last week, so its number looks new, and it counts.",
 }
 _FLAWS = {
     "postmark": (
@@ -207,7 +207,7 @@ def _draft(election: str, check: str) -> Draft:
         so_far=_CAT_IS_LATE,
         script=(
             *script,
-            _replay("b", "c", check, "Cat signed it with last week’s date, so Bob bins it."),
+            _replay("b", "c", check, "Cat signed this vote with last week’s date, so Bob bins it."),
             Move(
                 "deliver c>b",
                 "Cat’s real vote is “Bike”. The pizza can’t reach three votes, so only Ann spends the coin.",

@@ -89,7 +89,7 @@ _STORIES: dict[str, dict[str, Any]] = {
         "script": (
             Move(_LOLA_VOTES),
             Move(_LOLAS_YES, "The ringmaster ticks Lola’s name, and waits for Hugo."),
-            Move("lose coordinator>p2 Prepare", "The engineer loses Hugo’s “Are you ready?”"),
+            Move("lose coordinator>p2 Prepare", "The engineer loses the ringmaster’s question to Hugo."),
             Move(f"timer p2 {_QUIT}", "“Nobody ignores an artist!” Hugo hasn’t promised anything, and quits."),
             Move(_TIMEOUT, "Hugo hasn’t objected, so the ringmaster shouts “Go!”"),
         ),

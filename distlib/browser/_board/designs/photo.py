@@ -124,7 +124,7 @@ _WITH_NUMBERS: dict[str, dict[str, Any]] = {
     "acknowledged": {
         "script": (
             *_DELETED,
-            Move("timer b gossip", "The laptop confirms by sending the tombstone back."),
+            Move("timer b gossip", "The laptop acknowledges the tombstone by sending it back."),
             Move(f"deliver b>a {_DELETION}", "Both devices have the tombstone, so the phone drops its own."),
             _RETURNS,
         ),
@@ -152,7 +152,7 @@ _WITH_NUMBERS: dict[str, dict[str, Any]] = {
             Move(_OLD_SYNC, "The old sync arrives. It’s only #1, so the newest tombstone, #2, turns it away."),
         ),
         "why": (
-            "Unlike a clock, this count never goes back: it’s called a version number. The newest tombstone therefore "
+            "This count is a version number: unlike a clock, it never goes back. The newest tombstone therefore "
             "outranks every stale sync. Tidy a tombstone away only when something else does its job."
         ),
         "last_word": "So the phone gets to tidy up after all. I’ve been saying that since round 1.",
@@ -187,7 +187,9 @@ BLUEPRINTS = {
                 "cleanup",
                 "Which tombstones does the phone keep?",
                 (
-                    Option("acknowledged", "Keep unconfirmed tombstones", "Bin each once the laptop has it.", "link"),
+                    Option(
+                        "acknowledged", "Keep unconfirmed tombstones", "Bin each one after the laptop gets it.", "link"
+                    ),
                     Option("latest", "Keep the newest tombstone", "It blocks any older sync. Bin the rest.", "shield"),
                     Option(_MONTH, "Keep a month of tombstones", "A sync normally takes only seconds.", "tombstone"),
                 ),

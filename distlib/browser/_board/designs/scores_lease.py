@@ -62,7 +62,7 @@ class _Query:
 class _Database(Node[Any, Any]):
     """A database that runs one query at a time.
 
-    Of two queries, it sends an error to the "first" to arrive, to the "second", or to the one with the "older" lease.
+    If two queries overlap, it rejects the "first" to arrive, the "second", or the one with the "older" lease.
     """
 
     drops: str
@@ -192,7 +192,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "last_word": "You swapped the rule, so I swapped the calls.",
     },
     "older": {
-        "so_far": f"Bob is on the phone with lease 3. Ann’s old {OLD} and her expired call are still in flight.",
+        "so_far": f"Bob is on the phone with lease 3. Ann’s old {OLD} and her late call are still in flight.",
         "script": (
             *_BOTH_DIAL,
             Move(_BOBS_CALL),
@@ -232,7 +232,7 @@ BLUEPRINTS = {
                 "drops",
                 "Two calls overlap. Which goes on hold?",
                 (
-                    Option("first", "The first call goes on hold", "The reporter takes the latest to arrive.", "phone"),
+                    Option("first", "The first call goes on hold", "The reporter takes the later call.", "phone"),
                     Option("older", "The older lease goes on hold", "Even if that fan is already talking.", "timer"),
                     Option("second", "The second call goes on hold", "A late call can’t interrupt anybody.", "pause"),
                 ),
@@ -241,7 +241,9 @@ BLUEPRINTS = {
                 "checks",
                 "How does the scoreboard check a post?",
                 (
-                    Option("score", "Check the score", f"It refuses nonsense, and {OLD} after a {NEW}.", "star"),
+                    Option(
+                        "score", "Check the score", f"It refuses nonsense, and won’t replace {NEW} with {OLD}.", "star"
+                    ),
                     Option(
                         "number", "Check the lease’s number", "It accepts anything from the current lease.", "ticket"
                     ),

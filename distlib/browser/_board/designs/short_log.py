@@ -169,7 +169,7 @@ BLUEPRINTS = {
                 (
                     Option("same", "Cancel #1, and retry as #1", "It’s the same trip, so it keeps its number.", "undo"),
                     Option(
-                        "new", "Cancel #1, and retry as #2", "It never reuses a number, even after a crash.", "ticket"
+                        "new", "Cancel #1, and retry as #2", "Numbers are never reused, even after a crash.", "ticket"
                     ),
                     Option("open", "Keep #1 open, and add #2", "A slow yes never goes to waste.", "timer"),
                 ),

@@ -143,7 +143,7 @@ def _draft(order: str, recovery: str) -> Draft:
 BLUEPRINTS = {
     "vote, then save": Blueprint(
         goal="Parade one whole horse, with no pizza.",
-        premise="“Job done” is fixed. But a robot can still crash at any moment, and the mayor may give up waiting.",
+        premise="The “Job done” bug is fixed. A robot can still crash at any time, and the mayor may give up waiting.",
         decisions=(
             Decision(
                 "order",
