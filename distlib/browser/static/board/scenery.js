@@ -57,7 +57,6 @@
   const street = () => [
     fill("mid", below(0)), fill("ground", below(22)), line("near", 2, "M-520 22H520"), line("pale", 4, across(80, (x) => `M${x - 18} 84h36`)),
   ];
-  const rider = (picture) => svg("foreignObject", { x: -22, y: -34, width: 44, height: 44 }, el("span", { "data-picture": picture }));
   const bank = (x, paint) => at(x, 0, 1,
     fill("near", box(-72, 0, 144, 112)), fill("lit", arch(-11, -12, 22, 52)), fill(paint, gable(-88, -118, 176, 46), box(-86, 0, 172, 7)),
     fill("pale", [-70, -36, 20, 54].map((left) => box(left, -12, 16, 94)), box(-80, -104, 160, 14), box(-79, -7, 158, 7)), fill("gold", disc(0, -136, 10)));
@@ -231,7 +230,6 @@
     fairground: () => [
       sky(190, -225, 24), fill("far", hills(50, 80, 40, 70, 40)),
       at(-112, -146, 1, line("near", 2, disc(0, 0, 76), times(12, (i) => `M0 0L${spoke(i / 12, 108)}`)), line("near", 4, disc(0, 0, 108)), line("deep", 6, "M-52 146L0 0l52 146"),
-        [[10, "dog-face"], [2, "horse"]].map(([seat, picture]) => at(...spoke(seat / 12, 108), 1, rider(picture))),
         motley(times(12, (i) => `M${spoke(i / 12, 108)}m-14 4h28a14 16 0 0 1-28 0z`)), fill("lit", disc(0, 0, 10))),
       fill("ground", below(0)), [[135, 1], [335, 0.65], [-320, 0.65]].map(([x, size]) => at(x, 6, size,
         fill("pale", box(-88, 0, 176, 72), "M-100-70Q-30-104 0-156Q30-104 100-70z"), line("deep", 2, "M0-156v-26"), fill("gold", "M0-184l26 8l-26 8z"),
