@@ -126,6 +126,15 @@ def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page:
     expect(board.locator(".db-verdict")).to_have_text("Lola in custard")
 
 
+def test_a_win_is_not_called_the_shortest_if_the_player_lost_a_message_for_nothing(page):
+    page.goto("/book/puzzles.html")
+    board = board_of(page, "one yes")
+    press(board, "deliver coordinator>p1", "lose coordinator>p2", "deliver p1")
+    press(board, "timer p1", "deliver p1>p2", "deliver coordinator>p1")
+    expect(board.locator(".db-verdict")).to_have_text("Lola in custard")
+    expect(board.locator(".db-note")).not_to_contain_text(SHORTEST)
+
+
 def test_the_stake_counts_a_payment_as_soon_as_the_to_do_list_has_saved_it(page, monkeypatch):
     def count_orders(world):
         orders, _ = outbox.saved(world)

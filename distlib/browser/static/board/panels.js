@@ -189,7 +189,7 @@
       return text(isGoal ? "stuck" : "violated", { name });
     };
     const count = run.stepsToFlaw;
-    if (options.isPuzzle) return [count + run.headStart === level.search?.distance && text("shortest")];
+    if (options.isPuzzle) return [count + run.headStart === level.search?.distance && !run.hasWastedMove && text("shortest")];
     const isTold = level.goal && won.harm; // the story has its own goal, and never mentions the claims
     return [text(count === 1 ? "wonInOne" : "wonIn", { count }), ...(isTold ? [] : won.claims.map(failure))];
   };

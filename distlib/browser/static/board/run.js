@@ -184,6 +184,12 @@
       return this.stepsUpTo(this.flawedFrame ?? this.now);
     }
 
+    /* Whether the player made a move before the flaw that wasn't a step: a needless loss, or a delivery that was ignored. */
+    get hasWastedMove() {
+      const played = this.frames.slice(this.start, this.frames.indexOf(this.flawedFrame ?? this.now));
+      return played.some(({ run, event }, place) => run === played[place - 1]?.run && event.kind !== "duplicate");
+    }
+
     /* Add a frame. Without a `scene`, the event changes only which envelopes are shown. */
     push(event, scene = this.now.scene, step = "", more = {}) {
       const [old, doubled] = [this.oldAfter(event), this.doubledAfter(event)];

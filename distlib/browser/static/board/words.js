@@ -182,7 +182,7 @@ dsBoard.WORDS = {
   violated: "The claim “{name}” no longer holds.",
   stuck: "The goal “{name}” can never be reached now.",
   aftermath: "You’ve done enough. Now watch the consequences.",
-  finale: "That’s it! Deliver the highlighted envelope, and watch the damage.",
+  finale: "That’s it! To see the damage, start with the highlighted envelope.",
   nextFinale: "You’ve already won. Keep delivering to see how it ends.",
   fatalLoss: "That’s it! Now press the highlighted cross to lose that message.",
   settling: "You’re right: nobody can break it. Now watch how your run ends.",
