@@ -330,7 +330,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="I asked if it was still there. I should have asked if it had ever left.",
             star=0,
             rule="If the audit finds a second crown, it checks that the first one is still there.",
-            so_far="The guards now pass an audit form between them. The Tower guard has just signed for one crown.",
+            so_far=(
+                "Out on bail, the Queen now leaves the moving to her guards. "
+                "The Tower has signed the audit form: one crown."
+            ),
             why=(
                 "The crown left and came back, so the Tower looked as if nothing had happened. That’s called the ABA "
                 "problem, and it’s why databases compare version numbers or timestamps instead of values."

@@ -176,7 +176,7 @@ def _old_trick(choice: str, commit: str) -> tuple[Move, ...]:
 
 _COUNTS_IT = "The crown arrives. The logbook says 11:59, so the guard reports that it was here at noon."
 _TWO_TIMESTAMPS = _Attack(
-    _old_trick("The Tower will use 12:01, and the Palace will use 11:59.", _COUNTS_IT),
+    _old_trick("By your rule, the Tower will log 12:01, and the Palace will log 11:59.", _COUNTS_IT),
     why=(
         "That’s round 3 again. The logbooks say that the crown reached the Palace at 11:59 and left the Tower at "
         "12:01, so at noon it was in both."
@@ -184,7 +184,7 @@ _TWO_TIMESTAMPS = _Attack(
     last_word="The crown arrived before it left. I’m calling it Express Delivery.",
 )
 _BACKDATED = _Attack(
-    _old_trick("She tells both guards to use the earlier timestamp, 11:59.", _COUNTS_IT),
+    _old_trick("By your rule, the Queen tells both guards to log the earlier time, 11:59.", _COUNTS_IT),
     why=(
         "The Tower guard had already reported the crown at noon. The Queen then dated the move 11:59, which made that "
         "report false. Which timestamp would have kept it true?"
@@ -193,8 +193,8 @@ _BACKDATED = _Attack(
 )
 _TOO_SOON = _Attack(
     (
-        Move("deliver writer>x", "The Tower’s clock says 11:59 too."),
-        Move("deliver x>writer", "Both guards say 11:59, so the move belongs in both noon reports."),
+        Move("deliver writer>x", "In this attack, the Tower guard also gets ready before noon, at 11:59."),
+        Move("deliver x>writer", "Both guards got ready at 11:59, so by your rule both will log 11:59."),
         Move("deliver writer>x", "The crown leaves the Tower. The engineer delays the Palace’s “Move it”."),
         Move("timer x"),
         Move("timer y", "The guard hasn’t received “Move it”, but reports immediately: “Not here”."),
@@ -202,14 +202,15 @@ _TOO_SOON = _Attack(
         Move("deliver x>reader"),
     ),
     why=(
-        "The move was timestamped 11:59, so it belonged in both reports. But the Palace guard reported before “Move "
-        "it” arrived, and left the crown out."
+        "Both guards got ready at 11:59, so any of the three rules dates the move before noon. The Tower’s report "
+        "included the move. But the Palace guard reported at noon sharp, before “Move it” arrived, and missed the "
+        "crown."
     ),
     last_word="Even my first version got that bit right. I’m framing this.",
 )
 _FOILED = _Attack(
     _old_trick(
-        "Dating the move 11:59 would contradict the Tower’s noon report, so she uses 12:01.",
+        "By your rule, the Queen picks the later time, 12:01. The Tower’s noon report stays true.",
         "The guard signs the crown in at 12:01. At noon the Palace had no crown, so the report says “Not here”.",
     ),
     why=(
@@ -239,25 +240,25 @@ BLUEPRINTS = {
     "an audit without locks": Blueprint(
         goal="The crown must move, and the auditor must count it exactly once.",
         premise=(
-            "As in round 1, the Queen says “Get ready”, then “Move it”. As in round 3, each guard has a clock, "
-            "and reports who had the crown at noon."
+            "The Queen is back in charge, with round 1’s “Get ready” and “Move it”. As in round 3, the guards log "
+            "the move, and report who had the crown at noon."
         ),
         decisions=(
             Decision(
                 "timestamp",
-                "At noon, the Tower reported “It’s here”. What time do the guards log for the move?",
+                "A guard may report at noon, and only then get ready. What time should the guards log for the move?",
                 (
-                    Option("own", "Each logs their own time", "The Palace logs 11:59, the Tower 12:01.", "person"),
-                    Option("earlier", "Both log the earlier time", "11:59, when the Palace got ready.", "undo"),
-                    Option("later", "Both log the later time", "12:01, when the Tower got ready.", "timer"),
+                    Option("own", "Each guard logs their own time", "When that guard got ready.", "person"),
+                    Option("earlier", "Both log the earlier time", "When the first guard got ready.", "undo"),
+                    Option("later", "Both log the later time", "When the second guard got ready.", "timer"),
                 ),
             ),
             Decision(
                 "midway",
-                "At noon, a guard is ready, but doesn’t know what time to log. What then?",
+                "At noon, a guard is ready but hasn’t received “Move it”. When should that guard report?",
                 (
-                    Option("answer", "Ready guards report anyway", "The logbook shows no move yet.", "bolt"),
-                    Option("wait", "Ready guards wait for “Move it”", "That message says what time to log.", "pause"),
+                    Option("answer", "Always report at noon sharp", "The logbook shows no move yet.", "bolt"),
+                    Option("wait", "Once ready, wait for “Move it”", "That message says what time to log.", "pause"),
                 ),
             ),
         ),

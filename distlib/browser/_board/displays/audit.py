@@ -58,7 +58,9 @@ def _signing(step: Happening) -> str:
     holder = crown_holder(step.before)
     if step.name == "x":
         return "The guard sends the crown off." if holder == "x" else "The guard signs the crown out, after the fact."
-    return "The guard collects the packed crown from the Tower." if holder else "The guard signs the crown in."
+    if holder:
+        return "The guard fetches the packed crown, although the Tower has yet to sign it out."
+    return "The guard signs the crown in."
 
 
 def _is_ordered(world: World) -> bool:
@@ -178,7 +180,9 @@ class Audit(Story):
             return [cushion(has_crown, shade)]
         if has_crown:
             return [Entry("Crown packed", shade=shade, symbol="parcel")]
-        return [cushion(False, shade)._replace(text="Crown collected" if name == "x" else "Crown expected")]
+        if name == "x":  # the Palace has fetched the crown, but the Tower's "Move it" is still in flight
+            return [Entry("Not signed out yet", shade=shade, is_firm=False, symbol="page")]
+        return [cushion(False, shade)._replace(text="Crown expected")]
 
     def holder(self, world: World) -> str:
         """Return the guard who has the crown, or an empty string if it is in flight."""
