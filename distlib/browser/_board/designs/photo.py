@@ -152,10 +152,11 @@ _WITH_NUMBERS: dict[str, dict[str, Any]] = {
             Move(_OLD_SYNC, "The old sync arrives. It’s only #1, so the newest tombstone, #2, turns it away."),
         ),
         "why": (
-            "This count is a version number: unlike a clock, it never goes back. The newest tombstone therefore "
-            "outranks every stale sync. Tidy a tombstone away only when something else does its job."
+            "Your count is a version number, which never goes back, so tombstone #2 always beats photo #1. Refusing "
+            "an older sync loses nothing, because only the phone changes the album. Always keep the "
+            "newest number."
         ),
-        "last_word": "So the phone gets to tidy up after all. I’ve been saying that since round 1.",
+        "last_word": "Beaten by twelve bytes. I had plans for those bytes.",
     },
 }
 
@@ -172,8 +173,8 @@ def _draft(order: str, cleanup: str) -> Draft:
 
 BLUEPRINTS = {
     "back from the dead": Blueprint(
-        goal="Keep the deleted photo from coming back.",
-        premise="Ann deletes a lot of party photos, always on her phone. It has no room for all the tombstones.",
+        goal="Keep the deleted photo off Ann’s phone.",
+        premise="Only the phone adds or deletes photos; the laptop just copies. The phone can’t keep every tombstone.",
         decisions=(
             Decision(
                 "order",
@@ -188,9 +189,17 @@ BLUEPRINTS = {
                 "Which tombstones does the phone keep?",
                 (
                     Option(
-                        "acknowledged", "Keep unconfirmed tombstones", "Bin each one after the laptop gets it.", "link"
+                        "acknowledged",
+                        "Keep unacknowledged tombstones",
+                        "Bin each one once the laptop says “Deleted it too”.",
+                        "link",
                     ),
-                    Option("latest", "Keep the newest tombstone", "It blocks any older sync. Bin the rest.", "shield"),
+                    Option(
+                        "latest",
+                        "Keep the newest tombstone",
+                        "Refuse older syncs: the phone already has every older change.",
+                        "shield",
+                    ),
                     Option(_MONTH, "Keep a month of tombstones", "A sync normally takes only seconds.", "tombstone"),
                 ),
             ),

@@ -55,7 +55,7 @@ class Photo(Story):
     )
     goal = "Make Ann’s deleted photo return to her phone."
     prelude = ("timer a update",)
-    opening = "Ann regrets this photo. “Sync” copies it to her laptop. Her phone is nearly full and loves to tidy up."
+    opening = "Ann wore a lampshade, and her phone has the only evidence."
     normal = "Ann deletes the photo, and the tombstone turns the laptop’s old copy away."
     normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
     experiments = (
