@@ -100,7 +100,7 @@ def _saving_to_both_servers() -> dict[str, Any]:
 
 
 class _ImpatientMove(TrustedSave):
-    goal = "Get Ann both an A and a zero."
+    goal = "Put both servers in charge, but get the essay onto only one."
     cause = "Ann gets an A on one server, and a zero on the other."
     can_ann_retry = False
     timers: ClassVar = {**Essay.timers, "unfreeze": "Give up waiting"}
@@ -125,7 +125,8 @@ class _ImpatientMove(TrustedSave):
 
     def outlook(self, world: World) -> tuple[str, str]:
         if _servers_in_charge(world) > 1:
-            return "Two grades, but both are " + ("A’s." if disks_with_essay(world) else "zeros."), "wait"
+            contents = "have the essay" if disks_with_essay(world) else "are blank"
+            return f"Both are in charge, but both {contents}.", "wait"
         return "Ann gets one grade per server in charge.", "calm"
 
     def harm(self, world: World) -> str:
@@ -241,7 +242,7 @@ _HOTFIXES = (
             "The old server took silence to mean that the move had failed, but the new server took charge anyway. "
             "Both are now in charge, which is called split brain, and a save to one never reaches the other."
         ),
-        hint="Two grades need two servers in charge. If no reply comes, does that prove that the file won’t arrive?",
+        hint="The old server can give up waiting and take charge again. Does that stop the file from arriving?",
         display=_ImpatientMove(),
         arguments={
             "nodes": runs.chunk(server=_ImpatientServer) | {"directory": QuietDirectory()},

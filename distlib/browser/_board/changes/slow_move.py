@@ -210,10 +210,10 @@ class _LeftBehind(CarefulMove):
 _SHORTCUTS = (
     Change(
         title="Forward the save",
-        boast="No more ignored saves, no more wrong doors. We have mail forwarding!",
+        boast="No more fish, and no more asking for directions. We have mail forwarding!",
         last_word="Zero downtime! Both servers have never been busier.",
         star=2,
-        rule="No save is ignored: a server that isn’t in charge forwards it to the other.",
+        rule="A server that isn’t in charge of the file forwards saves to the other server.",
         so_far="Ann is saving her essay into a blank file. The old server has that file, so it is in charge.",
         why=(
             "You kept the blank file in flight, so neither server was in charge, and each passed Ann’s save to the "

@@ -96,7 +96,7 @@ class _Attack(NamedTuple):
 _FILE_LEAVES = Move("deliver directory>s1")
 _SAVE, _FORWARDED, _FILE = "deliver client>s1 Write", "deliver s1>s2 Forward", "deliver s1>s2 Take"
 _IS_FORWARDED = Move(_SAVE, "The old server is frozen, so it forwards the save, and promises Ann nothing.")
-_IS_LOST = Move("lose s1>s2 Forward", "The engineer loses the forwarded save.")
+_IS_LOST = Move("lose s1>s2 Forward", "The engineer loses the forwarded copy of the save.")
 
 _LEFT_BEHIND = _Attack(
     (
@@ -107,12 +107,18 @@ _LEFT_BEHIND = _Attack(
         Move("deliver s2>directory"),
         Move("deliver directory>s1 Drop", "The old server wipes its disk, and the only copy of the essay with it."),
     ),
-    why="As in round 3, “Saved” came from a server whose disk was about to be wiped.",
+    why=(
+        "The forwarded copy was lost, so only the old disk had the essay when that disk was wiped. "
+        "Ann had already seen “Saved”, so she never retried."
+    ),
     last_word="I learned that one from you.",
 )
 _EMPTY_PROMISE = _Attack(
     (Move(_SAVE, "The old server forwards the save, and tells Ann “Saved”."), _IS_LOST, Move("deliver s1>client")),
-    why="The old server said “Saved” when the essay was only in an envelope, and the network may lose any envelope.",
+    why=(
+        "The forwarded save was lost before any disk had the essay. "
+        "The old server had already told Ann “Saved”, so she never retried."
+    ),
     last_word="“Saved”, “posted”… they’re very similar words.",
 )
 _LOOP = _Attack(

@@ -140,7 +140,7 @@ class _InTheFishTank(_Deadline):
 
     def stake(self, world: World) -> Stake:
         """Say what has become of the save."""
-        return Stake("The guppy is already on page two.", "bad")
+        return Stake("The guppy ate that save. Ann still has a copy.", "bad")
 
 
 class _MissedDeadline(_Deadline):
@@ -218,8 +218,8 @@ class _SlowMove(_Deadline):
     )
     hint = "The essay could be left behind, overwritten or deleted too early. Can you make any of those happen?"
     why = (
-        "You can keep Ann waiting, but she only has to try again. The old server keeps its copy until the new one has "
-        "the file, and never says “Saved” for a change that the move would leave behind."
+        "Ann keeps her own copy of the essay until she sees “Saved”, so if the guppy eats a save, she retries. "
+        "Only the new server says “Saved”, and only once the essay is on its disk."
     )
     boast = "New directions first, fish second. It’s watertight."
     last_word = "Freeze, copy, confirm, wipe. Dull, isn’t it? I’m very proud."
@@ -261,7 +261,7 @@ class _SlowMove(_Deadline):
             case sharding.Write() if _lands_in_fish_tank(step) and disks_with_essay(step.before):
                 return "Splash! Luckily, the new server already has the essay."
             case sharding.Write() if _lands_in_fish_tank(step):
-                return "Splash! A guppy never says “Saved”, so Ann will have to try again."
+                return "Splash! A guppy never says “Saved”, so Ann keeps her own copy and can retry."
             case sharding.Write() if step.name == "s2" and old_copy_state(step.before) == sharding.NONE:
                 return "The new server writes the essay into Ann’s file, well away from the fish."
             case sharding.At() if has_heard(step.before) or is_misdirected(step):
