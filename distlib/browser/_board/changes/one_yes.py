@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Collection, Hashable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
@@ -130,7 +130,12 @@ class RollCall(Circus):
         return "Time out" if name == RINGMASTER else super().timer(name, timer)
 
     def tally(self, ringmaster: Any) -> str:
-        return ", ".join(f"{ACROBATS[name]} {'✓' if name in ringmaster.voters else '?'}" for name in ACROBATS)
+        return _ticks(ringmaster.voters)
+
+
+def _ticks(voters: Collection[str]) -> str:
+    """Return the names that the ringmaster has ticked."""
+    return ", ".join(f"{acrobat} ✓" for name, acrobat in ACROBATS.items() if name in voters) or "no ticks yet"
 
 
 def _acrobats_agree(world: World) -> bool:
@@ -159,22 +164,18 @@ class _SecondThoughts(RollCall):
         node: Any = world.nodes[name]
         if name == RINGMASTER and node.missing:
             return Label("called it off, still listening", "wait") if node.log else Label("two ticks mean “Go!”")
-        if name in acrobats_who_are(tpc.IN_DOUBT, world):
-            return Label("obeys first order", "good")
         if name in acrobats_who_are(tpc.ABORTED, world) and has_sent_yes(name, world):
             return Label("was sent home")
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Show the ringmaster's list while he is ticking names. After a fall, it would hide the custard."""
+        """Show a ready acrobat's rule, and the ringmaster's list unless it would hide the custard after a fall."""
+        if name in acrobats_who_are(tpc.IN_DOUBT, world):
+            return [Entry("Obeys the first order to arrive", symbol="ladder")]
         node: Any = world.nodes[name]
         if name != RINGMASTER or self.victim(world) or not (node.missing or state_of(name, world) == tpc.COMMITTED):
             return super().entries(name, world)
-        ticked = node.voters if node.missing else ACROBATS
-        return [
-            Entry(f"{acrobat} ✓", shade=2) if each in ticked else Entry(f"{acrobat} ?", is_firm=False)
-            for each, acrobat in ACROBATS.items()
-        ]
+        return [Entry(_ticks(node.voters if node.missing else ACROBATS), shade=-1, is_firm=False)]
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name != RINGMASTER:
