@@ -33,13 +33,13 @@ TAKEAWAYS = {
     ),
     "a file moves": Takeaway(
         "Shard migration",
-        "Storage systems move data between servers whenever they grow or rebalance. Data in flight can be lost, so "
+        "A shard is one piece of a system’s data, like Ann’s file. A shard can be lost while it moves, so "
         "the old server keeps its copy until the new one acknowledges that the data is safely on disk.",
     ),
     "a file moves slowly": Takeaway(
-        "Consistency versus availability",
-        "Storage systems often block writes to a shard while it changes owner, because a short outage is better than "
-        "a lost write. Clients retry, or servers hold their requests until the new owner is ready.",
+        "Moving live data",
+        "Databases often pause saves to a piece of data while it moves between servers, because a short wait is "
+        "better than a lost save. Users retry, as Ann did, or the new server holds their saves until it is ready.",
     ),
     "vote, then save": Takeaway(
         "Write-ahead logging",
