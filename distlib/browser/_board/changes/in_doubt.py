@@ -130,6 +130,8 @@ class _Rebound(Wedding):
         return "Call it off"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name in COUPLE and self.harm(world):
+            return [Entry("Ann + Dan + Bob" if name == "p1" else "Husband no. 2", shade=2, symbol="rings")]
         if name == "p1" and _has_married_dan(world):
             return [Entry("Ann + Dan", shade=1, symbol="rings")]
         return super().entries(name, world)
@@ -137,6 +139,8 @@ class _Rebound(Wedding):
     def status(self, name: str, world: World) -> Label:
         if name == "p1" and _has_married_dan(world):
             return Label("married twice", "bad") if self.harm(world) else Label("moved on", "good")
+        if name == "p2" and self.harm(world):
+            return Label("“Who’s Dan?”", "bad")
         if name == "p2" and state_of(name, world) == tpc.ABORTED:
             return Label("has got the message")
         return super().status(name, world)
@@ -149,7 +153,7 @@ class _Rebound(Wedding):
             case _ if step.kind is Kind.TIMER:
                 return "The registrar is tired of waiting for Ann’s answer. She cancels the wedding, and keeps the fee."
             case "p1", tpc.Decision() if (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
-                return "It’s official, so Ann grieves for a whole afternoon and then marries Dan."
+                return "It’s official, so Ann grieves for a whole afternoon and then marries her ex, Dan."
             case "p1", tpc.Prepare() if after == tpc.ABORTED:
                 return "Ann is on honeymoon with Dan, so she answers “I don’t”."
             case "p1", tpc.Prepare() if after == tpc.IN_DOUBT:
@@ -212,7 +216,7 @@ _EVERYBODY_IN_DOUBT = (
     ),
     Change(
         title="Make it official",
-        rule="Both now wait for the registrar. If she calls it off, Ann marries her ex, Dan, and Bob tries again.",
+        rule="Only the registrar can cancel. On hearing “It’s off”, Ann marries Dan. Bob asks for a new wedding.",
         so_far="The registrar has Bob’s “I do”, but Ann’s is still in the post. You can’t lose messages.",
         why=(
             "Ann meant her “I do” for the first wedding, which was called off. The letter didn’t say so, and the "

@@ -135,8 +135,8 @@ _TERMINATION: dict[str, Any] = {
         Move("crash coordinator", "The engineer crashes the registrar, and holds back her letters."),
         _WRITE,
         Move(_READ, "That was your trick, but this time Bob waits. So does Ann. Seven years go by."),
-        Move("start coordinator", "The engineer gets bored at last. The register still says “Ann + Bob”."),
-        Move("deliver coordinator>p1 Decision", "The letter arrives, and Ann cuts a very hard cake."),
+        Move("start coordinator", "Her disk is the register, which still says “Ann + Bob”."),
+        Move("deliver coordinator>p1 Decision", "The engineer gives in, and Ann cuts a very hard cake."),
         Move("deliver coordinator>p2 Decision", "Bob has gone grey, but he still has the ring."),
     ),
     "why": (
@@ -164,8 +164,8 @@ BLUEPRINTS = {
     "everybody in doubt": Blueprint(
         goal="Marry both or neither, and never keep Ann waiting longer than you must.",
         premise=(
-            "As in round 1, a partner may call it off. Ann has said “I do”, and tells Bob “No reply yet”. A crashed "
-            "registrar can stay down for years."
+            "Rounds 2 and 3 are fixed: no guessing, and letters carry transaction IDs. Back to round 1: Ann has said "
+            "“I do”, and tells Bob “No reply yet”. The registrar may crash for years."
         ),
         decisions=(
             Decision(
