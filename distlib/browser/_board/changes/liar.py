@@ -104,7 +104,7 @@ class _Framing(Liar):
             return Label("rides off" if self.harm(world) else "that’s you")
         if name not in cat.voters:
             return Label("innocent", "bad")
-        return Label("wants a bike")
+        return Label("now wants a bike" if name == "b" else "wants a bike")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         (cat,) = world.of(_Teller)
@@ -148,11 +148,11 @@ class _Framing(Liar):
         if voter == "liar" and voter not in after.voters:
             return "That worked in round 1, but now Cat sees both of your votes. She bans you."
         if voter not in after.voters:
-            return f"Cat now has two different votes with {name}’s name on them, so she bans {name}!"
+            return f"Cat sees two different votes in {name}’s name, but not who posted them. She bans {name}!"
         if after.bought:
             return f"That’s a majority, so Cat buys the {item}. One count, one purchase, and no pony."
         if step.source != voter:
-            return f"The vote has {name}’s name on it, so Cat believes that {name} wants a {item}."
+            return f"Cat can’t see that you posted it. The vote has {name}’s name on it, so she counts it."
         return f"That’s one vote for the {item}, and Cat needs {after.quorum}."
 
     def stake(self, world: World) -> Stake:
@@ -314,7 +314,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "You made Ann and Bob look two-faced, so Cat banned them, leaving you as the majority. A ban is "
                 "safe only if each vote proves who sent it. That’s authentication."
             ),
-            so_far="Cat has Ann’s vote. She trusts the name on a vote, but a forged “Pony” would look fishy.",
+            so_far="Bob is sick of pizza. Cat can’t see who posts a vote, but a forged “Pony” would look fishy.",
             boast="One count, and cheats get banned. Honest voters have nothing to fear.",
             last_word="On the bright side, it was unanimous.",
             star=2,

@@ -240,9 +240,9 @@ BLUEPRINTS = {
                 "check",
                 "How do you stop Mal from reusing old votes?",
                 (
-                    Option("serial", "Number every vote", "Refuse a number that you’ve seen before.", "ticket"),
-                    Option("week", "Date every vote", "Refuse a vote that was signed in another week.", "page"),
-                    Option("postmark", "Date every envelope", "Refuse a vote that was posted in another week.", "send"),
+                    Option("serial", "Number every vote", "The number is signed. Refuse any repeats.", "ticket"),
+                    Option("week", "Date every vote", "The date is signed. Refuse old votes.", "page"),
+                    Option("postmark", "Date every envelope", "Only the vote is signed. Refuse old envelopes.", "send"),
                 ),
             ),
         ),
