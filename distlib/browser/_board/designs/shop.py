@@ -57,6 +57,11 @@ def _has_reminder(world: World) -> bool:
     return bool(saved and saved[1])
 
 
+def _has_timed_out(name: str, world: World) -> bool:
+    """Return whether a node is Mia's phone, and has timed out without a confirmation."""
+    return getattr(world.nodes[name], "shows_failure", False)
+
+
 def _is_never_forgotten(world: World) -> bool:
     """A confirmed order has been shipped or is still in the outbox. A request in flight can be lost."""
     _, parcels = outbox.saved(world)
@@ -82,7 +87,16 @@ class _Reminders(BikeShop):
             return super().disk(name, saved)
         return " + ".join(text for text, orders in zip(("#1 paid", "reminder"), saved, strict=True) if orders)
 
+    def status(self, name: str, world: World) -> Label:
+        if not _has_timed_out(name, world):
+            return super().status(name, world)
+        _, parcels = outbox.saved(world)
+        return Label("out riding", "good") if parcels else Label("wants a bike", "wait")
+
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if _has_timed_out(name, world) and not self.harm(world):
+            _, *bikes = super().entries(name, world) or ()
+            return [Entry("“Timed out”", shade=3, symbol="timer"), *bikes]
         if name != "shop" or not _has_reminder(world):
             return super().entries(name, world)
         return [Entry(self.disk(name, world.saved[name]).capitalize(), shade=3, symbol="page")]
@@ -147,7 +161,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             "The crash came between the two writes, so the reminder was on disk but the payment wasn’t. After the "
             "restart, the shop shipped an order that nobody had paid for."
         ),
-        "last_word": "I had one true guarantee, and you’ve fixed it.",
+        "last_word": "Free bikes! Even my shop never did that.",
     },
     "sent": {
         "script": (
