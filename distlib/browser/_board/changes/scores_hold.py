@@ -206,8 +206,8 @@ ON_HOLD = Change(
     so_far="Ann has the lease, and has just dialled. Bob wants the score too. You can’t lose messages.",
     hint="A fan on hold posts nonsense. Whose post would be accepted, and whose call must therefore arrive last?",
     why=(
-        "The call that arrived last was the older one, so the reporter put the lease holder on hold. The scoreboard "
-        "checked who was posting, but not what. Real caches serve error pages to everybody in the same way."
+        "The call that arrived last was the older one, so the reporter put the lease holder on hold. That fan’s lease "
+        "was valid, so the nonsense went up. Real caches serve error pages to everybody in the same way."
     ),
     star=2,
     display=_Holding(),

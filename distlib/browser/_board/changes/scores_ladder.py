@@ -134,7 +134,15 @@ class Borrowing(Scores):
             return Stake("Ann is waiting for Bob, who is waiting for Ann.", "bad")
         if _is_posted(world):
             return Stake("Sharing worked: the score is up. Undo, or start over.")
-        return Stake("Neither fan has both things yet.", "wait")
+        return Stake(self.outlook(world), "wait")
+
+    def outlook(self, world: World) -> str:
+        phone, ladder = (node_of(name, world).queue[:1] for name in THINGS)
+        if not (phone and ladder):
+            return "Neither fan has both things yet."
+        if phone == ladder:
+            return f"Both things go to {FANS[phone[0]]}."
+        return f"{FANS[phone[0]]} gets the phone and {FANS[ladder[0]]} the ladder, so neither can finish."
 
     def harm(self, world: World) -> str:
         return "" if has_no_deadlock(world) else "Stuck up a ladder"
@@ -144,8 +152,8 @@ LADDER = Change(
     title="Share the equipment",
     boast="I’ve banned lost messages and going home. What else could possibly go wrong?",
     last_word="Nothing was lost, and nobody left. In fact, nobody will ever leave.",
-    rule="To post the score, a fan borrows the phone and the ladder, then returns both.",
-    so_far="The scoreboard is high up, so each fan wants its phone and the reporter’s ladder. You can’t lose messages.",
+    rule="To post the score high up, a fan borrows a phone and a ladder, then returns both.",
+    so_far="The scoreboard lends the phone, and the reporter lends the ladder. Both fans have asked for both things.",
     hint="A fan who gets both things will finish. When does a fan with only one give it back?",
     why=(
         "You gave one fan the phone and the other the ladder. Each acts as a lock, and neither fan will let go "

@@ -295,14 +295,14 @@ _SHORTCUTS = (
     ON_HOLD,
     Change(
         title="Just check the name",
-        boast="No more hold music. And a goal cancels the lease, so no old score can sneak in.",
+        boast="No more hold music! And a goal wipes the scoreboard and cancels the lease.",
         last_word="Right fan, wrong lease. I never forget a face, only a number.",
-        rule="A lease is good for one post, and a goal cancels it. The scoreboard checks the sender’s name.",
+        rule="Only a blank scoreboard gives out leases, each for one post. It checks the sender’s name.",
         so_far=f"Bob is off making tea. Ann heard {OLD} under lease 1, and sent it in. Then somebody scored!",
         hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
         why=(
             f"Ann’s name was on lease 2, so the scoreboard took her stale {OLD} from lease 1. That used up lease 2, "
-            f"and her {NEW} was refused. The scoreboard grants leases only when it’s blank, so nobody can fix it."
+            f"and her {NEW} was refused. The scoreboard is no longer blank, so nobody gets a lease to fix it."
         ),
         star=1,
         display=_Stale(),

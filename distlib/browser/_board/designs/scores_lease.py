@@ -199,14 +199,15 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_OLD_POST, f"First, the stale {OLD}. It says “lease 1”, but the current lease is 3. Refused!"),
             Move(_ANNS_CALL, "Next, the late call. Lease 2 is older than lease 3, so Ann goes on hold."),
             Move("deliver database>r1", f"Ann hears “{ERROR}”, and posts it."),
-            Move("deliver r1>cache Fill(page page 1, lease 2", "It says “lease 2”. Refused again!"),
+            Move("deliver r1>cache Fill(page page 1, lease 2", "The nonsense comes from the older lease. Refused!"),
             Move("timer database", "Nobody has interrupted Bob’s call."),
             Move("deliver database>r2", f"{NEW}! Bob has the right score."),
             Move("deliver r2>cache Fill", f"Lease 3 is the current lease, so up goes {NEW}."),
         ),
         "why": (
-            "The network can reorder messages, but it can’t change their lease numbers. Both the reporter and the "
-            "scoreboard check that number, so an old lease can do no harm. Such a number is called a fencing token."
+            f"Only the older lease ever hears “{ERROR}”, and the scoreboard refuses that lease’s post. The stale "
+            f"{OLD} is refused for its old number too. A number that shuts out earlier holders is called a "
+            "fencing token."
         ),
         "last_word": "Checking tickets at the door. At a football ground! Who’d have thought?",
     },
@@ -230,10 +231,10 @@ BLUEPRINTS = {
         decisions=(
             Decision(
                 "drops",
-                "Two calls overlap. Which goes on hold?",
+                "Two calls overlap. Which one hears “Please hold”?",
                 (
                     Option("first", "The first call goes on hold", "The reporter takes the later call.", "phone"),
-                    Option("older", "The older lease goes on hold", "Even if that fan is already talking.", "timer"),
+                    Option("older", "The older lease goes on hold", "The newer lease gets the score.", "timer"),
                     Option("second", "The second call goes on hold", "A late call can’t interrupt anybody.", "pause"),
                 ),
             ),
@@ -244,9 +245,7 @@ BLUEPRINTS = {
                     Option(
                         "score", "Check the score", f"It refuses nonsense, and won’t replace {NEW} with {OLD}.", "star"
                     ),
-                    Option(
-                        "number", "Check the lease’s number", "It accepts anything from the current lease.", "ticket"
-                    ),
+                    Option("number", "Check the lease’s number", "It refuses any post from an older lease.", "ticket"),
                 ),
             ),
         ),

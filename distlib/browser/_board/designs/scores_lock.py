@@ -128,11 +128,17 @@ class _Designed(Borrowing):
     def status(self, name: str, world: World) -> Label:
         if name in FANS and node_of(name, world).state == "calling":
             return Label("waits forever", "bad") if self.harm(world) else Label("has both", "wait")
+        if name == "r1" and node_of("r2", world).state == "served":
+            return Label("her turn now", "good")
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name in FANS and node_of(name, world).state == "calling":
             return [Entry("Calling the reporter", shade=[*FANS].index(name), symbol="phone")]
+        if name == "r1" and not node_of(name, world).holds and node_of("cache", world).queue[1:] == (name,):
+            return [Entry("Next in line", symbol="bench")]
+        if name == "r1" and node_of(name, world).holds and node_of("r2", world).state == "served":
+            return [Entry("Got the phone!", symbol="phone")]
         return super().entries(name, world)
 
     def message(self, message: Any) -> Label:
@@ -206,13 +212,15 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "so_far": "Both fans have asked for the phone. Bob got it, and has asked for the ladder.",
         "script": (
             *_BOB_BORROWS[:-1],
-            Move("deliver r1>cache", "Your old trick fails: Ann won’t ask for the ladder until she has the phone."),
             Move("deliver r2>database"),
+            Move("deliver r1>cache", "Your old trick fails: Ann won’t ask for the ladder until she has the phone."),
             Move("deliver database>r2", "That’s both! Bob calls the reporter."),
             Move(_LOSE, "The engineer loses the call instead."),
             Move(_REDIAL, "Ten seconds pass without an answer, so Bob calls again."),
             Move("deliver r2>database Fetch", "The reporter picks up, and sends the answer."),
             Move("deliver database>r2 Row", f"Bob chalks up {SCORE}, and sends everything back."),
+            Move("deliver r2>cache Release", "The phone is back, so it goes to Ann."),
+            Move("deliver cache>r1", "Ann gets her turn. Nobody is locked out."),
         ),
         "why": (
             "If everybody takes the locks in the same order, no two can end up waiting for each other. That’s called "
@@ -244,7 +252,10 @@ def _draft(order: str, calling: str) -> Draft:
 BLUEPRINTS = {
     "a page for two": Blueprint(
         goal="Get Bob the score, with no deadlock.",
-        premise="Each fan borrows the phone and the ladder, then calls. Nobody leaves, but calls and answers get lost.",
+        premise=(
+            "Each fan borrows the phone and the ladder, then calls. Nobody leaves, but calls and answers get lost. "
+            "A time limit is out: you can’t take back a ladder with a fan on it."
+        ),
         decisions=(
             Decision(
                 "order",

@@ -253,8 +253,8 @@ class Leased(Scores):
             hint="Bob can’t get the lease while Ann has it. If her time runs out, does she hang up?",
             headline="Stampede!",
             why=(
-                "A lease expired, but its holder wasn’t told, so both fans called. With more fans and a slow "
-                "reporter, every new lease would add another caller. Such a pile-up is called a cache stampede."
+                "A lease expired, but its holder wasn’t told, so both fans called. The scoreboard is a cache: it "
+                "keeps the answer to spare the reporter. When it’s blank and callers pile up, that’s a cache stampede."
             ),
             last_word="Only one of them had the lease. The other merely believed it.",
             rule="Only one fan at a time gets a lease to call.",
