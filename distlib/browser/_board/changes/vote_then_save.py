@@ -319,14 +319,14 @@ _VOTE_THEN_SAVE = (
     Change(
         title="Add a BUSY sign",
         rule="Rusty saves BUSY to disk before it takes a job, and refuses other jobs. “Job done” makes it FREE.",
-        so_far="Sparky will be the head. Rusty, who also delivers food, is still BUSY with the mayor’s lunch.",
+        so_far="Rusty is still BUSY delivering the mayor’s lunch. With Resend, you can deliver a message twice.",
         why=(
             "Your duplicate “Job done” was about lunch, but it freed Rusty from another job. Databases call the BUSY "
             "sign a lock. A lock must survive a crash, and only the job that took it may release it."
         ),
         hint="A crash can’t clear BUSY. Which message can, and could it arrive twice?",
         needs_resend=True,
-        boast="Fine, it saves first. Pull the plug all you like: BUSY means BUSY.",
+        boast="Fine, it saves first. Crash and resend all you like: BUSY means BUSY.",
         last_word="On the bright side, it arrived in under 30 minutes.",
         star=2,
         display=_BusySign(),

@@ -19,7 +19,6 @@ RUSTY, SPARKY, MAYOR = "p1", "p2", "coordinator"
 ROBOTS = {RUSTY: "Rusty", SPARKY: "Sparky"}
 _PARTNERS = {RUSTY: ROBOTS[SPARKY], SPARKY: ROBOTS[RUSTY]}
 _HALF, _TWO_HEADS, _NO_HORSE = "Half a horse", "A horse with two heads", "A parade with no horse"
-_REMINDER = "check for news later"
 _VERDICTS = {
     _HALF: "One end is parading, and the other has gone fishing.",
     _TWO_HEADS: "The horse is setting off in both directions.",
@@ -91,8 +90,8 @@ class Horse(Story):
             return [Entry("Two heads", shade=2, symbol="heads")]
         if len(_robots_that_are(tpc.COMMITTED, world)) == len(ROBOTS):
             return [Entry(f"The {end}", shade=2, symbol="pony")]
-        text = harm if harm == _HALF else f"Horse’s {end}"
-        return [Entry(text, shade=2, is_firm=record.state == tpc.COMMITTED, symbol=end)]
+        is_parading = record.state == tpc.COMMITTED and bool(harm)
+        return [Entry(harm if harm == _HALF else f"Horse’s {end}", shade=2, is_firm=is_parading, symbol=end)]
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name not in ROBOTS or name in self.without_plug:
@@ -122,12 +121,7 @@ class Horse(Story):
         return Label("We want a horse" if isinstance(message, tpc.Begin) else "I’m back")
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return _REMINDER if name in ROBOTS and timer == TRANSFER else ""
-
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Hide the button for a robot's reminder, which appears only on its to-do list."""
-        label = self.timer(name, timer)
-        return "" if label == _REMINDER else label
+        return ""
 
     def pauses(self, step: Happening) -> bool:
         return isinstance(step.subject, tpc.Prepare) and step.name not in self.without_plug
@@ -159,7 +153,7 @@ class Horse(Story):
             if state_of(name, world) == tpc.ABORTED:
                 has_promised = has_sent_yes(name, world)
                 return f"{robot} is out, but its yes still counts!" if has_promised else f"{robot} never promised."
-        return f"No harm done: {_PARTNERS[dressed[0]]} is just late." if dressed else ""
+        return f"{_PARTNERS[dressed[0]]} is late, but hasn’t pulled out." if dressed else ""
 
     def harm(self, world: World) -> str:
         dressed, gone = _robots_that_are(tpc.COMMITTED, world), _robots_that_are(tpc.ABORTED, world)
@@ -186,7 +180,7 @@ def _explain_robot(step: Happening, before: str, after: str) -> str:
     if step.kind is Kind.TIMER:
         return f"{robot} is getting nervous, and checks with the other end."
     if (before, after) == ("", tpc.COMMITTED):
-        luck = "Lucky guess! Could anything have reached it first?" if step.name == SPARKY else "Oh dear."
+        luck = "Lucky guess! It can’t pull out now." if step.name == SPARKY else "Oh dear."
         return f"{robot} has forgotten its part, but obeys “Go!” and grabs a head. {luck}"
     match step.subject:
         case tpc.Prepare() if after == tpc.ABORTED:
@@ -225,7 +219,8 @@ class _VoteThenSave(Horse):
     plays_on = True
     story = (
         "Two robots share a horse costume in the village parade. The mayor shouts “Go!” only if both ends have said "
-        "yes. A robot says yes before saving its promise, and pulls out if it’s asked about a promise that it forgot."
+        "yes, and each says yes before saving its promise. A robot that forgets its promise still obeys “Go!”, but "
+        "pulls out if its partner asks first."
     )
     goal = "Parade half a horse: one end must pull out."
     on_loss = "A lost message only delays the parade. Sparky has to pull out for good."
