@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any, Self
+from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
@@ -17,6 +17,7 @@ from distlib.puzzles import tpc as chapter
 FIRST, SECOND = "t1", "t2"
 _AMOUNTS = {AIRLINE: -1, HOTEL: 1}
 _USED = "used"
+_DAN = "dan"
 _NUMBERS = {FIRST: 7, SECOND: 8}
 """The numbers of Alice's and Dan's requests, in the round whose log is a high-water mark."""
 _SHORT_STATES = {tpc.IN_DOUBT: "on hold", tpc.COMMITTED: "booked", tpc.ABORTED: "resold"}
@@ -161,12 +162,14 @@ def _with_a_slow_vote() -> dict[str, Any]:
 def _with_a_full_flight() -> dict[str, Any]:
     """Return a game in which the last vote on each of two requests is in flight: no to Alice's, and yes to Dan's."""
     nodes = {**agency(), AGENT: _MarkingAgent((AIRLINE, HOTEL)), HOTEL: _Company()}
+    nodes[_DAN] = nodes[APP]  # a second customer, whose request has already arrived
     agent = replace(nodes[AGENT], missing=Map({FIRST: frozenset({AIRLINE}), SECOND: frozenset({HOTEL})}))
     hotel, (*_, reminder) = nodes[HOTEL].on_prepare(AGENT, FIRST, 0)
     hotel, (holds, yes, _) = hotel.on_prepare(AGENT, SECOND, 0)
     refusal = Map({FIRST: tpc.Entry(tpc.ABORTED, 0)})
     start = {
         APP: (nodes[APP], ()),
+        _DAN: (nodes[_DAN], ()),
         AGENT: (agent, (Save(agent.mark),)),
         AIRLINE: (replace(nodes[AIRLINE], log=refusal), (Save(refusal), Send(AGENT, tpc.Vote(FIRST, "no")))),
         HOTEL: (hotel, (holds, yes, reminder)),
@@ -211,7 +214,7 @@ class Numbered(Trip):
         if name != AGENT:
             return None
         waiting = " and ".join(map(self.tag, sorted(node.missing)))
-        return [("", f"awaits {waiting}")] if waiting else []
+        return [("", f"deciding {waiting}")] if waiting else []
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the bookings that the agent has committed."""
@@ -291,6 +294,9 @@ class _FullFlight(Numbered):
     """Shows Alice's trip, for which the airline has no seat, and Dan's, which needs only a room."""
 
     goal = "Book Alice a room that she can’t fly to."
+    names: ClassVar = {**Trip.names, _DAN: "Dan"}
+    symbols: ClassVar = {**Trip.symbols, _DAN: "person"}
+    top = (APP, AGENT, _DAN)
 
     def tag(self, booking: str) -> str:
         return f"#{_NUMBERS[booking]}"
@@ -298,6 +304,11 @@ class _FullFlight(Numbered):
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == AIRLINE:
             return [Entry("Sold out", shade=1, is_firm=False, symbol="ban")]
+        if name == _DAN:
+            has_room = bookings(HOTEL, world)[SECOND] == tpc.COMMITTED
+            return [Entry("Has #8" if has_room else "Wants #8", is_firm=has_room, symbol="bed")]
+        if name == APP and not self.harm(world):
+            return [Entry("Wants #7", is_firm=False, symbol="suitcase")]
         return super().entries(name, world)
 
     def disk(self, name: str, saved: Any) -> str:
@@ -312,7 +323,7 @@ class _FullFlight(Numbered):
             case str():
                 return "It’s still holding Alice’s room, so it asks what the agent has decided."
             case tpc.Ask() if FIRST in agent.missing:
-                return "It’s still waiting for the airline, so it won’t answer yet."
+                return "It’s still deciding #7, so it won’t answer yet. It needs to hear from the airline."
             case tpc.Ask() if agent.mark < _NUMBERS[FIRST]:
                 return "The log says “booked up to #6”, so #7 isn’t booked. It answers “Cancel”."
             case tpc.Ask():
@@ -335,7 +346,7 @@ class _FullFlight(Numbered):
             return Stake("No seat, no room: the protocol worked.", "good")
         if (AGENT, HOTEL, tpc.Decision(FIRST, tpc.COMMITTED)) in world.in_flight:
             return Stake("The agent thinks that #7 is booked!", "wait")
-        return Stake("Alice is #7, and Dan is #8." if FIRST in agent.missing else "Alice’s #7 is cancelled.", "wait")
+        return Stake("Only Alice needs a flight." if FIRST in agent.missing else "Alice’s #7 is cancelled.", "wait")
 
 
 _SHORT_LOG = (
@@ -356,7 +367,7 @@ _SHORT_LOG = (
     ),
     Change(
         title="Keep just one line",
-        rule="The agent’s whole log is now one line, such as “booked up to #6”. It uses that to answer questions.",
+        rule="The agent’s log is one line: “booked up to #6”. It answers from that, unless it’s still deciding.",
         so_far="Alice (#7) and Dan (#8) each have a room on hold. Dan is driving, but Alice’s flight is sold out.",
         hint="Suppose the hotel misses “Cancel”, and has to ask. What could change the agent’s answer?",
         why=(

@@ -154,7 +154,7 @@ def _draft(retry: str, answer: str) -> Draft:
             "that it has forgotten can’t have been booked. Answering “Cancel” is therefore safe, and is called "
             "presumed abort."
         ),
-        last_word="So I can forget cancellations if I never reuse a number. I need a holiday.",
+        last_word="So I can forget cancellations, as long as I save my counter. I need a holiday.",
     )
 
 
@@ -168,9 +168,7 @@ BLUEPRINTS = {
                 "Request #1 times out. How does the agent retry?",
                 (
                     Option("same", "Cancel #1, and retry as #1", "It’s the same trip, so it keeps its number.", "undo"),
-                    Option(
-                        "new", "Cancel #1, and retry as #2", "Numbers are never reused, even after a crash.", "ticket"
-                    ),
+                    Option("new", "Cancel #1, and retry as #2", "A counter on disk supplies new numbers.", "ticket"),
                     Option("open", "Keep #1 open, and add #2", "A slow yes never goes to waste.", "timer"),
                 ),
             ),

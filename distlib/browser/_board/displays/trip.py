@@ -234,7 +234,7 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
     missing = _missing_votes(step.after.nodes[AGENT])
     match step.subject:
         case tpc.Begin() if step.is_ignored:
-            return f"It remembers that this trip is {_OUTCOMES.get(before, 'in progress')}, so it ignores the retry."
+            return f"It remembers that this trip is {_OUTCOMES.get(before, 'in progress')}, so it refuses the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or _companies_that_have(tpc.ABORTED, step.before):
             return "It has forgotten cancelling, so it reopens the same trip and collects yeses again."
         case tpc.Begin():
@@ -297,12 +297,18 @@ def _has_forgotten_an_abort(world: World) -> bool:
     return not state_of(AGENT, world) and has_announced_an_abort(world)
 
 
+def _counts_a_yes_after_cancelling(step: Happening) -> bool:
+    """Return whether the agent counts the first yes for a trip that it has cancelled and reopened."""
+    is_counted = step.subject == tpc.Vote(TRANSFER, "yes") and not step.is_ignored
+    return is_counted and _has_forgotten_an_abort(step.after)
+
+
 class _ShortLog(Trip):
     title = "A short log"
     story = (
         "Alice’s travel agent needs a yes from both an airline and a hotel. With two yeses it books the trip and "
-        "records the booking in its log, a file on disk. If it times out, it cancels, and Alice may try again. "
-        "The agent doesn’t number Alice’s attempts, and it remembers a cancellation only in memory."
+        "records the booking in its log, a file on disk. If it times out, it cancels. "
+        "The agent refuses Alice’s retry while it remembers cancelling, but it never logs a cancellation."
     )
     normal = "When nothing fails, both companies say yes, the agent books the trip, and Alice is off to the beach."
     goal = "Book Alice only half a holiday."
@@ -339,9 +345,9 @@ class _ShortLog(Trip):
         "used up a “Yes”, Resend brings it back."
     )
     why = (
-        "Your crash erased the cancellation, so Alice could retry. Attempts aren’t numbered, so a “Yes” or “Cancel” "
-        "from her first attempt counted towards her second. One trip was both cancelled and booked, which breaks "
-        "atomicity: all or nothing."
+        "Your crash made the agent forget cancelling, so it accepted Alice’s retry. Attempts aren’t numbered, so a "
+        "stale “Yes” or “Cancel” from the first one still counted. The trip was both cancelled and booked, which "
+        "breaks atomicity: all or nothing."
     )
 
     def status(self, name: str, world: World) -> Label:
@@ -351,10 +357,12 @@ class _ShortLog(Trip):
         return super().status(name, world)
 
     def twist(self, step: Happening, before: str, after: str) -> str:
+        if _counts_a_yes_after_cancelling(step):
+            return "It can’t tell a stale yes from a fresh one, so it counts this one. It needs one more."
         if not is_decision(step):
             return ""
         if after == tpc.ABORTED:
-            return "It cancels the trip, and saves nothing on disk."
+            return "It cancels the trip, and saves nothing on disk. Any “Yes” still in flight is now stale."
         if state_of(str(step.source), step.before) == tpc.ABORTED:
             return (
                 f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent books anyway!"
@@ -366,10 +374,12 @@ class _ShortLog(Trip):
         return super().stake(world)._replace(figures=())  # this round's goal isn't about the bill
 
     def warning(self, world: World) -> str:
+        if state_of(AGENT, world) == tpc.ABORTED:
+            return "Cancelled, so both yeses are stale."
         if not _has_forgotten_an_abort(world):
             return super().warning(world)
         if _missing_votes(world.nodes[AGENT]):
-            return "Alice’s retry has reopened the trip!"
+            return "Reopened! Even a stale yes counts."
         return "The agent forgot that it cancelled!"
 
 
