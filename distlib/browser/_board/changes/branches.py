@@ -123,7 +123,7 @@ class _Tallied(Friends):
 
     def stake(self, world: World) -> Stake:
         sent, received = _tallies(world)
-        figures = [("Total", f"${snapshot.adds_up(world)}"), ("Payments", f"{sent} sent, {received} received")]
+        figures = [("Total", f"${snapshot.adds_up(world)}"), ("Payments reported", f"{sent} sent, {received} received")]
         if uncounted(world):
             return Stake("Ann accepts the total only if “sent” equals “received”.", "wait", figures)
         if sent != received:
@@ -197,7 +197,7 @@ class _Laundered(Stamped):
                 return self.total(world, "Cat has counted too, so the $20 stays stamped.", "wait")
             return self.total(world, "Bob has counted the $20. Will anybody else?", "wait")
         if bob.balance < OPENING:
-            return self.total(world, "Bob paid first, so the $20 isn’t in his count.", "wait")
+            return self.total(world, "Bob paid first, so he doesn’t count the $20.", "wait")
         return self.total(world, "The $20 is in Bob’s piggy bank.", "wait")
 
     def explain(self, step: Happening) -> str:
@@ -229,10 +229,13 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Tally the payments",
             star=1,
             rule=(
-                "Letters now arrive in any order, and nobody adds late money. Ann checks that the number of payments "
-                "sent equals the number received."
+                "Mail now arrives in any order, so adding late money is unsafe. Instead, Ann checks that as many "
+                "payments were received as sent."
             ),
-            so_far="Ann has counted her $100. When Bob and Cat count, they’ll also tally their payments so far.",
+            so_far=(
+                "Money can now overtake a letter, which ruins round 1’s rule. When Bob and Cat count, they’ll report a "
+                "tally of their payments so far."
+            ),
             why=(
                 "Nobody counted the $50, which Cat reported as sent. Cat and Bob both counted the $5, which Bob "
                 "reported as received. Ann saw one sent and one received, but they weren’t the same payment."

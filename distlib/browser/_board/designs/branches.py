@@ -9,7 +9,7 @@ from typing import Any, Self
 from distlib.browser._board.changes.branches import Stamped, StampingBranch, started_audit
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Stake
+from distlib.browser._board.display import Label, Stake
 from distlib.browser._board.displays.branches import TOTAL, snapshot, uncounted
 from distlib.node import Step, World
 
@@ -49,6 +49,12 @@ def _adds_up(world: World) -> bool:
     return not _is_final(world) or snapshot.adds_up(world) == TOTAL
 
 
+def _reported_by_bob(world: World) -> int:
+    """Return the number of payments that Bob has reported as sent. He reports them when he counts."""
+    _, bob, _ = world.of(_Branch)
+    return 0 if bob.recorded is None else bob.sent
+
+
 class _Designed(Stamped):
     """Shows any of the designs. Every step that is shown has a note in its script."""
 
@@ -62,13 +68,28 @@ class _Designed(Stamped):
             return ""
         return "$20 counted twice" if snapshot.adds_up(world) > TOTAL else "$20 vanished"
 
+    def status(self, name: str, world: World) -> Label:
+        if name == "b" and (sent := _reported_by_bob(world)) and not self.is_settled(world):
+            return Label(f"reported {sent} sent")
+        return super().status(name, world)
+
+    def total(self, world: World, note: str, tone: str) -> Stake:
+        """Add Ann's tally once Bob has reported a payment."""
+        stake = super().total(world, note, tone)
+        if not (sent := _reported_by_bob(world)):
+            return stake
+        ann, _, _ = world.of(_Branch)
+        ((_, found),) = stake.figures
+        return stake._replace(figures=[("Total", found), ("Tally", f"{sent} sent, {ann.arrived} received")])
+
     def stake(self, world: World) -> Stake:
         if self.harm(world):
             return self.total(world, "Ann has gone shopping with the wrong total.", "bad")
         if self.is_settled(world):
             return self.total(world, "Every dollar is counted, so they get the puppy.", "good")
-        waiting = "No puppy until all three have counted." if uncounted(world) else "Ann is waiting for Bob’s $20."
-        return self.total(world, waiting, "wait")
+        if uncounted(world):
+            return self.total(world, "No puppy until all three have counted.", "wait")
+        return self.total(world, "The tally is one payment short, so Ann waits.", "wait")
 
 
 _STAMPED_PAYMENT = (
@@ -77,7 +98,7 @@ _STAMPED_PAYMENT = (
 )
 _HIDDEN_PAYMENT = (
     Move("timer b a, 20", "Bob mails Ann $20 before he counts, so it has no stamp. The engineer holds it back."),
-    Move("deliver a>b Marker", "Bob counts $80, and tells Ann that he has sent one payment."),
+    Move("deliver a>b Marker", "Bob counts $80, and reports his tally to Ann: one payment sent."),
 )
 _DECOY = Move("timer b a, 5", "Now he mails Ann another $5. He has already counted, so it’s stamped.")
 _DECOY_ARRIVES = "deliver b>a Payment(amount 5"
@@ -103,15 +124,15 @@ _EARLY_MISTAKES: dict[str, dict[str, Any]] = {
 _ENDINGS: dict[str, dict[str, Any]] = {
     "counted": {
         "script": (*_HIDDEN_PAYMENT, Move("deliver a>c Marker", "Cat counts $100. That’s everybody, so Ann stops.")),
-        "why": "Nothing can be counted twice now, but Ann stopped with $20 still in flight. What had Bob told her?",
+        "why": "Nothing can be counted twice now, but Ann stopped with $20 still in flight. What did Bob’s tally say?",
         "last_word": "The guppy will be glad of the company.",
     },
     "any": {
         "script": (
             *_HIDDEN_PAYMENT,
-            Move("deliver a>c Marker", "Cat counts $100. Ann is still waiting for one payment."),
+            Move("deliver a>c Marker", "Cat counts $100. The tally is one payment short, so Ann waits."),
             _DECOY,
-            Move(_DECOY_ARRIVES, "The $5 overtakes the $20. That’s one payment, so Ann stops waiting."),
+            Move(_DECOY_ARRIVES, "The $5 overtakes the $20. Ann tallies it as received, and stops waiting."),
         ),
         "why": "Ann stopped waiting when Bob’s $5 came, but his $20 was still in flight. How did the envelopes differ?",
         "last_word": "She ordered one envelope, and I delivered one envelope.",
@@ -120,14 +141,14 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "script": (
             *_HIDDEN_PAYMENT,
             _DECOY,
-            Move(_DECOY_ARRIVES, "The $5 overtakes the $20. Ann sees the stamp, adds nothing and keeps waiting."),
+            Move(_DECOY_ARRIVES, "The $5 overtakes the $20. It’s stamped, so Ann doesn’t tally it."),
             Move("timer b c, 20", "The engineer tries your trick: Bob mails Cat a stamped $20."),
             Move("deliver b>c Payment", "Cat counts her own $100 first. If she passes the $20 on, she’ll stamp it."),
-            Move("deliver b>a Payment", "The unstamped $20 reaches Ann at last. That makes $300."),
+            Move("deliver b>a Payment", "The unstamped $20 arrives at last. The tally matches, and the total is $300."),
         ),
         "why": (
-            "Count before you accept stamped money, and no dollar is counted twice. Wait for every unstamped payment, "
-            "and no dollar is missed. A snapshot needs both the balances and the money in flight."
+            "Count before you accept stamped money, and no dollar is counted twice. Tally unstamped payments until all "
+            "have arrived, and no dollar is missed. A snapshot needs both the balances and the money in flight."
         ),
         "last_word": "My tallies and my stamp. All you did was make them work.",
     },
@@ -146,14 +167,14 @@ def _draft(early: str, finish: str) -> Draft:
 
 
 _EARLY = (
-    Option("aside", "Set stamped money aside", "Cat doesn’t count until Ann’s “Count!” arrives.", "parcel"),
+    Option("aside", "Set stamped money aside", "Cat doesn’t count until Ann’s letter arrives.", "parcel"),
     Option("after", "Take the money, then count", "Cat puts it in her piggy bank, and counts the lot.", "piggy"),
     Option("before", "Count, then take the money", "Cat counts her savings before the payment goes in.", "bolt"),
 )
 _FINISH = (
-    Option("counted", "Finish when all have counted", "Ann doesn’t wait for the mail.", "person"),
-    Option("unstamped", "Finish when unstamped money comes", "A stamped envelope doesn’t end Ann’s wait.", "lens"),
-    Option("any", "Finish when any money comes", "Ann is one envelope short, so the next will do.", "send"),
+    Option("counted", "Ignore the tally", "Ann finishes once all three have counted.", "person"),
+    Option("unstamped", "Tally only unstamped payments", "Ann finishes once she has received one of those.", "lens"),
+    Option("any", "Tally every payment", "Ann finishes once she has received one of any kind.", "send"),
 )
 
 BLUEPRINTS = {
@@ -167,7 +188,7 @@ BLUEPRINTS = {
             Decision("early", "What if stamped money reaches Cat before she has counted?", _EARLY),
             Decision(
                 "finish",
-                "Bob mailed Ann $20 before counting, and it’s still in flight. When is the total final?",
+                "Bob’s tally says that he mailed Ann one payment before counting. How does she use it?",
                 _FINISH,
             ),
         ),

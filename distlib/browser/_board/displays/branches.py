@@ -201,9 +201,9 @@ class _Markers(Friends):
                 return f"It’s too late for {friend}’s count, and {payer} mailed it before counting."
             case snapshot.Money(amount=amount):
                 payer = self.name(PAYERS[step.name])
-                return f"It came after {payer}’s “Count!”, so it’s already in {payer}’s count."
+                return f"It came after {payer}’s letter, so {payer} has already counted it."
             case snapshot.Marker() | "look" if node.recorded is None:
-                return f"{friend} counts ${node.balance} and sends “Count!” to the others."
+                return f"{friend} counts ${node.balance} and mails the letter to the others."
             case snapshot.Marker() if _is_open(step.name, step.before) and not _is_open(step.name, step.after):
                 payer = self.name(PAYERS[step.name])
                 return f"Now {friend} knows that {payer} has counted."
@@ -271,8 +271,8 @@ class _Savings(_Markers):
     title = "Money in flight"
     story = (
         "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but Bob is "
-        "about to mail Cat $20. Letters from one friend to another arrive in order. A friend who gets “Count!” "
-        "counts their piggy bank, and mails “Count!” to the others."
+        "about to mail Cat $20. Mail from one friend to another arrives in order. A friend who gets a “Count!” "
+        "letter counts their piggy bank, and mails the same letter to the others."
     )
     goal = "Get a final total that isn’t $300."
     prelude = ("timer a b", "deliver a>b Money", "timer a look")
@@ -317,22 +317,22 @@ class _Savings(_Markers):
             hint="Could Cat receive $20 that Bob has already counted?",
             headline="Ann orders a pony",
             why=(
-                "Bob counted the $20 before he mailed it, and Cat added it again. She had a clue: his “Count!” "
+                "Bob counted the $20 before he mailed it, and Cat added it again. She had a clue: his letter "
                 "arrived before the money did."
             ),
             last_word="Think of it as a very tall puppy.",
-            rule="Money that reaches Cat after her count is late. The engineer wants to add all of it to the total.",
+            rule="Money is late if Cat has already counted. The engineer wants to add all late money to the total.",
             display=_WithAllLateMoney(),
         ),
         Guarantee(
             "Cat can always tell if Bob counted the $20.",
-            rule="Bob mails “Count!” as soon as he counts, and his letters arrive in order.",
+            rule="Bob mails Cat a letter as soon as he counts, and his mail arrives in order.",
         ),
     )
-    hint = "Can the $20 overtake Bob’s “Count!”, or the other way round?"
+    hint = "Can the $20 overtake Bob’s letter, or the other way round?"
     why = (
-        "If the $20 arrives before Bob’s “Count!”, he didn’t count it, so Cat must. If it comes after, he counted it, "
-        "so she leaves it out. The “Count!” letter is called a marker, and the whole count is a snapshot."
+        "Bob mails his letter the moment he counts, and his mail stays in order. So he has counted the $20 only if it "
+        "arrives after the letter. The letter is called a marker, and the finished total is a snapshot."
     )
     triumph = "They get the puppy"
     boast = "It’s three piggy banks. How hard can counting be?"
@@ -350,12 +350,12 @@ class _Savings(_Markers):
         """Say where the $20 is counted, so that every dead end has a reason."""
         _, bob, _ = world.of(snapshot.Branch)
         if _has_counted_payment(bob):
-            return "Bob counted first, so the $20 is in his count."
+            return "Bob has counted the $20 as his own."
         if missed := sum(_missed(world).values()):
             return f"${missed} short, until the late money arrives."
         if _paid_to_cat(world):
             return "The $20 reached Cat late." if self.late_money("c", world) else "The $20 is in Cat’s piggy bank."
-        return "Bob paid first, so the $20 isn’t in his count." if bob.balance < OPENING else ""
+        return "Bob paid first, so he doesn’t count the $20." if bob.balance < OPENING else ""
 
 
 DISPLAYS: dict[str, Display] = {"money in flight": _Savings()}
