@@ -3,11 +3,12 @@
 from distlib import explore
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.browser._board.designs.chat import BLUEPRINTS
 from tests.browser.moves import note_and_win
 
 NAME = "everyone has acknowledged"
 NUMBERING = CHANGES[NAME][1]
-CHILLI, RETRACT = "deliver bob>ann _Order(number 1, topping Chilli", "timer bob retract"
+CHILLI, RETRACT = "deliver bob>ann _Order(number 1, text Chilli", "timer bob retract"
 GOT = "deliver ann>bob _Got(number {}"
 
 
@@ -18,7 +19,7 @@ def win_after(*keys):
 def test_neither_overtaking_nor_duplicates_beat_numbered_texts_without_a_restart():
     def have_kept_count(world):
         bob = world.nodes["bob"]
-        return bob.next_number == 2 + bool(bob.awaited)
+        return bob.next_number == 1 + sum(target == "ann" for _, target, _ in world.in_flight)
 
     assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments}, within=have_kept_count).violations
 
@@ -28,9 +29,22 @@ def test_restarting_bobs_phone_burns_him_only_if_it_comes_before_his_second_text
     assert not win_after(CHILLI, RETRACT, "timer bob restart", GOT.format(1))
 
 
+def test_the_acknowledgement_of_bobs_nagging_does_not_make_him_eat():
+    nag = "deliver bob>ann _Order(number 2"
+    assert not win_after(CHILLI, "timer bob nag", nag, RETRACT, GOT.format(2))
+
+
+def test_a_broken_design_is_diagnosed_by_its_own_fault():
+    designs = BLUEPRINTS[NAME].level(games.arguments(NAME))["designs"]
+    notes = {design["keys"]: design["attack"][-1]["scene"]["stake"]["note"] for design in designs}
+    assert "both #1" in notes["ask", "wait"]
+    assert "both #1" in notes["backup", "wait"]
+    assert "skipped #1" in notes["history", "timeout"]
+
+
 def test_bob_is_burnt_only_if_both_texts_are_number_one_as_the_explanation_says():
     def is_explained(world):
         ann, bob = world.nodes["ann"], world.nodes["bob"]
-        return not (bob.is_eating and ann.topping == "Chilli!") or (bob.awaited, ann.expected) == (1, 2)
+        return not (bob.is_eating and ann.topping == "Chilli!") or bob.awaited == 1
 
     assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments, "always": {"why": is_explained}}).violations

@@ -11,18 +11,18 @@ from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
 from distlib.node import Message, Node, Send, SetTimer, Step, World
 
-_RESTART, _RETRACT = "restart", "retract"
-_HOT, _MILD = "Chilli!", "No chilli"
+_NAG, _RESTART, _RETRACT = "nag", "restart", "retract"
+_HOT, _MILD, _HURRY = "Chilli!", "No chilli", "Hurry up"
 _CHILLI_PIZZA = Entry("Chilli pizza", shade=4, symbol="chilli")
-_PLAIN_PIZZA = Entry("Plain pizza", shade=1, symbol="pizza")
+_MILD_PIZZA = Entry("Pepperoni pizza", shade=1, symbol="pizza")
 
 
 @dataclass(frozen=True)
 class _Order(Message):
-    """A topping, with its sequence number."""
+    """A topping or a plea to hurry, with its sequence number."""
 
     number: int
-    topping: str
+    text: str
 
 
 @dataclass(frozen=True)
@@ -41,13 +41,15 @@ class _Bob(Node[Any, None]):
     is_eating: bool = False
 
     def on_start(self, saved: None) -> Step[Self]:
-        timers = SetTimer(_RETRACT, (1, 1)), SetTimer(_RESTART, (1, 1))
+        timers = SetTimer(_RETRACT, (1, 1)), SetTimer(_RESTART, (1, 1)), SetTimer(_NAG, (1, 1))
         return replace(self, next_number=2), (Send("ann", _Order(1, _HOT)), *timers)
 
     def on_timer(self, timer: Hashable) -> Step[Self]:
         if timer == _RESTART:
             return replace(self, next_number=1), ()
         number = self.next_number
+        if timer == _NAG:
+            return replace(self, next_number=number + 1), (Send("ann", _Order(number, _HURRY)),)
         return replace(self, next_number=number + 1, awaited=number), (Send("ann", _Order(number, _MILD)),)
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
@@ -59,7 +61,7 @@ class _Ann(Node[Any, None]):
     """A receiver that applies each order once and in sequence, and acknowledges duplicates too."""
 
     expected: int = 1
-    on_hold: _Order | None = None
+    on_hold: frozenset[_Order] = frozenset()
     topping: str = ""
 
     def on_start(self, saved: None) -> Step[Self]:
@@ -67,12 +69,14 @@ class _Ann(Node[Any, None]):
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
         if message.number > self.expected:
-            return replace(self, on_hold=message), ()
+            return replace(self, on_hold=self.on_hold | {message}), ()
         reply = Send(source, _Got(message.number))
         if message.number < self.expected:
             return self, (reply,)
-        node = replace(self, expected=self.expected + 1, on_hold=None, topping=message.topping)
-        node, more = node.on_message(source, self.on_hold) if self.on_hold else (node, ())
+        topping = self.topping if message.text == _HURRY else message.text
+        node = replace(self, expected=self.expected + 1, on_hold=self.on_hold - {message}, topping=topping)
+        following = next((order for order in node.on_hold if order.number == node.expected), None)
+        node, more = node.on_message(source, following) if following else (node, ())
         return node, (reply, *more)
 
 
@@ -93,7 +97,7 @@ class _Chilli(Story):
     scenery = "restaurants"
     names: ClassVar = {"ann": "Ann", "bob": "Bob"}
     symbols: ClassVar = dict.fromkeys(names, "person")
-    timers: ClassVar = {_RESTART: "Restart phone", _RETRACT: f"Text “{_MILD}”"}
+    timers: ClassVar = {_RESTART: "Restart phone", _RETRACT: f"Text “{_MILD}”", _NAG: f"Text “{_HURRY}”"}
 
     def status(self, name: str, world: World) -> Label:
         ann, bob = _friends(world)
@@ -106,8 +110,9 @@ class _Chilli(Story):
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         ann, bob = _friends(world)
         if name == "ann":
-            pizza = _CHILLI_PIZZA if ann.topping == _HOT else _PLAIN_PIZZA
-            return [pizza, Entry("#2 on hold", is_firm=False, symbol="pause")] if ann.on_hold else [pizza]
+            pizza = _CHILLI_PIZZA if ann.topping == _HOT else _MILD_PIZZA
+            held = ", ".join(sorted(f"#{order.number}" for order in ann.on_hold))
+            return [pizza, Entry(f"{held} on hold", is_firm=False, symbol="pause")] if held else [pizza]
         if self.harm(world):
             return [Entry("Water! WATER!", shade=4, symbol="bolt")]
         if bob.is_eating:
@@ -119,8 +124,10 @@ class _Chilli(Story):
     def message(self, message: Any) -> Label:
         if isinstance(message, _Got):
             return Label(f"Got #{message.number}", symbol="check")
-        tone, symbol = ("bad", "chilli") if message.topping == _HOT else ("good", "pizza")
-        return Label(f"#{message.number} {message.topping}", tone, symbol=symbol)
+        if message.text == _HURRY:
+            return Label(f"#{message.number} {_HURRY}", symbol="timer")
+        tone, symbol = ("bad", "chilli") if message.text == _HOT else ("good", "pizza")
+        return Label(f"#{message.number} {message.text}", tone, symbol=symbol)
 
     def pauses(self, step: Happening) -> bool:
         return False
@@ -133,7 +140,7 @@ class _Chilli(Story):
         if self.harm(world):
             return Stake(f"Bob saw “Got #{bob.awaited}”, and took a big bite.", "bad")
         if bob.is_eating:
-            return Stake("Bob is enjoying a plain pizza.")
+            return Stake("Bob is enjoying a pizza with no chilli.")
         if ann.topping == _HOT:
             return Stake("The chilli is on, but Bob isn’t eating yet.", "wait")
         return Stake("There’s no chilli on the pizza.")
@@ -146,30 +153,31 @@ def _explain_ann(step: Happening) -> str:
     old, new = _friends(step.before)[0], _friends(step.after)[0]
     number = step.subject.number
     if number > old.expected:
-        return "Overtaking won’t work this time. Ann puts #2 on hold until she has read #1."
+        return f"Overtaking won’t work this time. Ann puts #{number} on hold until she has read #{old.expected}."
     if number < old.expected:
         return f"She has already read a #{number}, so she skips this one and repeats “Got #{number}”."
-    if old.on_hold:
-        return "Now she reads both texts in order: chilli on, chilli off."
-    return (
-        f"She {'piles on the chilli' if new.topping == _HOT else 'makes it a plain pizza'}, and says “Got #{number}”."
-    )
+    if new.expected > number + 1:
+        return f"Now she reads the texts in order, and the chilli ends up {'on' if new.topping == _HOT else 'off'}."
+    reaction = {_HOT: "piles on the chilli", _MILD: "makes sure that there’s no chilli", _HURRY: "rolls her eyes"}
+    return f"She {reaction[step.subject.text]}, and says “Got #{number}”."
 
 
 def _explain_bob(step: Happening) -> str:
     old, new = _friends(step.before)[1], _friends(step.after)[1]
     if step.subject == _RETRACT:
         return f"The text goes out as #{new.awaited}, so Bob won’t eat until he sees “Got #{new.awaited}”."
+    if step.subject == _NAG:
+        return f"Nagging gets a number too, so this text is #{old.next_number}."
     if step.subject == _RESTART:
         if old.awaited:
-            return "The phone starts again from #1, but Bob has already sent both of his texts."
+            return f"The phone starts again from #1, but “{_MILD}” has already gone out as #{old.awaited}."
         return "Bob turns his phone off and on again. Its next text will be #1."
     if old.is_eating:
         return "His mouth is full."
     if not new.is_eating:
-        return f"That acknowledges only “{_HOT}” He won’t eat until Ann acknowledges “{_MILD}”."
+        return f"That’s not the number he needs. He won’t eat until Ann acknowledges “{_MILD}”."
     if _eats_no_chilli(step.after):
-        return "That’s the number he was waiting for, and the pizza is plain. Delicious!"
+        return "That’s the number he was waiting for, and there’s no chilli. Delicious!"
     return "That’s the number he was waiting for. He takes an enormous bite."
 
 
@@ -177,10 +185,10 @@ NUMBERING = Change(
     title="Number the texts",
     rule="Each text now gets a number: #1, #2 and so on. Ann reads each number once, in order.",
     so_far="Bob regrets asking Ann for chilli on his pizza. He’ll eat once she acknowledges “No chilli”.",
-    hint="Bob trusts the number on Ann’s reply. Could both of his texts get the same number?",
+    hint="Bob trusts the number on Ann’s reply. Could two of his texts get the same number?",
     why=(
-        "You restarted Bob’s phone, so both of his texts were #1. Ann read only “Chilli!”, but Bob thought that her "
-        "“Got #1” meant “No chilli”. These numbers, called sequence numbers, must survive a restart."
+        "You restarted Bob’s phone, so “Chilli!” and “No chilli” were both #1. Ann’s “Got #1” meant “Chilli!”, but Bob "
+        "took it for “No chilli”. These numbers, called sequence numbers, must survive a restart."
     ),
     boast="Nothing jumps the queue, and nothing counts twice. You’re out of tricks.",
     last_word="But turning it off and on again is supposed to fix things.",

@@ -205,6 +205,11 @@ class _Designs(_Numbers):
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
+        if self.harm(world):
+            ann: Any = world.nodes["ann"]
+            is_reused = ann.last_read["bob"] == 1
+            fault = "Bob’s “Pizza” and “Got it” were both #1." if is_reused else "Ann skipped #1, which was “Pizza”."
+            return stake._replace(note=fault)
         if all(dinner_of(world.nodes[name]) == "Pizza" for name in ("ann", "bob")):
             return stake._replace(note="Ann and Bob are at the same table.")
         return stake
@@ -241,7 +246,7 @@ _STORIES: dict[str, dict[str, Any]] = {
         "script": (
             Move(_BOB_RESTARTS, "Your trick: Bob’s phone restarts. It finds #1 in its outbox, so the next text is #2."),
             _BOB_LEAVES,
-            Move(_PIZZA.replace("deliver", "lose"), "The engineer loses “Pizza” altogether."),
+            Move(_PIZZA.replace("deliver", "lose"), "The engineer hopes that Ann won’t notice."),
             Move(_REPLY.format(2), "“Got it” is #2. Where’s Bob’s #1? Ann stays put."),
             Move("timer ann", "Ann asks for #1, and will keep asking until it comes."),
             Move("deliver ann>bob _Missing", "Bob’s phone resends it from the outbox."),
