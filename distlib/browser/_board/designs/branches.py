@@ -188,7 +188,7 @@ BLUEPRINTS = {
             Decision("early", "What if stamped money reaches Cat before she has counted?", _EARLY),
             Decision(
                 "finish",
-                "Bob’s tally says that he mailed Ann one payment before counting. How does she use it?",
+                "Bob reports mailing Ann one payment before he counted. How should Ann use that tally?",
                 _FINISH,
             ),
         ),
