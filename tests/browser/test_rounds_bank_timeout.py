@@ -3,7 +3,7 @@
 from distlib.browser._board import games
 from distlib.browser._board.changes.bank_timeout import CHANGES
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
-from tests.browser.moves import note_and_win
+from tests.browser.moves import last_frame, note_and_win
 
 NAME = "a bank times out"
 STANDBY, PERMISSION = CHANGES[NAME]
@@ -20,7 +20,14 @@ def test_standby_stops_a_yes_from_lunch_but_lets_cat_start_a_job_that_is_off():
     assert "old trick fails" in note
     assert not won
     _, won = play(STANDBY, CATS_YES, CAT_STANDS_BY, "timer p1", "timer coordinator")
-    assert won["harm"] == "The gold is left in the street"
+    assert won["harm"] == "The horse retires rich"
+
+
+def test_starting_work_is_no_win_while_dan_may_still_come():
+    board = STANDBY.board(games.arguments(NAME))
+    scene = board.scene(last_frame(board, CATS_YES, CAT_STANDS_BY, "timer p1")["run"])
+    assert not scene["won"]
+    assert "Dan hasn’t gone home" in scene["stake"]["note"]
 
 
 def test_asking_for_lunch_stops_a_delayed_yes_but_not_a_duplicate():

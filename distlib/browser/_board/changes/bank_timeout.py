@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import voting
-from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.banks import state_of, tpc
 from distlib.browser._board.displays.payments import CAT, DAN, OFFICE, TELLERS, GoldRun, awaited
 from distlib.node import Message, Send, SetTimer, World
@@ -101,9 +101,34 @@ def _has_warned(world: World) -> bool:
 
 
 class _ThreePhases(GoldRun):
-    """Shows what Cat will do at noon, which depends on whether she is on standby."""
+    """Shows what Cat will do at noon, which depends on whether she is on standby. Her job is to load the horse."""
 
-    goal = "Get the gold left in the street."
+    goal = "Make Cat start work while Dan goes home."
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        state = state_of(name, world)
+        if name == CAT and self.harm(world):
+            return [Entry("Horse and gold gone", shade=4, symbol="pony")]
+        if name == CAT and state == tpc.COMMITTED:
+            return [Entry("Gold on the horse", shade=2, symbol="pony")]
+        if name == DAN and state == tpc.ABORTED:
+            return [Entry("Home for a nap", shade=3, symbol="bed")]
+        if name == DAN and state == tpc.IN_DOUBT:
+            return [Entry("Eating sandwiches", symbol="sushi")]
+        return super().entries(name, world)
+
+    def harm(self, world: World) -> str:
+        return "The horse retires rich" if super().harm(world) else ""
+
+    def stake(self, world: World) -> Stake:
+        cat, dan = state_of(CAT, world), state_of(DAN, world)
+        if self.harm(world):
+            return Stake("Dan went home, so the horse left with the gold.", "bad")
+        if (cat, dan) == (tpc.COMMITTED, tpc.IN_DOUBT):
+            return Stake("Cat has started, but Dan hasn’t gone home.", "wait")
+        if (cat, dan) == (tpc.IN_DOUBT, tpc.ABORTED):
+            return Stake("Dan has gone home, but Cat hasn’t started.", "wait")
+        return Stake("Both have left, and the gold is safe.") if cat == dan == tpc.ABORTED else super().stake(world)
 
     def message(self, message: Any) -> Label:
         labels = {_PreCommit: Label("Stand by", "wait", symbol="timer"), _Ready: Label("OK", symbol="check")}
@@ -122,7 +147,11 @@ class _ThreePhases(GoldRun):
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.subject:
             case _ if step.kind is Kind.TIMER and after == tpc.COMMITTED:
-                return "She’s on standby, so she assumes that the job is on, and puts the gold out."
+                return "She’s on standby, so she assumes that the job is on. She loads the horse and unties it."
+            case tpc.Decision() if step.name == CAT and before != after == tpc.COMMITTED:
+                return "She loads the gold onto the horse, and unties it for Dan."
+            case tpc.Decision() if step.name == DAN and before != after:
+                return "He takes the reins." if after == tpc.COMMITTED else "The job is off, so Dan goes home."
             case _PreCommit() if before == tpc.ABORTED and not state_of(OFFICE, step.after):
                 return "She’s at lunch and sends no OK, so head office can’t say “Go”. Your old trick fails."
             case _PreCommit() if before == tpc.IN_DOUBT:
@@ -175,14 +204,14 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the tellers first",
         rule="Head office says “Stand by”, and needs two OKs before “Go”. On standby, Cat starts work at noon.",
-        so_far="Both tellers have said yes. Dan has brought sandwiches, so only Cat is watching the clock.",
+        so_far="Both have said yes. Cat’s job is now to load Dan’s horse. Dan has sandwiches, so he ignores noon.",
         why=(
             "Cat was on standby, so she started at noon, but head office was one OK short and called the job off. This "
             "protocol, three-phase commit, is safe only if messages arrive on time."
         ),
         hint="Suppose Cat is on standby, but her OK never arrives. What will she do? And head office?",
         boast="Fixed it in the lift. A teller at lunch can’t say “OK”, so there’s no “Go”.",
-        last_word="First they leave too soon, and now they work too soon. I blame noon.",
+        last_word="My protocol moved the gold. Nobody specified where to.",
         star=0,
         display=_ThreePhases(),
         arguments={
@@ -193,7 +222,7 @@ _A_BANK_TIMES_OUT = (
     ),
     Change(
         title="Ask before you leave",
-        rule="Two yeses mean “Go” again. Cat may leave only after head office gets her yes and crosses it out.",
+        rule="Two yeses mean “Go” again. Before Cat may leave, head office must get her yes and cross it out.",
         so_far="Both tellers have said yes. Dan still has his sandwiches, but Cat is hungry.",
         why=(
             "Head office crossed out Cat’s yes and let her leave, but it kept the job open. Your duplicate of her yes "

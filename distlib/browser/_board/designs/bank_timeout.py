@@ -176,7 +176,7 @@ BLUEPRINTS = {
                 "before",
                 "At noon, what if a teller hasn’t said yes?",
                 (
-                    Option("ask", "Ask, even before a yes", "Wait until head office answers.", "timer"),
+                    Option("ask", "Before a yes, ask for lunch", "Stay until head office answers.", "timer"),
                     Option("leave", "Before a yes, just leave", "Tell nobody. If asked later, say no.", "sushi"),
                 ),
             ),
@@ -185,7 +185,7 @@ BLUEPRINTS = {
                 "At noon, what if a teller has said yes?",
                 (
                     Option("leave", "After a yes, send “No” and leave", "Take the yes back, and don’t wait.", "send"),
-                    Option("ask", "After a yes, ask for lunch", "Wait until head office answers.", "timer"),
+                    Option("ask", "After a yes, ask for lunch", "Stay until head office answers.", "timer"),
                 ),
             ),
             Decision(
