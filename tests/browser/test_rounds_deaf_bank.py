@@ -27,6 +27,13 @@ def test_a_duplicate_go_ahead_does_not_pay_for_the_big_order():
     assert not won
 
 
+def test_the_manager_is_said_to_remember_an_order_that_he_has_refused():
+    note, _ = play(SMALL, BIG)
+    assert "remembers refusals" in note
+    _, won = play(SMALL, BIG, SMALL_READY, CANCEL, BIG, GO_AHEAD)
+    assert not won
+
+
 def test_a_misapplied_cancel_makes_room_for_the_big_order_under_the_small_ones_approval():
     _, won = play(SMALL, SMALL_READY, CANCEL, BIG, GO_AHEAD)
     assert won["harm"] == "The $1,000 pizza"

@@ -208,6 +208,8 @@ class _OneDesk(PizzaOrder):
             return Stake("“Cancel” has hit the wrong order!", "wait")
         if small.get(ALICE) == tpc.ABORTED:
             return Stake("Both orders are off.")
+        if tpc.states(world)[_BIG].get(MANAGER) == tpc.ABORTED:
+            return Stake("The manager remembers that the $1,000 order is off.")
         return Stake("Alice is waiting to hear “$10 ready”." if ALICE not in small else "Alice has approved $10.")
 
 
@@ -218,7 +220,8 @@ def _explain_desk(step: Happening) -> str:
     on_desk = _order(MANAGER, tpc.IN_DOUBT, step.before)
     if isinstance(step.subject, tpc.Prepare):
         if on_desk:
-            return f"The {_price(on_desk)} order is still on his desk, so he refuses this one."
+            price = _price(step.subject.transfer)
+            return f"His desk is full, so he refuses the {price} order. He remembers refusals, so resending won’t help."
         return f"He counts out {_price(step.subject.transfer)} in pennies, and tells Alice that it’s ready."
     if not on_desk:
         return "His desk is empty, so this falls on deaf ears."
@@ -234,7 +237,7 @@ _DEAF_BANK = (
         title="Shred the paperwork",
         star=0,
         rule="On “Go ahead”, the manager pays the order on file. Then he shreds it.",
-        so_far="Networks can duplicate letters. You’ve copied Alice’s order, and Resend lets you copy more.",
+        so_far="You’ve duplicated Alice’s order, as networks do. After you deliver a letter, Resend can duplicate it.",
         hint="When would the duplicate order look new to the manager? Which other letter must you duplicate?",
         needs_resend=True,
         why=(

@@ -81,8 +81,14 @@ class _ListeningManager(PizzaOrder):
         if name != MANAGER or state_of(name, world) != tpc.ABORTED:
             return super().card(name, world)
         if world.saved[name]:
-            return Label("knows it’s off", "good"), Entry("“Cancel” in writing", shade=2, symbol="tombstone")
-        return Label("knows it’s off", "good"), Entry("“Cancel” in his head", is_firm=False, symbol="memory")
+            return Label("knows it’s off", "good"), Entry("Note: “#1 is off”", shade=2, symbol="tombstone")
+        return Label("knows it’s off", "good"), Entry("In his head: “#1 is off”", is_firm=False, symbol="memory")
+
+    def message(self, message: Any) -> Label:
+        label = super().message(message)
+        if isinstance(message, tpc.Prepare):
+            return label._replace(text="Order #1")
+        return label._replace(text=f"{label.text} #1") if isinstance(message, tpc.Decision) else label
 
     def timer(self, name: str, timer: Hashable) -> str:
         return "Wait a day" if (name, timer) == (MANAGER, _EXPIRY) else ""
@@ -101,14 +107,14 @@ class _ListeningManager(PizzaOrder):
         if self.harm(world):
             return Stake("He got “Cancel” but still counted every penny.", "bad")
         if state_of(MANAGER, world) == tpc.ABORTED:
-            return Stake("The manager knows that the order is off.")
-        return Stake("The manager doesn’t know that the order is off.", "wait")
+            return Stake("The manager knows that order #1 is off.")
+        return Stake("The manager doesn’t know that order #1 is off.", "wait")
 
 
 _SO_FAR = (Move(REQUEST), Move("deliver coordinator>p2 Prepare"), Move("timer coordinator"))
 _BOB_CANCELS = Move("deliver coordinator>p2 Decision")
 _ABORT, _PREPARE = "deliver coordinator>p1 Decision", "deliver coordinator>p1 Prepare"
-_SAVED = Move(_ABORT, "“Cancel” arrives first, and he writes it down.")
+_SAVED = Move(_ABORT, "“Cancel” arrives first, and he writes down its order number.")
 _CRASH = Move("crash p1", "For a bank manager, that means a nap.")
 _COUNTS = Move(_PREPARE, "“Ah, an order!” He rolls up his sleeves and counts every last penny.")
 
@@ -167,11 +173,11 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _SAVED,
             _CRASH,
             Move("start p1", "He wakes up and finds his note."),
-            Move(_PREPARE, "Your old trick: the order arrives late. He refuses, and goes back to his crossword."),
+            Move(_PREPARE, "Your old trick: order #1 arrives late. Its number is on his note, so he refuses."),
         ),
         "why": (
-            "A saved note that says “this is cancelled” is called a tombstone. It survives a crash, and stops every "
-            "late or duplicate order. Keep it for as long as the order could still arrive."
+            "A saved note that says “#1 is off” is called a tombstone. It survives a crash and stops every late copy "
+            "of order #1, but not Alice’s next order, #2. Keep it for as long as order #1 could still arrive."
         ),
         "last_word": "A record of an order that never happened? More paperwork! I love it.",
     },
@@ -190,7 +196,7 @@ def _draft(early: str, forget: str) -> Draft:
             "nodes": nodes,
             "always": {"all or nothing": tpc.all_or_nothing, "no wasted work": _wastes_no_work},
         },
-        so_far="Alice has cancelled. Her order and her “Cancel” are both on their way to the bank.",
+        so_far="Alice has cancelled order #1. The order and her “Cancel” are both on their way to the bank.",
         script=(*_SO_FAR, _BOB_CANCELS, *ending["script"]),
         why=ending["why"],
         last_word=ending["last_word"],
@@ -199,15 +205,15 @@ def _draft(early: str, forget: str) -> Draft:
 
 BLUEPRINTS = {
     "a deaf bank": Blueprint(
-        goal="Once the manager gets “Cancel”, he never starts counting.",
-        premise="Cure his deafness: he now refuses any order that he knows is cancelled. A crash wipes his memory.",
+        goal="After “Cancel”, the manager never starts on that order.",
+        premise="Orders now have numbers. He refuses any number that he knows is cancelled. A crash wipes his memory.",
         decisions=(
             Decision(
                 "early",
                 "What if “Cancel” arrives before the order?",
                 (
                     Option("memory", "Make a mental note", "No money is involved yet, so skip the form.", "memory"),
-                    Option("disk", "Write “Cancel” down", "File a note about an order he hasn’t seen.", "page"),
+                    Option("disk", "Write “Cancel” down", "File the number of an order he hasn’t seen.", "page"),
                     Option("reply", "Refuse immediately", "Tell Alice, and keep no record.", "send"),
                 ),
             ),
