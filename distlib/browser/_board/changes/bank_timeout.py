@@ -114,7 +114,7 @@ class _ThreePhases(GoldRun):
         if name == DAN and state == tpc.ABORTED:
             return [Entry("Home for a nap", shade=3, symbol="bed")]
         if name == DAN and state == tpc.IN_DOUBT:
-            return [Entry("Eating sandwiches", symbol="sushi")]
+            return [Entry("Ready to ride", symbol="thumb")]
         return super().entries(name, world)
 
     def harm(self, world: World) -> str:
