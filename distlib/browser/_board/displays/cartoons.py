@@ -19,6 +19,7 @@ CARTOONS = {
     "Both banks are stuck": "bank hourglass-not-done bank",
     "Alice pays twice": "dollar-banknote bob/happy dollar-banknote",
     "The gold is left in the street": "cactus money-bag mal/smug",
+    "The horse retires rich": "money-bag horse tropical-drink",
     "Forty miles with no gold": "cactus horse -money-bag",
     "The whole bank is at lunch": "sushi bank sushi",
     "Safe, but Dan is starving": "-sushi cactus horse",

@@ -163,6 +163,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Bob breathes fire": [("Bob", "On the bright side, the phone is much faster now.")],
     "Bob is left outside": [("Bob", "If I press my ear to the door, I can hear the drums.")],
     "The gold is left in the street": [("Cat", "A nice man in a mask has offered to look after it.")],
+    "The horse retires rich": [("Dan", "He’s sent a postcard. He has his own stable, with a pool.")],
     "Forty miles with no gold": [("Dan", "I did think that the horse seemed cheerful.")],
     "The whole bank is at lunch": [("Head office", "Go! Go! Hello? Is that chewing?")],
     "Safe, but Dan is starving": [("Dan", "Has anybody ever tried cactus?")],
