@@ -8,7 +8,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.seat import MEMBER, MISSED_OUT, Seat
+from distlib.browser._board.displays.seat import FANS, MISSED_OUT, Seat
 from distlib.consistency.paxos.mistakes import UnsavedPromiseAcceptor
 from distlib.consistency.paxos.protocol import Accept, Acceptor, Prepare, Promise, Proposal, Proposer
 from distlib.consistency.paxos.reasons import agreement
@@ -124,7 +124,7 @@ def no_duel(world: World) -> bool:
     return _refused(world) != {"p", "q"}
 
 
-def _both_in_the_club() -> dict[str, Any]:
+def _both_get_slips() -> dict[str, Any]:
     """Return a game that starts with Ann's booking and Bob's request for a slip in flight."""
     nodes: dict[str, Any] = synod(acceptors=1, acceptor=_CarefulOffice, proposer=PersistentApp)
     office, (save, _) = nodes["a1"].on_prepare("p", 1)
@@ -234,7 +234,7 @@ class DuellingSeat(Seat):
         if office.accepted != FREE:
             return [MISSED_OUT]
         if not fan.promises:
-            return [MEMBER]
+            return [FANS[name]]
         if fan.ballot < office.promised:
             return [Entry(f"Slip {fan.ballot} is void", is_firm=False, symbol="heartbreak")]
         return [Entry(f"Slip {fan.ballot}", symbol="page")]
@@ -278,7 +278,7 @@ class DuellingSeat(Seat):
             case Promise(_, accepted) if accepted == FREE:
                 return f"{fan} sends a booking with the slip attached. What could go wrong?"
             case Refusal():
-                return f"{fan} didn’t join the fan club to take no for an answer, and asks for a new slip."
+                return f"{fan} won’t take no for an answer, and asks for a new slip."
         return f"{fan} will have to hum along at home."
 
     def stake(self, world: World) -> Stake:
@@ -325,7 +325,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "called livelock: everybody is busy, and nothing gets done."
             ),
             display=DuellingSeat(),
-            arguments=_both_in_the_club(),
+            arguments=_both_get_slips(),
         ),
     ),
 }

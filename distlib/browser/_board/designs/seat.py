@@ -20,7 +20,7 @@ from distlib.browser._board.changes.seat import (
 )
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.seat import MEMBER, Seat
+from distlib.browser._board.displays.seat import FANS, Seat
 from distlib.consistency.paxos.protocol import Acceptor, Promise, Proposer
 from distlib.consistency.paxos.reasons import agreement, chosen_values
 from distlib.consistency.paxos.runs import synod
@@ -91,7 +91,7 @@ class _LeadingSeat(_ScriptedSeat, DuellingSeat):
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         entries = super().entries(name, world)
-        if name == _leader(world) and entries == [MEMBER]:
+        if name == _leader(world) and entries == [FANS[name]]:
             return [Entry("Asks for a slip", shade=1, symbol="crown")]
         return entries
 
@@ -165,8 +165,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_BOBS_BOOKING, "Only now does Bob’s booking arrive. It’s his turn to wait politely."),
         ),
         "why": (
-            "Real systems wait a random time (backoff) to make a livelock less likely. But a booking can be "
-            "delayed for longer than any wait, and each fan can still cancel the other’s slip."
+            "Bob’s booking took longer than Ann’s wait, and nothing limits how often the fans can cancel each other’s "
+            "slips. Real systems wait a random time (backoff), which only makes livelock less likely."
         ),
         "last_word": "You can wait a second. I can wait two.",
     },
@@ -176,14 +176,15 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("start a1", "It finds the promise on its disk, and sends Bob his slip."),
             Move(_ANNS_BOOKING, "Ann’s old slip is refused. She isn’t the leader, so she doesn’t ask for another."),
             Move("lose a1>q Promise", "Bob never gets his slip, so he goes quiet. Will he hog the seat?"),
-            Move("timer p timeout", "Ann has heard nothing for too long, so she replaces Bob as the leader."),
+            Move("timer p timeout", "Ann tires of waiting, and replaces Bob. The leader can never change again."),
             Move("deliver p>a1 Prepare(ballot 3", "Ann gets slip 3. Bob no longer leads, so he can’t cancel it."),
             Move("deliver a1>p Promise(ballot 3", "Ann sends a booking with her new slip."),
             Move(f"{_ANNS_BOOKING}(ballot 3", "Ann gets the only ticket, and has the seat all to herself."),
         ),
         "why": (
-            "Save, then send, and no crash can erase a promise. Only the leader asks for slips, so there’s no "
-            "livelock. A silent leader can’t hog the seat either: Ann replaced Bob for good."
+            "Save, then send, and no crash can erase a promise. The leader changes only once, so there’s no livelock, "
+            "but if Ann also goes quiet, nobody books. Real systems keep electing leaders, so livelock is unlikely "
+            "rather than impossible."
         ),
         "last_word": "So a promise only counts if it’s in writing. My lawyer did mention that.",
     },
@@ -226,13 +227,13 @@ _SAVES = (
 )
 _DUELS = (
     Option("wait", "Wait before asking again", "A refused fan gives the other a whole second to book.", "timer"),
-    Option("leader", "Elect one fan to ask for slips", "Bob leads. If he goes quiet, Ann replaces him.", "crown"),
+    Option("leader", "Elect one fan to ask for slips", "The leader changes only once, if Bob goes quiet.", "crown"),
 )
 
 BLUEPRINTS = {
     "a promise in memory": Blueprint(
-        goal="Sell the seat once: no broken promise, no livelock.",
-        premise="The box office can crash between any two steps, and any message can be late or lost.",
+        goal="Sell the seat once: no forgotten promise, no livelock.",
+        premise="A new slip still cancels the old one. Crashes can come at any time, and messages can be late.",
         decisions=(
             Decision("save", "When does the box office save its promise?", _SAVES),
             Decision("duel", "How do you stop the livelock?", _DUELS),

@@ -16,7 +16,8 @@ _OWNERS = {"x": "Ann", "y": "Bob"}
 ASKERS = {1: "Ann", 2: "Bob"}
 """The person who uses each ballot number. The story has no numbers: the higher ballot is Bob's hold slip."""
 _VALUES = {1: "x", 2: "y"}
-MEMBER = Entry("Fan club member", shade=1, symbol="star")
+FANS = {"p": Entry("Lifelong fan", shade=4, symbol="heart"), "q": Entry("Fan club member", shade=1, symbol="star")}
+"""The picture of each fan who holds neither a slip nor a ticket."""
 MISSED_OUT = Entry("Humming at home", is_firm=False, symbol="heartbreak")
 
 
@@ -112,7 +113,7 @@ class Seat(Story):
             return [Entry("Hold slip", symbol="page")]
         if fan.value != _VALUES[fan.ballot] or (name == "p" and "y" in _booked(world)):
             return [MISSED_OUT]
-        return [MEMBER if name == "q" else Entry("Lifelong fan", shade=4, symbol="heart")]
+        return [FANS[name]]
 
     def seat(self, world: World) -> Sequence[Entry]:
         """Return a picture of the seat, as the box office sees it."""
