@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from importlib import import_module
-from typing import Any, ClassVar, Self
+from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.tickets import Tickets, counted_riders, head_count, office, rider
-from distlib.node import CancelTimer, Message, Node, Send, SetTimer, Step, World
+from distlib.node import Message, Node, Send, SetTimer, Step, World
 
 mistakes: Any = import_module("distlib.consistency.leader_election.mistakes")
 
@@ -21,14 +21,14 @@ _TERM = (office.TERM_SECONDS, office.TERM_SECONDS)
 
 @dataclass(frozen=True)
 class _Brake(Node[Message, None]):
-    """A lock that stops the wheel during a lease, and reuses a released token. Only its first lease can expire."""
+    """A lock that stops the wheel until its token is released, and then reuses that token."""
 
-    token: int = 1  # the current lease's token, or the next one to be granted
+    token: int = 1
     holder: str = "ann"
     waiting: str = ""
 
     def on_start(self, saved: None) -> Step[Self]:
-        return self, (SetTimer("over", _TERM),)
+        return self, ()
 
     def on_acquire(self, worker: str, last: int) -> Step[Self]:
         if worker == self.holder:
@@ -39,12 +39,9 @@ class _Brake(Node[Message, None]):
     def on_release(self, worker: str, token: int) -> Step[Self]:
         return self._pass_on() if self.holder and token == self.token else (self, ())
 
-    def on_timer(self, over: Hashable) -> Step[Self]:
-        return replace(self, token=self.token + 1)._pass_on()
-
     def _pass_on(self) -> Step[Self]:
         grants = (Send(self.waiting, office.Granted(self.token)),) if self.waiting else ()
-        return replace(self, holder=self.waiting, waiting=""), (CancelTimer("over"), *grants)
+        return replace(self, holder=self.waiting, waiting=""), grants
 
 
 @dataclass(frozen=True)
@@ -74,10 +71,9 @@ class _Boarding(Tickets):
     """Shows whether the wheel is turning, which key stops it, and how far each rider has got."""
 
     goal = "Get the wheel turning while Dolly climbs in."
-    timers: ClassVar = {"over": "Time’s up", "loaded": "Strap Dolly in"}
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return str(self.timers[timer])
+        return "Strap Dolly in"
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -108,22 +104,18 @@ class _Boarding(Tickets):
 
     def explain(self, step: Happening) -> str:
         (old,), (new,) = step.before.of(_Brake), step.after.of(_Brake)
-        outcome = f"Bob gets key {new.token}, with no time limit." if new.holder else "The wheel turns."
+        outcome = f"Bob gets key {new.token}." if new.holder else "The wheel turns."
         match step.subject:
-            case office.Release(token=token) if token != old.token:
-                return "Key 1 has expired, so the lock ignores it. Your old trick of arriving late won’t work."
             case office.Release() if old.holder == step.source:
                 return f"Key {old.token} is back on its hook. {outcome}"
             case office.Release() if old.holder:
                 return "Ann’s old “Unlock” says key 1, which matches Bob’s key. The wheel turns."
-            case "over":
-                return f"Key 1 has expired, so the lock throws it away. {outcome}"
             case "loaded":
                 return "Click. Dolly is safe, so Bob sends his key back."
             case office.Acquire() if not old.holder:
                 return f"The wheel stops. {outcome}"
             case office.Acquire() if old.holder == "ann":
-                return "Ann’s key is still out, so Bob is next in line."
+                return "Bob must wait until Ann’s key is back, so your old trick of delaying Ann won’t work."
             case office.Granted() if not step.is_ignored:
                 return "A key means that the wheel has stopped, so Bob starts pushing Dolly into her seat."
         return "That changes nothing."
@@ -248,8 +240,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="It was the right key. It was just the right key for the second time.",
             star=0,
             rule="Borrowing a key now stops the wheel. Only “Unlock” with that key’s number starts it again.",
-            so_far="Ann has strapped Rex in, and is sending key 1 back. Bob needs a key to load Dolly.",
-            hint="Which key does Bob get if Ann’s comes back in time? Which old envelope has that number on it?",
+            so_far="Keys don’t expire in this round. Ann is sending key 1 back, and Bob needs a key to load Dolly.",
+            hint="Which key does Bob get once Ann’s is back? Which old envelope has that number on it?",
             why=(
                 "The lock reused key 1 for Bob, so your duplicate of Ann’s old “Unlock” matched his key. "
                 "That’s why a fencing token must never be reused: the numbers may only go up."

@@ -69,7 +69,7 @@ class Tickets(Story):
 
     def timer(self, name: str, timer: Hashable) -> str:
         if isinstance(timer, int):  # a desk names this timer after the value that it read
-            return f"Set to {timer + 1}"
+            return f"Count {RIDERS[name]}"
         return "Time’s up" if name == "lock" else ""  # a desk's retry would only do what “Resend” does
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -192,7 +192,7 @@ class _LateWrite(Tickets):
         Experiment(
             "Yesterday’s key",
             "Get the counter to refuse a write.",
-            "That’s fencing: a write with a newer key shuts out all older keys.",
+            "That’s fencing: once a newer key has set the counter, older keys can’t set it.",
             _is_refused,
         ),
         Experiment(
@@ -238,7 +238,7 @@ class _LateWrite(Tickets):
             if _can_erase(other, step.after):
                 return f"No write has used a newer key, so this late one gets in. Nobody tells {other.title()}."
         if isinstance(step.subject, office.Count) and not step.is_ignored and step.subject.count < _count(step.after):
-            return f"That answer is already stale, but {step.name.title()} won’t look again before writing."
+            return f"That answer is stale, but {step.name.title()} will add {RIDERS[step.name]} to it anyway."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
@@ -341,14 +341,15 @@ def _explain_desk(step: Happening) -> str:
         case office.Granted():
             return f"{clerk} starts by reading the counter."
         case office.Count(count=value):
-            return f"{clerk} sees {value}, and won’t look again before writing."
+            return f"{clerk} sees {value}, and won’t look again. Counting {RIDERS[step.name]} will make {value + 1}."
         case office.Written():
             return f"{clerk} has finished, and hands back the key."
         case office.Refused():
             return f"{clerk} will start again with a new key, and read the counter first."
         case "again":
             return f"The lock keeps no waiting list, so {clerk} sends a new request."
-    return f"{clerk} adds {RIDERS[step.name]}, but the counter won’t change until this envelope arrives."
+    saw = step.subject  # a desk names its remaining timer after the value that it read
+    return f"{clerk} saw {saw} and adds {RIDERS[step.name]}, so the envelope says “Set to {saw + 1}”."
 
 
 def _explain_counter(step: Happening) -> str:
@@ -361,14 +362,14 @@ def _explain_counter(step: Happening) -> str:
             return f"It answers 0. Nothing has been set yet, and {clerk} is only looking."
         return "It answers 0, because no rider has been counted yet."
     if _is_refused(step):
-        return f"Boing! Key {request.token} no longer works. That erases nobody, because {clerk} is told to retry."
+        return f"Boing! Key {request.token} is too old to set the counter. Nobody is erased, and {clerk} must retry."
     if request.token == counter.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= counter.count:
         return f"Key {request.token} is the newest, so the counter obeys, although {clerk}’s count is stale."
     if _has_expired(str(step.source), step.before):
         return f"{clerk}’s key has expired, but no write has used a newer one, so this write gets in."
-    return f"{RIDERS[str(step.source)]} is counted. From now on, older keys won’t work."
+    return f"{RIDERS[str(step.source)]} is counted. Older keys can no longer set the counter."
 
 
 DISPLAYS: dict[str, Display] = {"a lock with fencing tokens": _LateWrite()}
