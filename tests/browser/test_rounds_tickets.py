@@ -41,10 +41,9 @@ def second_round(*keys):
 UNLOCK, BOB_LOADS = "deliver ann>lock", ("deliver bob>lock", "deliver lock>bob")
 
 
-def test_a_late_unlock_with_an_expired_key_does_not_start_the_wheel():
-    note, won = second_round("timer lock", *BOB_LOADS, UNLOCK)
-    assert "old trick" in note
-    assert not won
+def test_delaying_anns_unlock_only_keeps_bob_waiting():
+    assert "old trick" in second_round(BOB_LOADS[0])[0]
+    assert not second_round(BOB_LOADS[0], UNLOCK, BOB_LOADS[1])[1]
 
 
 def test_a_duplicate_unlock_starts_the_wheel_once_its_key_has_been_reused():
