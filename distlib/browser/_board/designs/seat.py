@@ -179,7 +179,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("timer p timeout", "Ann tires of waiting, and replaces Bob. The leader can never change again."),
             Move("deliver p>a1 Prepare(ballot 3", "Ann gets slip 3. Bob no longer leads, so he can’t cancel it."),
             Move("deliver a1>p Promise(ballot 3", "Ann sends a booking with her new slip."),
-            Move(f"{_ANNS_BOOKING}(ballot 3", "Ann gets the only ticket, and has the seat all to herself."),
+            Move("deliver p>a1 Accept(ballot 3", "Ann gets the only ticket, and has the seat all to herself."),
         ),
         "why": (
             "Save, then send, and no crash can erase a promise. The leader changes only once, so there’s no livelock, "
