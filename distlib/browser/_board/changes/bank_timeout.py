@@ -204,7 +204,7 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the tellers first",
         rule="Head office says “Stand by”, and needs two OKs before “Go”. On standby, Cat starts work at noon.",
-        so_far="Both have said yes. Cat’s job is now to load Dan’s horse. Dan has sandwiches, so he ignores noon.",
+        so_far="Both have said yes. Cat’s job is now to load Dan’s horse. Dan has sandwiches, so he ignores the clock.",
         why=(
             "Cat was on standby, so she started at noon, but head office was one OK short and called the job off. This "
             "protocol, three-phase commit, is safe only if messages arrive on time."

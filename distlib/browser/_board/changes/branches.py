@@ -233,8 +233,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "payments were received as sent."
             ),
             so_far=(
-                "Money can now overtake a letter, which ruins round 1’s rule. When Bob and Cat count, they’ll report a "
-                "tally of their payments so far."
+                "Money can now overtake a letter, which breaks round 1’s rule. When Bob and Cat count, they’ll report "
+                "a tally of their payments so far."
             ),
             why=(
                 "Nobody counted the $50, which Cat reported as sent. Cat and Bob both counted the $5, which Bob "

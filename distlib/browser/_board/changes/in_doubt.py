@@ -216,7 +216,7 @@ _EVERYBODY_IN_DOUBT = (
     ),
     Change(
         title="Make it official",
-        rule="Only the registrar can cancel. On hearing “It’s off”, Ann marries Dan. Bob asks for a new wedding.",
+        rule="Only the registrar can cancel. On hearing “It’s off”, Ann marries Dan, while Bob asks to try again.",
         so_far="The registrar has Bob’s “I do”, but Ann’s is still in the post. You can’t lose messages.",
         why=(
             "Ann meant her “I do” for the first wedding, which was called off. The letter didn’t say so, and the "

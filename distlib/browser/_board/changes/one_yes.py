@@ -169,7 +169,7 @@ class _SecondThoughts(RollCall):
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Show a ready acrobat's rule, and the ringmaster's list unless it would hide the custard after a fall."""
+        """Show a ready acrobat's rule or the ringmaster's list. After a fall, the list would hide the custard."""
         if name in acrobats_who_are(tpc.IN_DOUBT, world):
             return [Entry("Obeys the first order to arrive", symbol="ladder")]
         node: Any = world.nodes[name]

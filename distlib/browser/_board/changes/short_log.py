@@ -367,7 +367,7 @@ _SHORT_LOG = (
     ),
     Change(
         title="Keep just one line",
-        rule="The agent’s log is one line: “booked up to #6”. It answers from that, unless it’s still deciding.",
+        rule="Unless it’s still deciding, the agent answers from a one-line log, such as “booked up to #6”.",
         so_far="Alice (#7) and Dan (#8) each have a room on hold. Dan is driving, but Alice’s flight is sold out.",
         hint="Suppose the hotel misses “Cancel”, and has to ask. What could change the agent’s answer?",
         why=(

@@ -202,7 +202,7 @@ _TOO_SOON = _Attack(
         Move("deliver x>reader"),
     ),
     why=(
-        "Both guards got ready at 11:59, so any of the three rules dates the move before noon. The Tower’s report "
+        "Both guards got ready at 11:59, so all three timestamp rules date the move before noon. The Tower’s report "
         "included the move. But the Palace guard reported at noon sharp, before “Move it” arrived, and missed the "
         "crown."
     ),
@@ -246,7 +246,7 @@ BLUEPRINTS = {
         decisions=(
             Decision(
                 "timestamp",
-                "A guard may report at noon, and only then get ready. What time should the guards log for the move?",
+                "A guard might get ready after reporting at noon. What time should the guards log for the move?",
                 (
                     Option("own", "Each guard logs their own time", "When that guard got ready.", "person"),
                     Option("earlier", "Both log the earlier time", "When the first guard got ready.", "undo"),

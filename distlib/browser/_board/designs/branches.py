@@ -173,8 +173,8 @@ _EARLY = (
 )
 _FINISH = (
     Option("counted", "Ignore the tally", "Ann finishes once all three have counted.", "person"),
-    Option("unstamped", "Tally only unstamped payments", "Ann finishes once she has received one of those.", "lens"),
-    Option("any", "Tally every payment", "Ann finishes once she has received one of any kind.", "send"),
+    Option("unstamped", "Tally only unstamped payments", "Ann finishes once an unstamped payment arrives.", "lens"),
+    Option("any", "Tally every payment", "Ann finishes once any payment arrives.", "send"),
 )
 
 BLUEPRINTS = {

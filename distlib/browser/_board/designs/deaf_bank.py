@@ -206,7 +206,7 @@ def _draft(early: str, forget: str) -> Draft:
 BLUEPRINTS = {
     "a deaf bank": Blueprint(
         goal="After “Cancel”, the manager never starts on that order.",
-        premise="Orders now have numbers. He refuses any number that he knows is cancelled. A crash wipes his memory.",
+        premise="Orders are numbered. The manager refuses any that he knows are cancelled. A crash wipes his memory.",
         decisions=(
             Decision(
                 "early",

@@ -135,7 +135,7 @@ _TERMINATION: dict[str, Any] = {
         Move("crash coordinator", "The engineer crashes the registrar, and holds back her letters."),
         _WRITE,
         Move(_READ, "That was your trick, but this time Bob waits. So does Ann. Seven years go by."),
-        Move("start coordinator", "Her disk is the register, which still says “Ann + Bob”."),
+        Move("start coordinator", "The register is on disk, so it still says “Ann + Bob”."),
         Move("deliver coordinator>p1 Decision", "The engineer gives in, and Ann cuts a very hard cake."),
         Move("deliver coordinator>p2 Decision", "Bob has gone grey, but he still has the ring."),
     ),
@@ -165,7 +165,7 @@ BLUEPRINTS = {
         goal="Marry both or neither, and never keep Ann waiting longer than you must.",
         premise=(
             "Rounds 2 and 3 are fixed: no guessing, and letters carry transaction IDs. Back to round 1: Ann has said "
-            "“I do”, and tells Bob “No reply yet”. The registrar may crash for years."
+            "“I do”, and tells Bob “No reply yet”. The registrar can stay down for years."
         ),
         decisions=(
             Decision(

@@ -152,7 +152,7 @@ _WITH_NUMBERS: dict[str, dict[str, Any]] = {
             Move(_OLD_SYNC, "The old sync arrives. It’s only #1, so the newest tombstone, #2, turns it away."),
         ),
         "why": (
-            "Your count is a version number, which never goes back, so tombstone #2 always beats photo #1. Refusing "
+            "Your count is a version number, which never decreases, so tombstone #2 always beats photo #1. Refusing "
             "an older sync loses nothing, because only the phone changes the album. Always keep the "
             "newest number."
         ),

@@ -205,7 +205,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver r2>cache Fill", f"Lease 3 is the current lease, so up goes {NEW}."),
         ),
         "why": (
-            f"Only the older lease ever hears “{ERROR}”, and the scoreboard refuses that lease’s post. The stale "
+            f"Only the older lease’s holder hears “{ERROR}”, and the scoreboard refuses that fan’s post. The stale "
             f"{OLD} is refused for its old number too. A number that shuts out earlier holders is called a "
             "fencing token."
         ),

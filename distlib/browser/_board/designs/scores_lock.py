@@ -254,7 +254,7 @@ BLUEPRINTS = {
         goal="Get Bob the score, with no deadlock.",
         premise=(
             "Each fan borrows the phone and the ladder, then calls. Nobody leaves, but calls and answers get lost. "
-            "A time limit is out: you can’t take back a ladder with a fan on it."
+            "Time limits won’t work: you can’t take back a ladder with a fan on it."
         ),
         decisions=(
             Decision(

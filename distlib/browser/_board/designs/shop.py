@@ -58,7 +58,7 @@ def _has_reminder(world: World) -> bool:
 
 
 def _has_timed_out(name: str, world: World) -> bool:
-    """Return whether a node is Mia's phone, and has timed out without a confirmation."""
+    """Return whether a node is Mia's phone and has timed out without a confirmation."""
     return getattr(world.nodes[name], "shows_failure", False)
 
 

@@ -229,7 +229,7 @@ class _OneYes(Circus):
     plays_on = True
     story = (
         "Lola and Hugo catch each other on the trapeze, high above a tub of custard. An acrobat who calls “Ready!” "
-        "promises to stay. One who hasn’t promised will quit on hearing “Hurry up!” The ringmaster is a "
+        "promises to stay, but until then will quit on hearing “Hurry up!” The ringmaster is a "
         "careful man, who waits for “Ready!” before he shouts “Go!”"
     )
     normal = "Both call “Ready!”, the ringmaster shouts “Go!”, and they catch each other."

@@ -219,7 +219,7 @@ class _VoteThenSave(Horse):
     plays_on = True
     story = (
         "Two robots share a horse costume in the village parade. The mayor shouts “Go!” only if both ends have said "
-        "yes, and each says yes before saving its promise. A robot that forgets its promise still obeys “Go!”, but "
+        "yes. Each robot says yes before saving its promise. If it forgets that promise, it still obeys “Go!”, but "
         "pulls out if its partner asks first."
     )
     goal = "Parade half a horse: one end must pull out."

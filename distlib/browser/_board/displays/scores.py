@@ -254,7 +254,7 @@ class Leased(Scores):
             headline="Stampede!",
             why=(
                 "A lease expired, but its holder wasn’t told, so both fans called. The scoreboard is a cache: it "
-                "keeps the answer to spare the reporter. When it’s blank and callers pile up, that’s a cache stampede."
+                "stores the score, sparing the reporter. When it’s blank and callers pile up, that’s a cache stampede."
             ),
             last_word="Only one of them had the lease. The other merely believed it.",
             rule="Only one fan at a time gets a lease to call.",

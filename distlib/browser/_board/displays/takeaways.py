@@ -38,8 +38,8 @@ TAKEAWAYS = {
     ),
     "a file moves slowly": Takeaway(
         "Moving live data",
-        "Databases often pause saves to a piece of data while it moves between servers, because a short wait is "
-        "better than a lost save. Users retry, as Ann did, or the new server holds their saves until it is ready.",
+        "Databases often pause writes to a piece of data while it moves between servers, because a short wait is "
+        "better than a lost write. Users retry, as Ann did, or the new server queues their writes until it is ready.",
     ),
     "vote, then save": Takeaway(
         "Write-ahead logging",

@@ -346,7 +346,7 @@ class _ShortLog(Trip):
     )
     why = (
         "Your crash made the agent forget cancelling, so it accepted Alice’s retry. Attempts aren’t numbered, so a "
-        "stale “Yes” or “Cancel” from the first one still counted. The trip was both cancelled and booked, which "
+        "stale “Yes” or “Cancel” from her first attempt still counted. The trip was both cancelled and booked, which "
         "breaks atomicity: all or nothing."
     )
 

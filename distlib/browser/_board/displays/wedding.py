@@ -200,7 +200,7 @@ def _explain_registrar(step: Happening, before: str, after: str) -> str:
     if step.kind is Kind.CRASH:
         return "She forgets everything that isn’t written in the register."
     if step.kind is Kind.START:
-        return f"Her disk is the register, which {'still shows her decision.' if after else 'is blank. What wedding?'}"
+        return f"The register on her disk {'still shows her decision.' if after else 'is blank. What wedding?'}"
     if isinstance(step.subject, tpc.Begin):
         return "The registrar posts the big question to Ann and Bob."
     if awaited:
