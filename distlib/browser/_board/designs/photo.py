@@ -156,7 +156,7 @@ _WITH_NUMBERS: dict[str, dict[str, Any]] = {
             "an older sync loses nothing, because only the phone changes the album. Always keep the "
             "newest number."
         ),
-        "last_word": "Beaten by twelve bytes. I had plans for those bytes.",
+        "last_word": "Beaten by one tombstone. I had plans for that space.",
     },
 }
 
