@@ -138,7 +138,9 @@ class _MarkingAgent(tpc.Coordinator):  # type: ignore[misc]
         return self, (Send(company, tpc.Decision(booking, state)),)
 
     def decide(self, booking: str, state: str) -> Step[Self]:
-        node, announcement = replace(self, missing=self.missing - {booking}), Send(HOTEL, tpc.Decision(booking, state))
+        node: Any = self
+        node = replace(node, missing=self.missing - {booking})
+        announcement = Send(HOTEL, tpc.Decision(booking, state))
         if state == tpc.ABORTED:
             return node, (announcement,)
         mark = max(self.mark, _NUMBERS[booking])

@@ -26,7 +26,8 @@ class _Acrobat(tpc.Bank):  # type: ignore[misc]
     """A participant that may abort until it has voted, and asks only the coordinator for the decision."""
 
     def on_start(self, saved: Map | None) -> Any:
-        node, effects = tpc.Bank.on_start(replace(self, others=()), saved)
+        bank: Any = self
+        node, effects = tpc.Bank.on_start(replace(bank, others=()), saved)
         return node, effects if node.log else (*effects, SetTimer(_QUIT, self.timeout))
 
     def on_timer(self, timer: str) -> Any:

@@ -76,7 +76,7 @@ class Trip(Story):
 
     names: ClassVar[Mapping[str, str]] = {APP: "Alice", AGENT: "Travel agent", AIRLINE: "Airline", HOTEL: "Hotel"}
     symbols: ClassVar[Mapping[str, str]] = {APP: "person", AGENT: "globe", AIRLINE: "plane", HOTEL: "bed"}
-    top = (APP, AGENT)
+    top: Sequence[str] = (APP, AGENT)
     without_plug = (APP, *COMPANIES)
     scenery = "resort"
     triumph = "A flight and a bed"
