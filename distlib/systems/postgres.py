@@ -195,6 +195,16 @@ class Postgres(Server):
         )
         return standby
 
+    def catch_up(self, primary: Postgres, timeout_seconds: float = 30) -> None:
+        """Wait until this standby has replayed everything that `primary` has committed so far."""
+        ((position,),) = primary.execute("SELECT pg_current_wal_flush_lsn()")
+        replayed = "SELECT pg_last_wal_replay_lsn() >= %s::pg_lsn"
+        wait_until(
+            f"{self.name} to catch up with {primary.name}",
+            lambda: self.execute(replayed, parameters=(position,)) == [(True,)],
+            timeout_seconds,
+        )
+
     def promote(self, timeout_seconds: int = 30) -> None:
         """Promote this standby to primary, and wait until the promotion completes."""
         # The server's statement timeout may be shorter, and would interrupt the wait with a different error.

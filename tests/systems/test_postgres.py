@@ -54,6 +54,14 @@ def test_a_standby_replicates_through_a_proxy_and_can_be_promoted(server: Postgr
         assert balance(server) == 6
 
 
+def test_catching_up_waits_for_a_table_that_is_still_in_flight(server: Postgres) -> None:
+    with Proxy(server.port) as proxy, server.standby("distant", through=proxy) as distant:
+        proxy.delay(0.5)
+        server.execute("CREATE TABLE parcel AS SELECT 1")
+        distant.catch_up(server)
+        assert distant.execute("SELECT * FROM parcel") == [(1,)]
+
+
 def test_a_stalled_promotion_times_out_despite_a_shorter_statement_timeout(server: Postgres) -> None:
     with server.standby("slow", settings={"statement_timeout": "200ms"}) as slow:
         ((replay,),) = slow.execute("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'")
@@ -98,7 +106,7 @@ def test_a_second_phase_that_times_out_waiting_for_a_standby_succeeds_with_a_war
 def test_a_standby_that_allows_fewer_prepared_transactions_is_stale_and_cannot_be_promoted() -> None:
     with Postgres("more", in_memory=True) as server, server.standby("fewer") as fewer:
         open_account(server, 1)
-        wait_until("the account to arrive", lambda: fewer.execute("SELECT to_regclass('account')") != [(None,)], 20)
+        fewer.catch_up(server)
         server.stop()
         server.command = (*server.command, "-c", "max_prepared_transactions=20")
         server.start()
@@ -176,11 +184,12 @@ def test_rewinding_an_old_primary_and_its_standby_discards_their_divergent_write
         old.standby("other", settings=settings) as other,
     ):
         old.execute("CREATE TABLE note (text text)", "INSERT INTO note VALUES ('shared')")
-        wait_until("the table to arrive", lambda: new.execute("SELECT to_regclass('note')") != [(None,)], 20)
-        wait_until("the note to arrive", lambda: new.execute(notes) == [("shared",)], 20)
+        for standby in (new, other):
+            standby.catch_up(old)
         new.promote()
         old.execute("INSERT INTO note VALUES ('lost')")
-        wait_until("the other note to arrive", lambda: len(other.execute(notes)) == 2, 20)
+        other.catch_up(old)
+        assert len(other.execute(notes)) == 2
         for server in (other, old):
             server.rewind(new)
             assert server.execute(notes) == [("shared",)]
