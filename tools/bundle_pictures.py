@@ -10,7 +10,8 @@ import hashlib
 import json
 from pathlib import Path
 
-from distlib.browser._board.displays.cartoons import CARTOONS, props
+from distlib.browser._board.designs.puzzles import BLUEPRINTS
+from distlib.browser._board.displays.cartoons import CARTOONS, props_in
 from tools import _npm
 
 PACKAGE = {
@@ -91,8 +92,10 @@ def _heap(coin: str) -> str:
 
 
 def _in_cartoons() -> set[str]:
-    """Return the pictures that the endings' cartoons need. The board draws the snapshot itself."""
-    return {prop["picture"] for headline in CARTOONS for prop in props(headline) if "picture" in prop} - {"snapshot"}
+    """Return the pictures that the cartoons and the comic strips need. The board draws the snapshot itself."""
+    decisions = [decision for blueprint in BLUEPRINTS.values() for decision in blueprint.decisions]
+    scenes = [*CARTOONS.values(), *(panel.picture for decision in decisions for panel in decision.situation)]
+    return {prop["picture"] for scene in scenes for prop in props_in(scene) if "picture" in prop} - {"snapshot"}
 
 
 def _style_sheet() -> str:

@@ -106,7 +106,13 @@ def skip_to_the_blueprint(board: Locator) -> None:
 def ship(board: Locator, keys: Sequence[str]) -> None:
     """Choose an option for each decision on a blueprint, and ship that design, by keyboard."""
     for place, key in enumerate(keys):
-        board.locator(f"[data-do='option {place} {key}']").press("Enter")
+        option, folded = (
+            board.locator(f"[data-do='{name}']") for name in (f"option {place} {key}", f"decision {place}")
+        )
+        option.or_(folded).wait_for()
+        if folded.count():
+            folded.press("Enter")
+        option.press("Enter")
     board.locator("[data-do=ship]").press("Enter")
 
 

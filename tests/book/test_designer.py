@@ -38,6 +38,13 @@ def puzzles_blueprint_on_a_phone(page, name):
     return board
 
 
+def assert_every_question_fits(board, name):
+    for place in range(len(BLUEPRINTS[name].decisions)):
+        for folded in board.locator(f"[data-do='decision {place}']").all():
+            folded.press("Enter")
+        assert board.locator("dialog").evaluate(OVERFLOW) == 0, (name, place)
+
+
 def test_every_blueprint_can_be_failed_and_then_solved_by_keyboard_on_a_phones_screen(page):
     page.set_viewport_size(PHONE)
     open_solved_puzzles(page)
@@ -47,13 +54,15 @@ def test_every_blueprint_can_be_failed_and_then_solved_by_keyboard_on_a_phones_s
         failing = max((each for each in designs(name) if each["verdict"] != "holds"), key=lambda each: len(each["why"]))
         holding = next(each for each in designs(name) if each["verdict"] == "holds")
         for design in (failing, holding):
-            assert screen.evaluate(OVERFLOW) == 0, name
+            assert_every_question_fits(board, name)
             ship(board, design["keys"])
             board.locator("[data-do=leave]:focus").press("Enter")
             expect(board.locator(".db-verdict")).to_have_text(design["harm"])
             expect(board.locator(".db-said")).to_have_text(design["why"])
             assert screen.evaluate(OVERFLOW) == 0, name
-            board.locator("[data-do=onward]:focus").press("Enter")
+            board.locator("[data-do=onward]:focus" if design is failing else "[data-do=back]").press("Enter")
+        assert_every_question_fits(board, name)  # each option now comes with its fate
+        board.get_by_role("button", name="Finish").press("Enter")
         expect(board.locator(".db-takeaway")).to_contain_text(TAKEAWAYS[name].text)
         assert screen.evaluate(OVERFLOW) == 0, name
         board.locator("[data-do=close]").click()
@@ -63,7 +72,7 @@ def test_the_covers_blueprint_works_from_a_file_and_leads_to_the_stress_test(pag
     board = covers_blueprint(page, (book / "book/index.html").as_uri())
     ship(board, ("before", "abort"))
     board.get_by_role("button", name="Skip to the verdict").click()
-    expect(board.locator(".db-headline")).to_have_text("Your design holds, on the first try!")
+    expect(board.locator(".db-headline")).to_have_text("Your design holds!")
     board.get_by_role("button", name="Round 3: stress test").click()
     expect(board.locator(".db-title")).to_have_text("The stress test")
 
@@ -91,10 +100,13 @@ def test_after_a_failure_the_blueprint_keeps_the_choices_and_a_hint_names_a_wron
     ship(board, ("before", "commit"))
     board.get_by_role("button", name="Skip to the verdict").click()
     board.get_by_role("button", name="Revise your design").click()
-    expect(board.locator(".db-option[aria-pressed=true]")).to_have_count(2)
+    expect(board.locator(".db-folded")).to_contain_text("Save, then announce")
+    expect(board.locator(".db-option[aria-pressed=true]")).to_contain_text("If unsure, commit")
+    board.locator(".db-folded").click()
     expect(board.locator(".db-version")).to_contain_text("$40 vanished")
     board.get_by_role("button", name="Hint").click()
     expect(board.locator(".db-note")).to_contain_text(BLUEPRINTS["cover-hasty"].decisions[1].question)
+    expect(board.locator(".db-query")).to_contain_text(BLUEPRINTS["cover-hasty"].decisions[1].question)
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])
@@ -112,18 +124,27 @@ def test_the_blueprint_the_verdict_and_the_closing_screen_are_accessible(page, t
     assert not barriers(page)
 
 
-def test_the_characters_on_a_blueprint_react_to_a_design_only_after_it_has_been_attacked(page):
-    name = "a promise in memory"
-    page.set_viewport_size(PHONE)
-    open_solved_puzzles(page)
-    board = puzzles_blueprint_on_a_phone(page, name)
-    face = board.locator(".db-sketch .db-face").first
-    expect(face).to_have_attribute("data-mood", "worried")
-    keys = next(each["keys"] for each in designs(name) if each["verdict"] == "broken")
-    for place, key in enumerate(keys):
-        board.locator(f"[data-do='option {place} {key}']").click()
-    expect(face).to_have_attribute("data-mood", "calm")
-    board.locator("[data-do=ship]").press("Enter")
-    for action in ("leave", "onward"):
-        board.locator(f"[data-do={action}]:focus").press("Enter")
-    expect(face).to_have_attribute("data-mood", "shocked")
+def test_a_blueprint_asks_one_question_at_a_time_under_its_own_comic_strip(page):
+    board = covers_blueprint(page)
+    first, second = BLUEPRINTS["cover-hasty"].decisions
+    expect(board.locator(".db-panel")).to_have_text([panel.text for panel in first.situation])
+    expect(board.locator(".db-option")).to_have_count(len(first.options))
+    board.locator("[data-do='option 0 before']").press("Enter")
+    expect(board.locator(".db-panel")).to_have_text([panel.text for panel in second.situation])
+    expect(board.locator("[data-do='option 1 commit']")).to_be_focused()
+    board.get_by_role("button", name="Save, then announce Change").press("Enter")
+    expect(board.locator("[data-do='option 0 before'][aria-pressed=true]")).to_be_focused()
+
+
+def test_only_after_a_win_does_the_blueprint_say_why_the_other_answers_fail(page):
+    board = covers_blueprint(page)
+    why = next(each["why"] for each in designs("cover-hasty") if each["keys"] == ("before", "commit"))
+    rejected = board.locator("[data-do='option 1 commit']")
+    board.locator("[data-do='decision 1']").click()
+    expect(rejected).not_to_contain_text(why)
+    ship(board, ("before", "abort"))
+    board.get_by_role("button", name="Skip to the verdict").click()
+    board.get_by_role("button", name="Why not the other answers?").click()
+    expect(rejected).to_contain_text(f"$40 vanished {why}")
+    board.get_by_role("button", name="Round 3: stress test").click()
+    expect(board.locator(".db-title")).to_have_text("The stress test")

@@ -49,7 +49,7 @@ def test_after_a_right_bet_the_player_can_break_the_other_guarantee_and_go_strai
     board = open_puzzle(page, SHOP)
     lose_the_order(board)
     bet(board, rightly=True)
-    board.get_by_role("button", name="Break the other one").click()
+    board.get_by_role("button", name="Break the false one").click()
     deliver_after_failing(board)
     expect(board.locator(".db-verdict")).to_have_text("“Failed”, but delivered")
     expect(board.locator(".db-invitation")).to_have_text("Round 2: break the next release")

@@ -10,9 +10,10 @@ import pytest
 from distlib import explore
 from distlib.browser._board import games, standalone
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
+from distlib.browser._board.displays.cartoons import props_in
 from distlib.file_systems.sharding.protocol import cleaned_up
 
-LONGEST = {"last word": 80, "why": 230, "so far": 110, "note": 110}
+LONGEST = {"last word": 80, "why": 230, "so far": 110, "note": 110, "caption": 60}
 MOST_STEPS = 9
 every_blueprint = pytest.mark.parametrize("name", BLUEPRINTS)
 
@@ -101,3 +102,15 @@ def test_a_blueprints_texts_fit_a_phone(name):
     assert [text for kind, own in texts.items() for text in own if len(text) > LONGEST[kind]] == []
     assert all(texts["last word"] + texts["why"] + texts["so far"])
     assert {option.symbol for option in options} <= {*re.findall(r'(?m)^    (\w+): "M', standalone.script())}
+
+
+@every_blueprint
+def test_every_question_has_a_comic_strip_that_the_board_can_draw(name):
+    nodes = {node["id"] for design in designs(name) for node in design["opening"]["nodes"]}
+    for decision in BLUEPRINTS[name].decisions:
+        assert len(decision.situation) == 3, decision.question
+        for picture, caption in decision.situation:
+            props = props_in(picture)
+            assert len(props) in (1, 2), picture
+            assert {prop["node"] for prop in props if "node" in prop} <= nodes, picture
+            assert 0 < len(caption) <= LONGEST["caption"], caption

@@ -7,7 +7,7 @@ from typing import Any
 
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.cover import AMOUNT, CarefulBanks, mistakes, payment
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Happening, Label
 from distlib.browser._board.displays.banks import OPENING, OWNERS, TRANSFER, HastyBanks, state_of, tpc
 from distlib.node import Message, Send, World
@@ -166,6 +166,11 @@ BLUEPRINTS = {
                         "disk",
                     ),
                 ),
+                (
+                    Panel("@p1 @p2", "Both banks vote yes."),
+                    Panel("@coordinator check-mark-button", "The coordinator decides to commit."),
+                    Panel("envelope electric-plug", "It must tell both banks, and could crash at any moment."),
+                ),
             ),
             Decision(
                 "guess",
@@ -181,6 +186,11 @@ BLUEPRINTS = {
                     Option(
                         "abort", "If unsure, abort", "It cancels the payment, and Alice can try again later.", "ban"
                     ),
+                ),
+                (
+                    Panel("@coordinator collision", "The coordinator crashes and restarts."),
+                    Panel("-floppy-disk", "Its disk shows no decision."),
+                    Panel("@p2 red-question-mark", "Bob’s bank asks: “Commit or abort?”"),
                 ),
             ),
         ),

@@ -15,6 +15,7 @@ from distlib.browser._board.board import Board
 from distlib.browser._board.changes.change import finished_search, summary
 from distlib.browser._board.changes.script import Move, attack_frames, scripted_frames
 from distlib.browser._board.display import Display
+from distlib.browser._board.displays.cartoons import props_in
 from distlib.browser._board.scene import Json
 from distlib.node import World
 
@@ -32,12 +33,23 @@ class Option(NamedTuple):
     symbol: str
 
 
+class Panel(NamedTuple):
+    """One picture of a comic strip, and its caption. The `picture` names one or two props of `displays/cartoons.py`."""
+
+    picture: str
+    text: str
+
+
 class Decision(NamedTuple):
-    """A question for the player. Its `name` is the keyword under which `Blueprint.draft` receives the chosen key."""
+    """A question for the player. Its `name` is the keyword under which `Blueprint.draft` receives the chosen key.
+
+    The `situation` is a comic strip of three panels, which shows the moment at which the answer matters.
+    """
 
     name: str
     question: str
     options: Sequence[Option]
+    situation: Sequence[Panel] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -86,7 +98,11 @@ class Blueprint:
     def level(self, original: Mapping[str, Any]) -> Json:
         """Return the decisions and the verdict on every design, given the puzzle's arguments for `explore`."""
         decisions = [
-            {"title": decision.question, "options": [option._asdict() for option in decision.options]}
+            {
+                "title": decision.question,
+                "options": [option._asdict() for option in decision.options],
+                "situation": [{"props": props_in(panel.picture), "text": panel.text} for panel in decision.situation],
+            }
             for decision in self.decisions
         ]
         designs = [{"keys": keys, **self._judged(draft, original)} for keys, draft in self.drafts()]

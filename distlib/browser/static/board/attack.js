@@ -71,13 +71,13 @@
         stamp: dsBoard.drawEnding(level.harm, level, { isHeld: holds }),
         invitation: button("onward", next.go, { look: "invitation", symbol: "next" }, next.label),
         note: [
-          el(holds ? ".headline" : ".headline.failed", {}, text(holds && options.isFirstTry ? "designHoldsAtOnce" : HEADLINES[level.verdict])),
+          el(holds ? ".headline" : ".headline.failed", {}, text(HEADLINES[level.verdict])),
           el(".said", {}, level.why),
           holds && el(".facts", {}, text("noOtherAttack", { count })),
         ],
         opponent: dsBoard.drawEngineer({ mood: holds ? "sheepish" : "happy", words: level.lastWord }),
         tools: [
-          holds && button("back", options.revise.go, { symbol: "previous" }, text("redesign")), // otherwise revising is the main button
+          holds && button("back", options.revise.go, { symbol: "lens" }, text("whyNotOthers")), // otherwise revising is the main button
           button("replay", () => this.play(true), { symbol: "diagram" }, text("replay")),
         ],
       });
@@ -86,6 +86,6 @@
     }
   }
 
-  /* Play the attack on a design in `place`. `options` has the buttons `revise` and `onward`, and `isFirstTry`. */
+  /* Play the attack on a design in `place`. `options` has the buttons `revise` and `onward`. */
   dsBoard.attack = (place, level, options) => new Attack(place, level, options);
 })();

@@ -1,27 +1,39 @@
-/* The blueprint on which the player designs a fix, by choosing one option for each of its decisions. The model checker
- * has judged every combination in advance (distlib/browser/_board/designs/), and attack.js shows the result. */
+/* The blueprint on which the player designs a fix, by choosing one option for each of its decisions in turn. The model
+ * checker has judged every combination in advance (distlib/browser/_board/designs/), and attack.js shows the result. */
 "use strict";
 (() => {
   const { el, icon, button, say, text, fill, least } = dsBoard;
   const DARES = ["beforeDesign", "beforeAnotherDesign", "beforeYetAnotherDesign"];
 
+  const drawFate = ({ verdict, harm }) => el("span.pill", { "data-tone": verdict === "holds" ? "good" : "bad" }, harm);
+  const drawOrdinal = (place) => el("span.ordinal", { "aria-hidden": true }, place + 1);
+
   dsBoard.Designer = class {
     constructor(rounds, blueprint) {
       Object.assign(this, { rounds, blueprint });
       this.keys = blueprint.decisions.map(() => undefined); // the chosen options
+      this.open = 0; // the position of the decision whose options are shown
       this.shipped = []; // the designs that have been attacked, in order
       this.message = null;
       for (const part of ["brief", "decisions", "note", "opponent", "tools"]) this[part] = el(`.${part}`);
       this.note.role = "status";
       this.footer = el(".title-block");
-      this.sketch = el(".sketch", { "aria-hidden": true });
-      const sheet = el(".blueprint", {}, this.sketch, this.decisions, this.footer);
+      const sheet = el(".blueprint", {}, this.decisions, this.footer);
       this.root = el(".designer", {}, this.brief, sheet, this.note, this.opponent, this.tools);
     }
 
     /* The design that the player has put together, or undefined while a decision is still open. */
     get design() {
-      return this.blueprint.designs.find(({ keys }) => keys.every((key, place) => key === this.keys[place]));
+      return this.designWith(this.keys);
+    }
+
+    designWith(wanted) {
+      return this.blueprint.designs.find(({ keys }) => keys.every((key, place) => key === wanted[place]));
+    }
+
+    /* The design that has survived an attack, if there is one. The blueprint then reveals the fate of the other options. */
+    get winner() {
+      return this.shipped.findLast(({ verdict }) => verdict === "holds");
     }
 
     /* The option chosen for each decision, or undefined if there is none yet. */
@@ -40,7 +52,7 @@
       this.rounds.show(this.root, this.rounds.designTitle, "[data-do^=option]");
     }
 
-    /* Redraw after a press, and keep the focus on the button that was pressed. */
+    /* Redraw after a press, and give the focus to the button for an action. */
     respond(action, message = null) {
       this.message = message;
       this.draw();
@@ -52,7 +64,21 @@
       const { decisions, designs } = this.blueprint;
       const mistakes = ({ keys }) => decisions.filter((_, place) => keys[place] !== this.shipped.at(-1).keys[place]);
       const nearest = least(designs.filter(({ verdict }) => verdict === "holds"), (design) => mistakes(design).length);
-      this.respond("hint", say("rethink", mistakes(nearest)[0]));
+      const [mistake] = mistakes(nearest);
+      this.open = decisions.indexOf(mistake);
+      this.respond("hint", say("rethink", mistake));
+    }
+
+    /* Show the options of a decision. */
+    turnTo(place) {
+      this.open = place;
+      this.respond(`option ${place} ${this.keys[place] ?? this.blueprint.decisions[place].options[0].key}`);
+    }
+
+    choose(place, key) {
+      this.keys = (this.winner?.keys ?? this.keys).with(place, key); // once there is a winner, the options are its variations
+      const undecided = this.keys.indexOf(undefined);
+      this.turnTo(undecided < 0 ? place : undecided);
     }
 
     ship() {
@@ -62,48 +88,57 @@
       const story = this.chosen.map(({ title }) => title).join(" · ");
       const level = { ...design, story, title: text("yourDesign", { version }), scenery: rounds.game.level.scenery, isChange: true };
       const revise = { label: text("revise"), go: () => this.show() };
-      return dsBoard.attack(rounds.mount(el("")), level, { revise, onward: rounds.sequel, isFirstTry: version === 1 });
+      return dsBoard.attack(rounds.mount(el("")), level, { revise, onward: rounds.sequel });
     }
 
-    decision({ title, options }, place) {
+    /* Return the comic strip that shows a decision's situation. A design may have nodes that the first round lacks. */
+    drawSituation(situation) {
+      const { level } = this.rounds.game;
+      const nodes = [level, ...this.blueprint.designs].flatMap(({ opening }) => opening.nodes);
+      const cast = new dsBoard.Cast([...Map.groupBy(nodes, ({ id }) => id).values()].map(([first]) => first));
+      const prop = (one) => (one.node ? el("span.actor", { "data-hue": cast.hue(one.node) }, dsBoard.badge(nodes.findLast(({ id }) => id === one.node))) : dsBoard.drawProp(one));
+      const panel = ({ props, text: caption }) => el(".panel", { role: "listitem" }, el(".tableau", { "aria-hidden": true }, props.map(prop)), el("span", {}, caption));
+      return el(".sketch", { role: "list" }, situation.map(panel));
+    }
+
+    drawOpen({ title, options, situation }, place) {
+      const { winner } = this;
       const option = ({ key, title: name, text: words, symbol }) => {
-        const action = `option ${place} ${key}`;
-        const choose = () => {
-          this.keys[place] = key;
-          this.respond(action);
-        };
-        const attributes = { type: "button", "data-do": action, "aria-pressed": key === this.keys[place], click: choose };
-        return el("button.option", attributes, icon(symbol), el("span", {}, el("b", {}, name), " ", words));
+        const result = winner && this.designWith(winner.keys.with(place, key));
+        const attributes = { type: "button", "data-do": `option ${place} ${key}`, "aria-pressed": key === this.keys[place], click: () => this.choose(place, key) };
+        const explanation = result && result.verdict !== "holds" ? result.why : words;
+        return el("button.option", attributes, !result && icon(symbol), el("span", {}, el("b", {}, name), " ", result && [drawFate(result), " "], explanation));
       };
-      const question = el(".query", {}, el("span.ordinal", { "aria-hidden": true }, place + 1), title);
-      return el(".decision", { role: "group", "aria-label": title }, question, el(".alternatives", {}, options.map(option)));
+      const parts = [this.drawSituation(situation), el(".query", {}, drawOrdinal(place), title), el(".alternatives", {}, options.map(option))];
+      return el(".decision", { role: "group", "aria-label": title }, parts);
+    }
+
+    drawClosed({ title }, place) {
+      const answer = this.chosen[place];
+      const attributes = { type: "button", "data-do": `decision ${place}`, "aria-expanded": false, click: () => this.turnTo(place) };
+      const summary = answer ? el("b", {}, answer.title) : el("span", {}, text("comingUp"));
+      const verb = answer && el("span.verb", {}, text(this.winner ? "compare" : "change"));
+      return el("button.folded", { ...attributes, title }, drawOrdinal(place), summary, " ", verb);
     }
 
     /* Return the engineer's mood and words, which never depend on whether the current design would hold. */
     get engineer() {
       const latest = this.shipped.at(-1);
-      if (latest?.verdict === "holds") return { mood: "sheepish", words: text("onRedesign") };
+      if (this.winner) return { mood: "sheepish", words: text("onRedesign") };
       if (this.design && !this.shipped.includes(this.design)) return { mood: "suspicious", words: text(latest ? "onNewDesign" : "onFirstDesign") };
       return { mood: "smug", words: text(latest ? "onFailedDesign" : dsBoard.variantFor(this.blueprint, DARES)) };
-    }
-
-    /* The mood of the characters, who are hopeful about a new design until they have seen it attacked. */
-    get castMood() {
-      if (!this.design) return "worried";
-      if (!this.shipped.includes(this.design)) return "calm";
-      return this.design.verdict === "holds" ? "happy" : "shocked";
     }
 
     draw() {
       const { rounds, blueprint, design, version } = this;
       const { aside, onward } = rounds.game.options;
       const latest = this.shipped.at(-1);
-      const hasFailed = latest && latest.verdict !== "holds";
+      const hasFailed = latest && !this.winner;
       fill(this.brief, el(".title", {}, rounds.designTitle), el(".goal", {}, el("b", {}, text("designer")), " ", blueprint.goal), el(".story", {}, blueprint.story));
-      fill(this.sketch, dsBoard.actorsOf(rounds.game.level, this.castMood));
-      fill(this.decisions, blueprint.decisions.map((decision, place) => this.decision(decision, place)));
-      const fate = this.shipped.includes(design) && el("span.pill", { "data-tone": design.verdict === "holds" ? "good" : "bad" }, design.harm);
-      const ship = button("ship", () => this.ship(), { look: "ship", symbol: "next", isOff: !design }, text(fate ? "shipAgain" : "ship"));
+      fill(this.decisions, blueprint.decisions.map((decision, place) => (place === this.open ? this.drawOpen(decision, place) : this.drawClosed(decision, place))));
+      const fate = this.shipped.includes(design) && drawFate(design);
+      const { label, go } = design && design === this.winner ? rounds.sequel : { label: text(fate ? "shipAgain" : "ship"), go: () => this.ship() };
+      const ship = button("ship", go, { look: "ship", symbol: "next", isOff: !design }, label);
       fill(this.footer, el("span.version", {}, el("span.caption", {}, text("version", { version })), fate), ship);
       const report = hasFailed && [el("b", {}, text("versionFailed", { version: this.shipped.length })), " ", latest.why];
       fill(this.note, this.message ? el(".remark", {}, this.message) : report && el(".said", {}, report));

@@ -3,7 +3,7 @@
 (() => {
   const { el } = dsBoard;
 
-  const prop = ({ picture, isCrossedOut, portrait, mood }) => {
+  dsBoard.drawProp = ({ picture, isCrossedOut, portrait, mood }) => {
     if (portrait) return el("span.prop.cameo", {}, dsBoard.face(portrait, mood));
     const selector = isCrossedOut ? "span.prop.crossed-out" : "span.prop";
     return picture === "snapshot" ? el(selector, {}, dsBoard.snapshot("ann")) : el(selector, { "data-picture": picture });
@@ -24,7 +24,7 @@
     if (!reaction) return verdict;
     const { props = [], portrait, mood, name, text } = reaction;
     return [
-      props.length > 0 && el(".cartoon", { "aria-hidden": true }, el(".props", {}, props.map(prop))),
+      props.length > 0 && el(".cartoon", { "aria-hidden": true }, el(".props", {}, props.map(dsBoard.drawProp))),
       verdict,
       el(".reaction", {}, el("span.speaker", {}, dsBoard.face(portrait, mood), name), el("span.bubble", {}, text)),
     ];

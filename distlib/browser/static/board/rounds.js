@@ -3,6 +3,7 @@
 "use strict";
 (() => {
   const { el, button, text, isStill } = dsBoard;
+  const FAREWELLS = ["afterDesign", "afterAnotherDesign", "afterYetAnotherDesign"];
 
   dsBoard.Rounds = class {
     /* `game` is the first round. Its `options.load` takes the number of a later level, and returns a promise of it. */
@@ -113,7 +114,7 @@
         el(".verdict.held", {}, text("puzzleComplete")),
         stars !== undefined && dsBoard.drawStars(stars),
         el(".actors", { "aria-hidden": true }, dsBoard.actorsOf(level, "happy")),
-        el(".opponent", {}, dsBoard.drawEngineer({ mood: "sheepish", words: text(hasBlueprint ? "afterDesign" : "afterCover") })),
+        el(".opponent", {}, dsBoard.drawEngineer({ mood: "sheepish", words: text(hasBlueprint ? dsBoard.variantFor(level, FAREWELLS) : "afterCover") })),
       );
       const lesson = el(".takeaway", {}, el(".caption", {}, text("takeaway")), el(".term", {}, takeaway.title), el(".said", {}, takeaway.text));
       const replay = (_, place) => button(`change ${place}`, () => this.deploy(place), {}, text("round", { number: place + 2 }));

@@ -96,7 +96,7 @@ dsBoard.WORDS = {
   keyLose: "Tap {symbol} to lose a message.",
   keyCrash: "Tap {symbol} to cause a crash.",
   keyButtons: "The yellow buttons are moves too.",
-  keyResend: "Resend sends an earlier message again.",
+  keyResend: "You can also duplicate messages, with Resend.",
   quietOrResend: "Nothing is in flight. You can use the buttons on the cards, or *resend* an earlier message.",
   quiet: "Nothing is in flight. You can use the buttons on the cards, or undo a move.",
   quietWhileDown: "Nothing is in flight, and {node} is still down. What will happen after a restart?",
@@ -139,11 +139,11 @@ dsBoard.WORDS = {
   thirdGuarantee: "Does this guarantee hold?",
   disproved: "False:",
   placeBet: "Next: a quick bet",
-  whichGuarantee: "The engineer has two more guarantees, and only one of them is true. Which do you bet on?",
+  whichGuarantee: "The engineer has two more guarantees, and only one of them is true. Place your bet: which is the true one?",
   betLost: "Bad luck: you bet on the false one.",
   breakOrSkip: "Can you find out how it breaks? If you’d rather not, skip to the true one.",
   checkLast: "Check the last guarantee",
-  breakLeftover: "Break the other one",
+  breakLeftover: "Break the false one",
   mustHold: "Attack it as much as you like. The *model checker* can then try every other attack for you.",
   stillStanding: "It has held so far. Keep trying, or let the *model checker* try every attack for you.",
   attackingGuarantee: "A program called a model checker now tries every possible attack on this guarantee: *{text}*",
@@ -251,8 +251,10 @@ dsBoard.WORDS = {
   onOwnOvertaking: "First come, first served? Not on my network.",
   onFailedDesign: "It’s harder from that side of the desk, isn’t it?",
   onNewDesign: "Another attempt? I’ll put the kettle on.",
-  onRedesign: "It already works. Are you just curious about the others?",
+  onRedesign: "Yours works. Here’s what I’d have done to the others.",
   afterDesign: "All right, we’ll ship yours. Are you looking for a job?",
+  afterAnotherDesign: "I’d have got there myself, given another year or two.",
+  afterYetAnotherDesign: "That’s exactly what I was going to try next.",
   afterCover: "I have other protocols, you know. Much better ones.",
 
   // The later rounds
@@ -271,6 +273,9 @@ dsBoard.WORDS = {
   // Designing a fix
   finalRound: "Final round: design the fix",
   designer: "Your turn to fix it.",
+  comingUp: "Next question",
+  change: "Change",
+  compare: "Compare",
   decideFirst: "Pick an answer to each question first.",
   version: "Attempt {version}",
   ship: "Ship it",
@@ -285,10 +290,10 @@ dsBoard.WORDS = {
   designBroken: "The engineer broke it.",
   designIdle: "It’s safe, but it can’t do the job.",
   designHolds: "Your design holds!",
-  designHoldsAtOnce: "Your design holds, on the first try!",
   noOtherAttack: "A program called a model checker tried every move in all {count} states (situations) that can arise, and found no attack.",
   revise: "Revise your design",
   redesign: "Your design",
+  whyNotOthers: "Why not the other answers?",
 
   // Watching
   normalRun: "Watch a normal run",
@@ -317,5 +322,5 @@ dsBoard.WORDS = {
   ignoredLabel: "{message} (ignored)",
   timeRunsDown: "Time runs downwards.",
   dashed: "A dashed message hasn’t arrived.",
-  square: "A square is a write to disk.",
+  square: "A small square marks a write to disk.",
 };
