@@ -247,3 +247,12 @@ def test_a_dead_end_after_a_loss_explains_why_the_loss_was_not_a_win(page):
     board = open_puzzle(page, SHOP)
     press(board, "deliver customer", "all", "lose shop>warehouse")
     expect(board.locator(".db-remark")).to_contain_text("the shop did remember to send it")
+
+
+def test_the_guarantee_stays_in_sight_throughout_a_normal_run(page):
+    board = open_puzzle(page, SHOP)
+    guarantee = board.locator(".db-guarantee").text_content()
+    press(board, "normal")
+    board.locator("[data-do=forward]").click()
+    board.locator("[data-do=forward]").click()
+    expect(board.locator(".db-guarantee")).to_have_text(guarantee)

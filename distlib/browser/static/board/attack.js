@@ -51,7 +51,7 @@
         isDiagramInFront: hasDiagram,
         caption: level.prompt,
         narrate: (frame) => this.narrate(frame),
-        goal: text("willItSurvive"),
+        goal: () => text("willItSurvive"),
         opponent: (index) => dsBoard.drawEngineer(dsBoard.attackerIn(frames.slice(0, index + 1))),
         exit: { label: text("skipToVerdict"), lastLabel: text("seeVerdict"), go, isAutomatic: !hasDiagram },
       }).play();

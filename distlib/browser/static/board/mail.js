@@ -95,7 +95,8 @@
       const lanes = new Map();
       const sideOf = ({ y }) => Math.sign(y - area.y);
       const hasMail = (card) => this.order.some((id) => this.envelopes.get(id)?.message.to === card.id);
-      const isBusy = (card) => (mayBorrow ? hasMail(card) : sideOf(card) > 0 || this.receivers.has(card.id)); // an upper card that gets no mail needs no lane
+      // An upper card that gets no mail needs no lane, unless a neighbour's tray would look like its own.
+      const isBusy = (card) => (mayBorrow ? hasMail(card) : sideOf(card) > 0 || this.hasTrays || this.receivers.has(card.id));
       const hasOneHub = cards.filter((card) => sideOf(card) < 0 && isBusy(card)).length === 1;
       for (const envelope of this.order.map((id) => this.envelopes.get(id)).filter(Boolean)) {
         const [sender, receiver] = [envelope.message.from, envelope.message.to].map((name) => cards.find(({ id }) => id === name));

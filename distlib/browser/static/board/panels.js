@@ -291,7 +291,8 @@
     if (now.finale) {
       const isContinued = run.frames.at(-2).finale;
       const request = now.finale.event.kind === "lose" ? "fatalLoss" : isContinued ? "nextFinale" : "finale";
-      return [el(".said", {}, view.cast.narrate(now, !now.isAftermath)), el(".remark", {}, text(request))];
+      const shortcut = now.finale.rest.some(({ event }) => event.envelope) && offer(game, "skip finale", () => game.skipFinale(), { symbol: "next" }, text("skipAhead"));
+      return [el(".said", {}, view.cast.narrate(now, !now.isAftermath)), el(".opening", {}, el(".remark", {}, text(request)), shortcut)];
     }
     const skip = offer(game, "skip", () => {}, { symbol: "next" }, text("skipAhead")); // any waiting action hurries the board along
     const closing = el(".opening", {}, el(".remark", {}, text(!game.proof ? "aftermath" : game.guarantees.bet?.holds === false ? "guaranteeSettling" : "settling")), skip);

@@ -292,6 +292,14 @@
       await this.finish(finale.rest);
     }
 
+    /* Go straight to the end of a won run. */
+    async skipFinale() {
+      const { finale } = this.run.now;
+      if (!finale) return;
+      await this.playAftermath(0, false, [finale, ...finale.rest]);
+      this.report();
+    }
+
     report() {
       this.awaitsApplause = this.isDecided = true;
       this.isSolved ||= !this.wasGuided;
@@ -500,7 +508,7 @@
       };
       const exit = { label: text("yourTurn"), go, isInvitation: true, isOpening: this.options.opensNormally };
       this.view.holdFocus();
-      return playFrames(this.view, run.frames, { hasDiagram: false, caption: level.normal, exit, goal: dsBoard.goalOf(level), pace: 0.8 });
+      return playFrames(this.view, run.frames, { hasDiagram: false, caption: level.normal, exit, goal: () => dsBoard.goalOf(level), pace: 0.8 });
     }
 
     /* Restore a run from a link. Steps after a dot haven't been taken yet, so they are offered as a replay. */

@@ -230,7 +230,8 @@
     fairground: () => [
       sky(190, -225, 24), fill("far", hills(50, 80, 40, 70, 40)),
       at(-112, -146, 1, line("near", 2, disc(0, 0, 76), times(12, (i) => `M0 0L${spoke(i / 12, 108)}`)), line("near", 4, disc(0, 0, 108)), line("deep", 6, "M-52 146L0 0l52 146"),
-        motley(times(12, (i) => `M${spoke(i / 12, 108)}m-14 4h28a14 16 0 0 1-28 0z`)), fill("lit", disc(0, 0, 10))),
+        motley(times(12, (i) => arch(spoke(i / 12, 108)[0] - 14, spoke(i / 12, 108)[1] + 22, 28, 34))),
+        fill("lit", disc(0, 0, 10), times(12, (i) => disc(...spoke(i / 12, 108), 6)))),
       fill("ground", below(0)), [[135, 1], [335, 0.65], [-320, 0.65]].map(([x, size]) => at(x, 6, size,
         fill("pale", box(-88, 0, 176, 72), "M-100-70Q-30-104 0-156Q30-104 100-70z"), line("deep", 2, "M0-156v-26"), fill("gold", "M0-184l26 8l-26 8z"),
         fill("red", times(4, (i) => box(i * 50.3 - 88, 0, 25, 70)), "M-100-70Q-30-104 0-156Q-18-104-60-70zM-20-70L0-156L20-70zM60-70Q18-104 0-156Q30-104 100-70z"),
@@ -241,8 +242,7 @@
       times(3, (row) => motley(across(26, (x) => disc(x + (row % 2) * 13, row * 24 - 204, 9) + arch(x + (row % 2) * 13 - 12, row * 24 - 176, 24, 20)))),
       fill("ground", below(-134)), line("red", 14, "M-520-134H520"), line("pale", 6, across(44, (x) => `M${x} -134h.01`)), fill("beam", disc(0, -84, 190, 40)),
       mirrored(() => [
-        line("deep", 3, "M206-80v-226M230-80v-226", times(11, (i) => `M206 ${-96 - i * 20}h24`)), line("blue", 9, "M182-308h62"),
-        line("deep", 2, "M40-700L108-290M82-700L150-298"), line("deep", 6, "M104-289l50-10")]),
+        line("deep", 3, "M206-80v-620M230-80v-620", times(30, (i) => `M206 ${-96 - i * 20}h24`))]),
       at(0, -98, 1, svg("g.tub", {},
         svg("g.splash", {},
           line("tights", 14, "M-10-84l-20-84M10-84l12-54l28-26"), line("boots", 13, "M-29-164l-2-8l-17 3M46-160l7-7l12 11"),

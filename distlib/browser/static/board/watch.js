@@ -10,7 +10,7 @@
 
   class Player {
     /* Options: `index` is the first frame to show, `hasDiagram` shows the space-time diagram, `caption` replaces the
-     * opening note, and `exit` is a button {label, lastLabel, go} that leaves the replay. `goal` is shown under the story.
+     * opening note, and `exit` is a button {label, lastLabel, go} that leaves the replay. `goal` draws what follows the story.
      * `isDiagramInFront` makes a narrow board, which has no room for both, start with the diagram instead of the stage.
      * `narrate` describes a frame, and `opponent` draws the engineer. An exit that `isAutomatic` is taken at the end. */
     constructor(view, frames, { index = 0, hasDiagram = true, caption, exit, goal, narrate, opponent, pace = 1, isDiagramInFront = false } = {}) {
@@ -152,7 +152,7 @@
         flying: isInvited || (isAtEnd && frame.stamp) ? [] : (frame.flying ?? scene.flying),
         working: event?.node,
         isLively,
-        goal: this.goal,
+        goal: this.goal?.(),
         opponent: this.opponent?.(index),
         stamp: isInvited ? leave("accept", "invitation") : isAtEnd && frame.stamp && el(frame.isHeld ? ".verdict.held" : ".verdict", {}, frame.stamp),
         note: [
