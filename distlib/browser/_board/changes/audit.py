@@ -8,7 +8,7 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.audit import PLACES, Audit, clock_and_logbook, cushion, in_words, tally_sheet
+from distlib.browser._board.displays.audit import PLACES, Audit, clock, cushion, in_words, logbook, tally_sheet
 from distlib.node import CancelTimer, Map, Message, Node, Send, SetTimer, Step, World
 from distlib.transactions.isolation.sharded import Writer
 
@@ -95,10 +95,10 @@ def _counts_one_crown(world: World) -> bool:
 
 
 class _Thrown(Audit):
-    """Shows guards who throw the crown to each other."""
+    """Shows guards who throw the crown to each other. The Queen takes no part, so she has no card."""
 
-    def holder(self, world: World) -> str:
-        return next((name for name, node in world.nodes.items() if getattr(node, "crowns", 0)), "")
+    top = ("reader",)
+    offstage = ("writer",)
 
 
 class _Rechecked(_Thrown):
@@ -112,7 +112,7 @@ class _Rechecked(_Thrown):
         if isinstance(node, _Guard):
             return Label("out of breath", "wait") if is_wrong else Label("on duty")
         if not isinstance(node, _Auditor):
-            return Label("not amused", "bad") if is_wrong else Label("having tea")
+            return Label("having tea")
         if node.form:
             return Label("calling the police", "bad") if is_wrong else Label("satisfied", "good")
         return Label("suspicious", "wait") if _find_form(world)[1].total() > 1 else Label("counting")
@@ -124,9 +124,7 @@ class _Rechecked(_Thrown):
         if isinstance(node, _Auditor):
             _, form = _find_form(world)
             return tally_sheet({"x": form.tower} | ({} if form.palace is None else {"y": form.palace}), shade)
-        if self.harm(world):
-            return [Entry("Jailed for forgery", shade=shade, symbol="lock")]
-        return [Entry("Moving day", shade=shade, is_firm=False, symbol="suitcase")]
+        return []
 
     def message_from(self, source: str, message: Any) -> Label:
         if isinstance(message, Crown):
@@ -140,7 +138,7 @@ class _Rechecked(_Thrown):
         if isinstance(step.subject, Crown):
             return "The guard puts the crown on its cushion, and tries to look as if it has always been there."
         if not isinstance(step.subject, Form):
-            return "Off it goes, right over the auditor’s head."
+            return f"The {PLACES[step.name]} guard lobs the crown right over the auditor’s head."
         if step.name == "reader":
             return "Two crowns, and double-checked!" if form.total() > 1 else "One crown, as it should be."
         if step.name == "y":
@@ -218,10 +216,8 @@ class _LoggingGuard(Node[Message, None]):
         return self, (Send("reader", Form(answers["x"], answers["y"])),)
 
     def _log(self, crowns: int) -> Self:
-        clock = self.minute + self.skew
-        return replace(
-            self, crowns=crowns, crowns_at_noon=crowns if clock < 0 else self.crowns_at_noon, logged_at=clock
-        )
+        now = self.minute + self.skew
+        return replace(self, crowns=crowns, crowns_at_noon=crowns if now < 0 else self.crowns_at_noon, logged_at=now)
 
 
 def _before_noon() -> dict[str, Any]:
@@ -249,14 +245,14 @@ class _Logged(_Thrown):
     """Shows the crown, each guard's clock, and the last line of each logbook."""
 
     goal = "Make the auditor miscount the crowns."
-    timers: ClassVar = {"pass time": "Hold it 2 minutes", "send": "Throw the crown"}
+    timers: ClassVar = {"pass time": "Wait 2 min", "send": "Throw crown"}
 
     def status(self, name: str, world: World) -> Label:
         node, is_wrong = world.nodes[name], bool(self.harm(world))
         if isinstance(node, _LoggingGuard):
-            return Label("has the crown", "good") if node.crowns and not is_wrong else Label("on duty")
+            return clock(_time_of_day(_true_time(world) + node.skew))
         if not isinstance(node, _Auditor):
-            return Label("not amused", "bad") if is_wrong else Label("having tea")
+            return Label("having tea")
         if node.form:
             return Label("calling the police", "bad") if is_wrong else Label("satisfied", "good")
         return Label("waiting for noon" if _true_time(world) < 0 else "counting")
@@ -264,18 +260,13 @@ class _Logged(_Thrown):
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node, shade = world.nodes[name], [*world.nodes].index(name)
         if isinstance(node, _LoggingGuard):
-            line = "crown here" if node.crowns else "no crown"
-            if node.logged_at is not None:
-                line = f"{'arrived' if node.crowns else 'left'} {_time_of_day(node.logged_at)}"
-            time = _time_of_day(_true_time(world) + node.skew)
-            return clock_and_logbook(time, line, shade, has_crown=bool(node.crowns))
+            moved_at = "" if node.logged_at is None else _time_of_day(node.logged_at)
+            return [logbook(moved_at, shade, has_crown=bool(node.crowns))]
         (auditor,) = world.of(_Auditor)
         form = auditor.form
         if node is auditor:
             return tally_sheet({"x": form.tower, "y": form.palace or 0} if form else {}, shade, " at noon")
-        if form and self.harm(world):
-            return [Entry(f"Jailed for {'forgery' if form.total() else 'theft'}", shade=shade, symbol="lock")]
-        return [Entry("Moving day", shade=shade, is_firm=False, symbol="suitcase")]
+        return []
 
     def message_from(self, source: str, message: Any) -> Label:
         if isinstance(message, Crown):
@@ -292,7 +283,7 @@ class _Logged(_Thrown):
         if isinstance(step.subject, NoonForm):
             return answer
         if step.subject == "pass time":
-            return "Both clocks tick on." if node.minute < 0 else f"Time for the audit. {answer}"
+            return "The guard waits, and both clocks tick on." if node.minute < 0 else f"Time for the audit. {answer}"
         move = "catch" if node.crowns else "throw"
         logged = f"The {PLACES[step.name]} guard logs the {move} at {_time_of_day(node.logged_at)}"
         if node.minute > 0:

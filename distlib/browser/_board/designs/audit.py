@@ -7,16 +7,9 @@ from dataclasses import dataclass, replace
 from typing import Any, NamedTuple, Self
 
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.audit import (
-    PLACES,
-    Audit,
-    clock_and_logbook,
-    given_answers,
-    has_committed,
-    in_words,
-)
+from distlib.browser._board.displays.audit import PLACES, Audit, clock, given_answers, has_committed, in_words, logbook
 from distlib.node import Map, Send, SetTimer, Step, World
 from distlib.transactions.isolation import runs
 from distlib.transactions.isolation.protocol import Ok
@@ -99,9 +92,7 @@ class _NoonReports(Audit):
         if isinstance(node, Shard) and node.prepared:
             return Label(f"ready at {_clock_time(max(node.prepared))}", "wait")
         if isinstance(node, _NoonShard):
-            if self.holder(world) == name and not self.harm(world):
-                return Label("has the crown now", "good")
-            return Label("past noon" if node.is_afternoon else "before noon")
+            return clock("12:00" if node.is_afternoon and node.clock == _NOON else _clock_time(node.clock))
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
@@ -110,11 +101,8 @@ class _NoonReports(Audit):
             return [entry._replace(text=f"{entry.text} at noon") for entry in super().entries(name, world)]
         if not isinstance(node, _NoonShard):
             return super().entries(name, world)
-        line = "crown here" if name == "x" else "no crown"
-        if has_committed(node):
-            line = f"{'left' if name == 'x' else 'arrived'} {_clock_time(max(node.versions))}"
-        time = "12:00" if node.is_afternoon and node.clock == _NOON else _clock_time(node.clock)
-        return clock_and_logbook(time, line, shade, has_crown=self.holder(world) == name)
+        moved_at = _clock_time(max(node.versions)) if has_committed(node) else ""
+        return [logbook(moved_at, shade, has_crown=has_committed(node) == (name == "y"))]
 
     def message_from(self, source: str, message: Any) -> Label:
         label = super().message_from(source, message)
@@ -163,31 +151,31 @@ def _old_trick(choice: str, commit: str) -> tuple[Move, ...]:
             "timer x", "The Tower’s clock is first to reach noon. Its guard knows of no move, and reports “It’s here”."
         ),
         Move("deliver x>reader"),
-        Move("timer y", "The guard is ready for the move, so by your rule the report waits for “Move it”."),
+        Move("timer y", "The guard is ready for the move, so by your rule the report waits for “All done”."),
         Move(
             "deliver writer>x", "Only now, at 12:01, does the Tower guard get ready. The noon report was sent earlier."
         ),
         Move("deliver x>writer", choice),
-        Move("deliver writer>x", "The crown leaves the Tower."),
+        Move("deliver writer>x", "The Tower guard logs that the crown has left."),
         Move("deliver writer>y", commit),
         Move("deliver y>reader"),
     )
 
 
-_COUNTS_IT = "The crown arrives. The logbook says 11:59, so the guard reports that it was here at noon."
+_COUNTS_IT = "The Palace guard logs “arrived 11:59”, and so reports that the crown was here at noon."
 _TWO_TIMESTAMPS = _Attack(
     _old_trick("By your rule, the Tower will log 12:01, and the Palace will log 11:59.", _COUNTS_IT),
     why=(
-        "That’s round 3 again. The logbooks say that the crown reached the Palace at 11:59 and left the Tower at "
-        "12:01, so at noon it was in both."
+        "The logbooks say that the crown reached the Palace at 11:59 and left the Tower at 12:01. At noon it was in "
+        "both places, so the auditor counted it twice."
     ),
     last_word="The crown arrived before it left. I’m calling it Express Delivery.",
 )
 _BACKDATED = _Attack(
     _old_trick("By your rule, the Queen tells both guards to log the earlier time, 11:59.", _COUNTS_IT),
     why=(
-        "The Tower guard had already reported the crown at noon. The Queen then dated the move 11:59, which made that "
-        "report false. Which timestamp would have kept it true?"
+        "The Tower had already reported the crown at noon. Dating the move 11:59 put the crown in the Palace at noon "
+        "too, so the auditor counted it twice."
     ),
     last_word="Backdating the logbook during an audit? Bold.",
 )
@@ -195,16 +183,15 @@ _TOO_SOON = _Attack(
     (
         Move("deliver writer>x", "In this attack, the Tower guard also gets ready before noon, at 11:59."),
         Move("deliver x>writer", "Both guards got ready at 11:59, so by your rule both will log 11:59."),
-        Move("deliver writer>x", "The crown leaves the Tower. The engineer delays the Palace’s “Move it”."),
+        Move("deliver writer>x", "The Tower logs “left 11:59”. The engineer delays the Palace’s “All done”."),
         Move("timer x"),
-        Move("timer y", "The guard hasn’t received “Move it”, but reports immediately: “Not here”."),
+        Move("timer y", "The guard hasn’t received “All done”, but reports immediately: “Not here”."),
         Move("deliver y>reader"),
         Move("deliver x>reader"),
     ),
     why=(
-        "Both guards got ready at 11:59, so all three timestamp rules date the move before noon. The Tower’s report "
-        "included the move. But the Palace guard reported at noon sharp, before “Move it” arrived, and missed the "
-        "crown."
+        "The move was dated 11:59, so the Tower reported no crown at noon. The Palace reported before “All done” "
+        "arrived, with nothing in its logbook yet, so the auditor found no crown at all."
     ),
     last_word="Even my first version got that bit right. I’m framing this.",
 )
@@ -214,8 +201,8 @@ _FOILED = _Attack(
         "The guard signs the crown in at 12:01. At noon the Palace had no crown, so the report says “Not here”.",
     ),
     why=(
-        "One move, one timestamp: take the later one. Once ready, guards wait for “Move it”. A move must never change "
-        "an answer already given. Asking everyone about one moment is called a snapshot read."
+        "The later time falls after any report already sent, so the move can’t make that report false. A ready guard "
+        "waits to learn that time, so both reports describe the same moment. That’s called a snapshot read."
     ),
     last_word="One crown, no arrests, and nobody had to fib. I’m almost disappointed.",
 )
@@ -240,25 +227,39 @@ BLUEPRINTS = {
     "an audit without locks": Blueprint(
         goal="The crown must move, and the auditor must count it exactly once.",
         premise=(
-            "The Queen is back in charge, with round 1’s “Get ready” and “Move it”. As in round 3, the guards log "
-            "the move, and report who had the crown at noon."
+            "The Queen is back. Her “All done” now tells the guards what time to log, and they report who had the "
+            "crown at noon. Any message can be slow."
         ),
         decisions=(
             Decision(
                 "timestamp",
-                "A guard might get ready after reporting at noon. What time should the guards log for the move?",
+                "What time should they log for the move?",
                 (
-                    Option("own", "Each guard logs their own time", "When that guard got ready.", "person"),
-                    Option("earlier", "Both log the earlier time", "When the first guard got ready.", "undo"),
-                    Option("later", "Both log the later time", "When the second guard got ready.", "timer"),
+                    Option("own", "Each guard logs their own time", "Palace 11:59, Tower 12:01.", "person"),
+                    Option("earlier", "Both log the earlier time", "Palace 11:59, Tower 11:59.", "undo"),
+                    Option("later", "Both log the later time", "Palace 12:01, Tower 12:01.", "timer"),
+                ),
+                (
+                    Panel("@y thumbs-up", "11:59. The Palace guard tells the Queen “Ready”."),
+                    Panel("@x auditor/happy", "12:00. The Tower guard reports “It’s here”."),
+                    Panel("@x queen/suspicious", "12:01. The Tower guard finally says “Ready”."),
                 ),
             ),
             Decision(
                 "midway",
-                "At noon, a guard is ready but hasn’t received “Move it”. When should that guard report?",
+                "When should the Palace guard report?",
                 (
-                    Option("answer", "Always report at noon sharp", "The logbook shows no move yet.", "bolt"),
-                    Option("wait", "Once ready, wait for “Move it”", "That message says what time to log.", "pause"),
+                    Option(
+                        "answer", "Always report at noon sharp", "The guard reads out the logbook as it is.", "bolt"
+                    ),
+                    Option(
+                        "wait", "Once ready, wait for “All done”", "The auditor gets the noon report late.", "pause"
+                    ),
+                ),
+                (
+                    Panel("queen/happy crown", "Another day, both guards are ready at 11:59."),
+                    Panel("envelope snail", "The Tower gets “All done”. The Palace’s copy is slow."),
+                    Panel("auditor/suspicious twelve-oclock", "12:00. The auditor wants the Palace’s report."),
                 ),
             ),
         ),

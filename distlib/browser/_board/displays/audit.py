@@ -15,7 +15,7 @@ from distlib.transactions.isolation import sharded as snapshots
 from distlib.transactions.isolation.protocol import OPENING, Ok
 
 PLACES = {"x": "Tower", "y": "Palace"}
-_QUEENS_DAY = (("Tower to Palace", "suitcase"), ("One guard ready. Tea?", "cup"), ("Both ready. Off we go!", "pony"))
+_QUEENS_DAY = (("Tower to Palace", "suitcase"), ("One guard ready. Tea?", "cup"), ("Crown delivered", "pony"))
 """The caption and picture on the Queen's card, indexed by the number of guards who have told her they are ready."""
 
 
@@ -46,25 +46,8 @@ def has_committed(guard: Any) -> bool:
     return len(guard.versions) > 1
 
 
-def crown_holder(world: World) -> str:
-    """Return the guard who has the crown, or an empty string if it is between the Tower and the Palace."""
-    if has_committed(world.nodes["y"]):
-        return "y"
-    return "" if has_committed(world.nodes["x"]) else "x"
-
-
-def _signing(step: Happening) -> str:
-    """Describe what a guard does with the crown when “Move it” arrives. It depends on which guard hears first."""
-    holder = crown_holder(step.before)
-    if step.name == "x":
-        return "The guard sends the crown off." if holder == "x" else "The guard signs the crown out, after the fact."
-    if holder:
-        return "The guard fetches the packed crown, although the Tower has yet to sign it out."
-    return "The guard signs the crown in."
-
-
 def _is_ordered(world: World) -> bool:
-    """Return whether the Queen has said “Move it”."""
+    """Return whether the Queen has moved the crown, which she does as soon as both guards are ready."""
     (queen,) = world.of(snapshots.Writer)
     return len(queen.votes) == len(PLACES)
 
@@ -90,12 +73,18 @@ def cushion(has_crown: bool, shade: int) -> Entry:
     return Entry("Empty cushion", shade=shade, is_firm=False, symbol="cross")
 
 
-def clock_and_logbook(time: str, line: str, shade: int, *, has_crown: bool) -> list[Entry]:
-    """Return pictures of a guard's clock and latest log entry. The entry shows the crown if the guard has it."""
-    return [
-        Entry(time, shade=shade, symbol="timer"),
-        Entry(f"Log: {line}", shade=shade, is_firm=has_crown, symbol="crown" if has_crown else "page"),
-    ]
+def clock(time: str) -> Label:
+    """Return the status of a guard whose clock shows this time."""
+    return Label(f"clock: {time}")
+
+
+def logbook(moved_at: str, shade: int, *, has_crown: bool) -> Entry:
+    """Return a picture of a guard's latest log entry. `moved_at` is empty if the guard has logged no move."""
+    if moved_at:
+        line = f"{'arrived' if has_crown else 'left'}\xa0{moved_at}"
+    else:
+        line = "crown\xa0here" if has_crown else "no\xa0crown"
+    return Entry(f"Log: {line}", shade=shade, is_firm=has_crown, symbol="crown" if has_crown else "page")
 
 
 def _is_right_but_stale(world: World) -> bool:
@@ -108,12 +97,13 @@ class Audit(Story):
 
     title = "An audit without locks"
     story = (
-        "The Queen is moving her only crown from the Tower to the Palace. She tells both guards “Get ready”, and then "
-        "“Move it”. Meanwhile, an auditor is counting crowns. "
-        "Guards won’t answer while busy with the move."
+        "The Queen is moving her only crown from the Tower to the Palace, while an auditor counts crowns. She tells "
+        "both guards “Get ready”, carries it over, and says “All done”. "
+        "A guard who is ready won’t answer until “All done” arrives."
     )
     goal = "Make the auditor miscount the crowns."
-    opening = "The Queen is about to move her only crown, in the middle of an audit. Tap an envelope to deliver it."
+    prelude = ("deliver reader>x", "deliver x>reader", "deliver writer>x", "deliver x>writer")
+    opening = "The Tower guard told the auditor “It’s here”, then got ready to move it. The Palace knows nothing yet."
     normal = "Both guards are busy with the move, so the auditor waits, and then finds one crown in the Palace."
     experiments = (
         Experiment(
@@ -135,12 +125,12 @@ class Audit(Story):
             lambda step: _is_right_but_stale(step.after) and not _is_right_but_stale(step.before),
         ),
     )
-    hint = "The total is right if both guards answer before the move, or both after it. What else could happen?"
+    hint = "The Tower’s answer is written in ink. When would the Palace guard give the same answer?"
     why = (
         "One guard answered before the move and the other after it. Both told the truth, but about different moments. "
         "When a database adds up answers like these, the error is called read skew."
     )
-    top = ("writer", "reader")
+    top: Sequence[str] = ("writer", "reader")
     boast = "No guard answers mid-move, so the crown can’t be counted twice."
     last_word = "Each answer was true. I never said they were true at the same time."
     scenery = "castle"
@@ -154,14 +144,14 @@ class Audit(Story):
         if name == "writer":
             if is_wrong:
                 return Label("not amused", "bad")
-            return Label("said “Move it”", "good") if _is_ordered(world) else Label("moving her crown")
+            return Label("said “All done”", "good") if _is_ordered(world) else Label("moving her crown")
         if name == "reader":
             if snapshots.read_finished(world):
                 return Label("calling the police", "bad") if is_wrong else Label("satisfied", "good")
             is_on_hold = any(guard.delayed for guard in world.of(snapshots.Shard))
             return Label("kept waiting", "wait") if is_on_hold else Label("counting")
         if node.prepared:
-            return Label("busy with move", "wait")
+            return Label("ready, can’t talk", "wait")
         return Label("move done", "good") if has_committed(node) else Label("on duty")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
@@ -175,18 +165,10 @@ class Audit(Story):
                 return [Entry(text, shade=shade, is_firm=_is_ordered(world), symbol=symbol)]
             return [Entry(f"Jailed for {'forgery' if counted(world) else 'theft'}", shade=shade, symbol="lock")]
         guard: Any = world.nodes[name]
-        has_crown = crown_holder(world) == name
-        if not guard.prepared:
-            return [cushion(has_crown, shade)]
-        if has_crown:
+        has_crown = name == ("y" if _is_ordered(world) else "x")
+        if has_crown and guard.prepared:
             return [Entry("Crown packed", shade=shade, symbol="parcel")]
-        if name == "x":  # the Palace has fetched the crown, but the Tower's "Move it" is still in flight
-            return [Entry("Not signed out yet", shade=shade, is_firm=False, symbol="page")]
-        return [cushion(False, shade)._replace(text="Crown expected")]
-
-    def holder(self, world: World) -> str:
-        """Return the guard who has the crown, or an empty string if it is in flight."""
-        return crown_holder(world)
+        return [cushion(has_crown, shade)]
 
     def message(self, message: Any) -> Label:
         """Return the label of an envelope."""
@@ -196,12 +178,12 @@ class Audit(Story):
             case snapshots.PreparedAt():
                 return Label("Ready")
             case snapshots.CommitAt():
-                return Label("Move it", "good")
+                return Label("All done", "good")
         return Label("Got a crown?")
 
     def offer(self, source: str, target: str, message: Any) -> str:
-        """Let the player start the move, so that the game opens with only the auditor's questions."""
-        return "Start the move" if isinstance(message, snapshots.Prepare) else ""
+        """Let the player send “Get ready”, so that the game opens with only the auditor's question."""
+        return "Send “Get ready”" if isinstance(message, snapshots.Prepare) else ""
 
     def message_from(self, source: str, message: Any) -> Label:
         """Spell out a guard's answer. The same value means "here" at the Tower, but "not here" at the Palace."""
@@ -221,22 +203,22 @@ class Audit(Story):
                 return f"The guard gets ready, but has already told the auditor {said}."
             case snapshots.Prepare():
                 chore = "packs the crown" if step.name == "x" else "plumps the cushion"
-                return f"The guard {chore}, and won’t answer the auditor until “Move it” arrives."
+                return f"The guard {chore}, and won’t answer the auditor until “All done” arrives."
             case snapshots.PreparedAt() if len(node.votes) < len(node.writes):
-                return "She needs the other guard’s “Ready” too, so she rings for tea."
+                return "The Queen needs the other guard’s “Ready” too, so she rings for tea."
             case snapshots.PreparedAt():
-                return "Both guards are ready. She calls for her horse, and gives the order."
+                return "Both guards are ready, so the Queen gallops to the Palace with the crown."
             case snapshots.ReadAt() if node.delayed:
-                return "“Not now, I’m busy.” The auditor will get an answer after the move."
+                return "“Not now, I’m busy.” The auditor must wait for “All done”."
             case snapshots.ReadAt() if has_committed(node):
                 return f"The {PLACES[step.name]} guard is free again, and answers {said}."
             case snapshots.ReadAt():
                 return f"The guard hasn’t heard of any move, and answers immediately: {said}."
             case snapshots.CommitAt():
-                news = _signing(step)
+                news = "The Tower guard is free again." if step.name == "x" else "The Palace guard unpacks the crown."
                 if old.delayed:
                     return f"{news} At last the auditor gets an answer: {said}."
-                return news if answer is None else f"{news} Nobody tells the auditor."
+                return news if answer is None else f"{news} The auditor’s old answer stands."
         if not snapshots.read_finished(step.after):
             return f"The auditor writes down {in_words(_tally(step.after)[str(step.source)])}, in ink."
         return ("No crown anywhere!", "One crown, as it should be.", "That’s the same crown again!")[
@@ -278,14 +260,11 @@ def _outlook(world: World) -> tuple[str, str]:
 
 def _going_stale(world: World, guard: str, answer: str) -> tuple[str, str]:
     """Say how close the first guard's answer is to going stale, and return a tone to match."""
-    (queen,), guards = world.of(snapshots.Writer), world.of(snapshots.Shard)
     said = f"The {PLACES[guard]} said {answer}."
-    if has_committed(world.nodes["y"]):
-        return f"{said} That’s no longer true!", "wait"
     if _is_ordered(world):
-        return f"{said} But the crown is on the move!", "wait"
-    steps = len(queen.votes) + sum(bool(each.prepared) for each in guards)
-    return f"{said} {('True, for now.', 'Still true.', 'Not for long…', 'Any moment now…')[steps]}", "good"
+        return f"{said} That’s no longer true!", "wait"
+    is_imminent = all(each.prepared for each in world.of(snapshots.Shard))
+    return f"{said} {'Any moment now…' if is_imminent else 'True, for now.'}", "good"
 
 
 DISPLAYS: dict[str, Display] = {"an audit without locks": Audit()}
