@@ -7,7 +7,7 @@ import pytest
 from distlib.browser._board import games
 from distlib.browser._board.changes.branches import CHANGES
 from distlib.browser._board.designs.branches import BLUEPRINTS
-from tests.browser.moves import guarantees_broken, last_frame
+from tests.browser.moves import guarantees_broken, last_frame, note_and_win
 
 NAME = "money in flight"
 TALLIES, STAMPS = CHANGES[NAME]
@@ -41,6 +41,12 @@ def test_a_stamp_stops_the_payee_from_counting_a_payment_again(keys):
 
 def test_a_payment_loses_its_stamp_if_a_friend_passes_it_on_before_counting():
     assert ending(STAMPS, BOB_COUNTS, "timer b", "deliver b>c", "timer c", CAT_COUNTS, "deliver c>a") == ("$320", "won")
+
+
+def test_the_stamps_are_beaten_as_soon_as_ann_counts_the_payment_again():
+    board = STAMPS.board(games.arguments(NAME))
+    _, won = note_and_win(board, BOB_COUNTS, "timer b", "deliver b>c", "timer c", "deliver c>a")
+    assert won["harm"] == "The laundered pony"
 
 
 def test_only_counting_first_and_tallying_unstamped_payments_holds():

@@ -87,9 +87,10 @@ class StampingBranch(snapshot.Branch):  # type: ignore[misc]
         return node, (SetTimer((self.passes_to, amount), (1, 1)),) if self.passes_to else ()
 
 
-def _is_within_total(world: World) -> bool:
-    """The reported total is at most $300."""
-    return bool(snapshot.adds_up(world) <= TOTAL)
+def _is_counted_once(world: World) -> bool:
+    """If Bob's count includes the $20, Ann doesn't add it to hers."""
+    ann, bob, _ = world.of(StampingBranch)
+    return not (bob.recorded == OPENING and ann.in_flight)
 
 
 def started_audit(branch: Any, bob: dict[str, Any], cat: dict[str, Any]) -> dict[str, Any]:
@@ -125,12 +126,12 @@ class _Tallied(Friends):
         sent, received = _tallies(world)
         figures = [("Total", f"${snapshot.adds_up(world)}"), ("Payments reported", f"{sent} sent, {received} received")]
         if uncounted(world):
-            return Stake("Ann accepts the total only if “sent” equals “received”.", "wait", figures)
+            return Stake("Ann accepts the total only if the numbers match.", "wait", figures)
         if sent != received:
-            return Stake("The tallies don’t match, so Ann rejects the total.", "wait", figures)
+            return Stake("The numbers don’t match, so Ann rejects the total.", "wait", figures)
         if self.harm(world):
-            return Stake("The tallies match, but the total is wrong.", "bad", figures)
-        return Stake("The tallies match, and the total is right.", "good", figures)
+            return Stake("The numbers match, but the total is wrong.", "bad", figures)
+        return Stake("The numbers match, and the total is right.", "good", figures)
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
@@ -141,7 +142,7 @@ class _Tallied(Friends):
             case snapshot.Money(amount=amount) if node.recorded is None:
                 return f"{friend} will count this ${amount}, and report one payment received."
             case snapshot.Money(amount=amount):
-                return f"{friend} has already reported, so this ${amount} isn’t counted or tallied."
+                return f"{friend} has already reported, so this ${amount} isn’t counted or reported."
             case (_, amount) if node.recorded is None:
                 return f"{friend} won’t count this ${amount}, but will report one payment sent."
         return f"{friend} has already counted this ${step.subject[1]}, and it’s too late to report it as sent."
@@ -183,11 +184,11 @@ class _Laundered(Stamped):
         return not uncounted(world) and ann.balance > OPENING and not self.harm(world)
 
     def harm(self, world: World) -> str:
-        return "" if _is_within_total(world) else "The laundered pony"
+        return "The laundered pony" if snapshot.adds_up(world) > TOTAL else ""
 
     def stake(self, world: World) -> Stake:
-        ann, bob, cat = world.of(snapshot.Branch)
-        if self.harm(world) or (ann.in_flight and bob.recorded == OPENING):
+        _, bob, cat = world.of(snapshot.Branch)
+        if not _is_counted_once(world):
             return self.total(world, "Bob and Ann both counted the same $20.", "bad" if self.harm(world) else "wait")
         if self.is_settled(world):
             return self.total(world, "The $20 was counted once, so they get the puppy.", "good")
@@ -219,7 +220,7 @@ class _Laundered(Stamped):
         if node.recorded is not None:
             return f"{friend} has counted, so the envelope gets a stamp."
         if node.aside:
-            return "Same $20, fresh envelope. Cat hasn’t counted, so she doesn’t stamp it."
+            return "Cat puts the $20 in a fresh envelope. She hasn’t counted, so it gets no stamp."
         return f"{friend} hasn’t counted, so the envelope gets no stamp."
 
 
@@ -229,13 +230,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Tally the payments",
             star=1,
             rule=(
-                "Mail now arrives in any order, so adding late money is unsafe. Instead, Ann checks that as many "
-                "payments were received as sent."
+                "Friends now report how many payments they’ve sent and received. If the numbers match, no money is in "
+                "the mail."
             ),
-            so_far=(
-                "Money can now overtake a letter, which breaks round 1’s rule. When Bob and Cat count, they’ll report "
-                "a tally of their payments so far."
-            ),
+            so_far="Ann has counted her $100. Cat owes Ann $50 and Bob $5.",
             why=(
                 "Nobody counted the $50, which Cat reported as sent. Cat and Bob both counted the $5, which Bob "
                 "reported as received. Ann saw one sent and one received, but they weren’t the same payment."
@@ -269,7 +267,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             arguments={
                 **started_audit(StampingBranch, bob={"pays": ((0, "c", 20),)}, cat={"passes_to": "a"}),
                 "messages": "multiset",
-                "always": {"adds up": _is_within_total},
+                "always": {"adds up": _is_counted_once},
             },
         ),
     )

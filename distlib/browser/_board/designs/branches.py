@@ -8,7 +8,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.branches import Stamped, StampingBranch, started_audit
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Label, Stake
 from distlib.browser._board.displays.branches import TOTAL, snapshot, uncounted
 from distlib.node import Step, World
@@ -94,13 +94,13 @@ class _Designed(Stamped):
 
 _STAMPED_PAYMENT = (
     Move("deliver a>b Marker", "Bob counts $100."),
-    Move("timer b c, 20", "The engineer has him mail Cat $20 of it, with a stamp."),
+    Move("timer b c, 20", "The engineer has Bob mail Cat $20 of it, with a stamp."),
 )
 _HIDDEN_PAYMENT = (
     Move("timer b a, 20", "Bob mails Ann $20 before he counts, so it has no stamp. The engineer holds it back."),
-    Move("deliver a>b Marker", "Bob counts $80, and reports his tally to Ann: one payment sent."),
+    Move("deliver a>b Marker", "Bob counts $80, and reports to Ann: “1 payment sent.”"),
 )
-_DECOY = Move("timer b a, 5", "Now he mails Ann another $5. He has already counted, so it’s stamped.")
+_DECOY = Move("timer b a, 5", "Bob mails Ann another $5. He has already counted, so it’s stamped.")
 _DECOY_ARRIVES = "deliver b>a Payment(amount 5"
 
 _EARLY_MISTAKES: dict[str, dict[str, Any]] = {
@@ -108,23 +108,26 @@ _EARLY_MISTAKES: dict[str, dict[str, Any]] = {
         "script": (
             *_STAMPED_PAYMENT,
             Move("deliver b>c Payment", "Cat sets it aside. She still hasn’t counted."),
-            Move("timer c a, 20", "She passes it on in a fresh envelope, with no stamp."),
+            Move("timer c a, 20", "Cat passes it on in a fresh envelope, with no stamp."),
             Move("deliver c>a Payment", "Ann adds it as late money."),
             Move("deliver a>c Marker", "Cat counts her own $100, which makes $320."),
         ),
-        "why": "Cat can launder the $20 for as long as she hasn’t counted. What could the stamp have told her to do?",
+        "why": (
+            "Cat hadn’t counted yet, so she passed Bob’s stamped $20 on to Ann with no stamp. Bob and Ann both counted "
+            "it."
+        ),
         "last_word": "I learnt that one from you.",
     },
     "after": {
         "script": (*_STAMPED_PAYMENT, Move("deliver b>c Payment", "Cat drops it in her piggy bank, and counts $120.")),
-        "why": "The stamp meant that Bob had counted this $20, but it was in Cat’s piggy bank when she counted.",
+        "why": "Bob had already counted the stamped $20. Cat put it in her piggy bank, and counted it again.",
         "last_word": "I hope you kept the saddle.",
     },
 }
 _ENDINGS: dict[str, dict[str, Any]] = {
     "counted": {
         "script": (*_HIDDEN_PAYMENT, Move("deliver a>c Marker", "Cat counts $100. That’s everybody, so Ann stops.")),
-        "why": "Nothing can be counted twice now, but Ann stopped with $20 still in flight. What did Bob’s tally say?",
+        "why": "Ann announced $280 while Bob’s $20 was still in the mail, where none of the three counts included it.",
         "last_word": "The guppy will be glad of the company.",
     },
     "any": {
@@ -134,7 +137,10 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _DECOY,
             Move(_DECOY_ARRIVES, "The $5 overtakes the $20. Ann tallies it as received, and stops waiting."),
         ),
-        "why": "Ann stopped waiting when Bob’s $5 came, but his $20 was still in flight. How did the envelopes differ?",
+        "why": (
+            "Bob’s stamped $5 overtook his $20. Ann took it for the one payment that he had reported, and announced "
+            "the total $20 short."
+        ),
         "last_word": "She ordered one envelope, and I delivered one envelope.",
     },
     "unstamped": {
@@ -147,8 +153,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver b>a Payment", "The unstamped $20 arrives at last. The tally matches, and the total is $300."),
         ),
         "why": (
-            "Count before you accept stamped money, and no dollar is counted twice. Tally unstamped payments until all "
-            "have arrived, and no dollar is missed. A snapshot needs both the balances and the money in flight."
+            "Stamped money has been counted already, so a friend counts before taking it. Unstamped money in the mail "
+            "is in nobody’s count, so Ann waits for all of it. That way, every dollar is counted exactly once."
         ),
         "last_word": "My tallies and my stamp. All you did was make them work.",
     },
@@ -166,32 +172,43 @@ def _draft(early: str, finish: str) -> Draft:
     )
 
 
-_EARLY = (
-    Option("aside", "Set stamped money aside", "Cat doesn’t count until Ann’s letter arrives.", "parcel"),
-    Option("after", "Take the money, then count", "Cat puts it in her piggy bank, and counts the lot.", "piggy"),
-    Option("before", "Count, then take the money", "Cat counts her savings before the payment goes in.", "bolt"),
+_EARLY = Decision(
+    "early",
+    "What should Cat do with the $20?",
+    (
+        Option("aside", "Set stamped money aside", "Cat may pass it on, and counts later.", "parcel"),
+        Option("after", "Take the money, then count", "Cat puts the $20 in her piggy bank, and counts.", "piggy"),
+        Option("before", "Count, then take the money", "Cat counts now, without waiting for Ann’s letter.", "bolt"),
+    ),
+    (
+        Panel("bob/smug dollar-banknote", "Bob counts $100, then mails Cat a stamped $20."),
+        Panel("envelope snail", "Ann’s “Count!” to Cat is still on its way."),
+        Panel("cat/shocked dollar-banknote", "The $20 arrives first. Cat hasn’t counted."),
+    ),
 )
-_FINISH = (
-    Option("counted", "Ignore the tally", "Ann finishes once all three have counted.", "person"),
-    Option("unstamped", "Tally only unstamped payments", "Ann finishes once an unstamped payment arrives.", "lens"),
-    Option("any", "Tally every payment", "Ann finishes once any payment arrives.", "send"),
+_FINISH = Decision(
+    "finish",
+    "When can Ann safely announce the total?",
+    (
+        Option("counted", "Wait only for the counts", "Once all three friends have counted.", "person"),
+        Option("unstamped", "Also wait for unstamped money", "After three counts and 1 unstamped payment.", "lens"),
+        Option("any", "Also wait for any money", "After three counts and 1 payment, stamped or not.", "send"),
+    ),
+    (
+        Panel("dollar-banknote snail", "Bob mails Ann $20. It takes the scenic route."),
+        Panel("bob/happy pig", "Bob counts, and reports one payment. Then he mails her $5."),
+        Panel("ann/worried dog", "All three have counted. The pet shop closes soon."),
+    ),
 )
 
 BLUEPRINTS = {
     "money in flight": Blueprint(
         goal="Get every dollar counted exactly once.",
         premise=(
-            "After counting, friends stamp any money they mail: “Already counted”. Late money with no stamp is added "
-            "to the total."
+            "After counting, friends stamp any money they mail. Late money with no stamp is added to the total. Mail "
+            "can arrive in any order."
         ),
-        decisions=(
-            Decision("early", "What if stamped money reaches Cat before she has counted?", _EARLY),
-            Decision(
-                "finish",
-                "Bob reports mailing Ann one payment before he counted. How should Ann use that tally?",
-                _FINISH,
-            ),
-        ),
+        decisions=(_EARLY, _FINISH),
         draft=_draft,
         is_done=_is_final,
     )

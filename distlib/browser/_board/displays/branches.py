@@ -305,8 +305,8 @@ class _Savings(_Markers):
             hint="Where could the $20 be, if it isn’t in anybody’s piggy bank?",
             headline="Ann settles for a guppy",
             why=(
-                "Bob counted after the $20 left, and Cat counted before it arrived. The money was “in flight”, in "
-                "nobody’s piggy bank. It reached Cat too late to be counted."
+                "Bob had already mailed the $20 when he counted, and Cat didn’t have it yet when she counted. Money "
+                "that is in the mail, and in nobody’s piggy bank, is “in flight”."
             ),
             last_word="Fine, Cat can add any late money. Does the guppy fetch?",
             display=_WithoutLateMoney(),
@@ -317,7 +317,7 @@ class _Savings(_Markers):
             hint="Could Cat receive $20 that Bob has already counted?",
             headline="Ann orders a pony",
             why=(
-                "Bob counted the $20 before he mailed it, and Cat added it again. She had a clue: his letter "
+                "Bob counted the $20 before he mailed it, and Cat added it again. She had a clue: Bob’s letter "
                 "arrived before the money did."
             ),
             last_word="Think of it as a very tall puppy.",
@@ -331,8 +331,8 @@ class _Savings(_Markers):
     )
     hint = "Can the $20 overtake Bob’s letter, or the other way round?"
     why = (
-        "Bob mails his letter the moment he counts, and his mail stays in order. So he has counted the $20 only if it "
-        "arrives after the letter. The letter is called a marker, and the finished total is a snapshot."
+        "Bob writes to Cat as he counts, and his mail stays in order. If the $20 beats Bob’s letter, he didn’t count "
+        "it; otherwise he did. His letter is called a marker, and the total a snapshot."
     )
     triumph = "They get the puppy"
     boast = "It’s three piggy banks. How hard can counting be?"
