@@ -11,12 +11,14 @@ from tests.browser.moves import note_and_win
 NAME = "a lock with fencing tokens"
 READ, ANSWER, SET = "deliver bob>disk Read", "deliver disk>bob Count", "timer bob 0"
 ANN_WRITES, BOB_WRITES = "deliver ann>disk Write", "deliver bob>disk Write"
+ANN_COUNTS = ("deliver ann>lock", "deliver lock>ann", "deliver ann>disk", "deliver disk>ann", "timer ann")
+KEY_EXPIRES = (*ANN_COUNTS, "timer lock", "deliver bob>lock", "deliver lock>bob")
 
 
 def notes_during(*keys):
-    """Return the status line after the prelude, and after each of these moves."""
+    """Return the status line once Bob has key 2, and after each of these moves."""
     board = Board(display=DISPLAYS[NAME], **puzzle(NAME))
-    steps = board._steps_of([*board.display.prelude, *keys])[-len(keys) - 1 :]
+    steps = board._steps_of([*KEY_EXPIRES, *keys])[-len(keys) - 1 :]
     return [board.display.stake(board.space.world(step.state)).note for step in steps]
 
 
@@ -54,5 +56,19 @@ def test_a_duplicate_unlock_starts_the_wheel_once_its_key_has_been_reused():
 def test_the_figures_tell_an_erased_rider_from_one_who_was_never_counted():
     board = Board(display=DISPLAYS[NAME], **puzzle(NAME))
     for keys, erased in (((BOB_WRITES, ANN_WRITES), "0"), ((ANN_WRITES, BOB_WRITES), "1")):
-        last = board._steps_of([*board.display.prelude, READ, ANSWER, SET, *keys])[-1]
+        last = board._steps_of([*KEY_EXPIRES, READ, ANSWER, SET, *keys])[-1]
         assert dict(board.display.stake(board.space.world(last.state)).figures)["Erased"] == erased
+
+
+def third_round(*keys):
+    """Return the third round's last note, and its win if there is one, after these moves."""
+    return note_and_win(CHANGES[NAME][1].board(puzzle(NAME)), *keys)
+
+
+def test_a_retry_counts_rex_twice_only_if_it_has_a_new_key_and_arrives_second():
+    first, second = (f"{ANN_WRITES}(token {token}" for token in (1, 2))
+    new_key = ("timer lock", "deliver lock>ann", "timer ann")
+    assert third_round(first, *new_key, second)[1]["harm"] == "A ghost on the Ferris wheel"
+    note, win = third_round(*new_key, second, first)
+    assert "shut out" in note
+    assert not win

@@ -10,7 +10,7 @@ from typing import Any, Self
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.tickets import Tickets, counted_riders, head_count, office, rider
-from distlib.node import Message, Node, Send, SetTimer, Step, World
+from distlib.node import CancelTimer, Message, Node, Send, SetTimer, Step, World
 
 mistakes: Any = import_module("distlib.consistency.leader_election.mistakes")
 
@@ -97,11 +97,6 @@ class _Boarding(Tickets):
             return [rider(name, "{} is airborne", shade=4)]
         return [rider(name, "{} is half in", shade=1) if node.token else rider(name, "{} is next", is_firm=False)]
 
-    def message(self, message: Any) -> Label:
-        if isinstance(message, office.Release):
-            return Label(f"Unlock (key\N{NO-BREAK SPACE}{message.token})", "wait")
-        return super().message(message)
-
     def explain(self, step: Happening) -> str:
         (old,), (new,) = step.before.of(_Brake), step.after.of(_Brake)
         outcome = f"Bob gets key {new.token}." if new.holder else "The wheel turns."
@@ -109,7 +104,7 @@ class _Boarding(Tickets):
             case office.Release() if old.holder == step.source:
                 return f"Key {old.token} is back on its hook. {outcome}"
             case office.Release() if old.holder:
-                return "Ann’s old “Unlock” says key 1, which matches Bob’s key. The wheel turns."
+                return "That’s Ann’s old message, but Bob has key 1 too, so the wheel turns."
             case "loaded":
                 return "Click. Dolly is safe, so Bob sends his key back."
             case office.Acquire() if not old.holder:
@@ -125,7 +120,7 @@ class _Boarding(Tickets):
         if self.harm(world):
             return Stake("Dolly was last seen over the candyfloss stall.", "bad")
         if bob.is_done:
-            return Stake("Both riders got on safely. The lock did its job.")
+            return Stake("Both riders got on safely. The booth did its job.")
         if bob.token:
             return Stake("Two hooves in, two hooves out. Hold still, Dolly.", "wait")
         return Stake("Dolly won’t climb in until Bob has a key.")
@@ -141,20 +136,33 @@ class _AddingCounter(mistakes.WriteDisk):  # type: ignore[misc]
         return super().write(worker, token, self.count + count)
 
 
+class _RenewingLock(office.Lock):  # type: ignore[misc]
+    """A lock that sends its holder the next token when the current one expires."""
+
+    def on_timer(self, over: str) -> Any:
+        lock: Any = self
+        if not lock.holder:
+            return lock, ()
+        return replace(lock, token=lock.token + 1), (Send(lock.holder, office.Granted(lock.token + 1)),)
+
+
 class _AddingDesk(office.Worker):  # type: ignore[misc]
-    """A worker that adds 1 without reading, and asks for the lock again if it gets no reply."""
+    """A worker that adds 1 without reading, and retries with its newest token until it is acknowledged."""
 
     def on_granted(self, lock: str, token: int, last: int = 0) -> Any:
-        node, effects = super().on_granted(lock, token, last)
-        return node.ask("disk", office.Write(token, 1)) if effects else (node, effects)
+        desk: Any = self
+        return desk if desk.done else replace(desk, token=token, asks=("disk", office.Write(token, 1))), ()
 
-    def on_timer(self, again: str) -> Any:
-        return self.on_start(None)
+    def on_written(self, disk: str, token: int) -> Any:
+        desk: Any = self
+        if desk.done:
+            return desk, ()
+        return replace(desk, done=1, asks=None), (CancelTimer("again"), Send("lock", office.Release(desk.token)))
 
 
 def _ann_is_adding() -> dict[str, Any]:
     """Return a game without Bob, in which Ann has the lock and her write is in flight."""
-    ann, lock = _AddingDesk(token=1), office.Lock(token=1, holder="ann")
+    ann, lock = _AddingDesk(token=1), _RenewingLock(token=1, holder="ann")
     return {
         "nodes": {"ann": ann, "lock": lock, "disk": _AddingCounter()},
         "start": {"ann": ann.ask("disk", office.Write(1, 1)), "lock": (lock, (lock.expiry(),))},
@@ -174,10 +182,7 @@ class _Adding(Tickets):
     goal = "Get Rex counted twice."
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        node: Any = world.nodes[name]
-        if name == "ann":
-            return "Ask for a key" if node.waits_for(office.Write, node.token) else ""
-        return super().action(name, timer, world)
+        return "Try again" if name == "ann" else super().action(name, timer, world)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
@@ -201,29 +206,30 @@ class _Adding(Tickets):
         counter: Any = step.before.nodes["disk"]
         match step.subject:
             case "again":
-                return "Ann has had no reply. Once the lock gives her a key, she’ll send “Add 1” again."
+                return "Ann hasn’t heard “Done!”, so she sends “Add 1” again with the key that she has."
+            case "over":
+                return "Ann took too long with key 1, so the booth sends her key 2."
             case office.Granted(token=token) if not step.is_ignored:
-                return f"Ann sends “Add 1” for Rex again, with key {token}."
+                return f"Ann throws away her old key, and keeps key {token}."
             case office.Write(token=token) if token == counter.written:
-                return f"Key {token} is used up, so the counter adds nothing and only repeats its reply."
+                return f"Key {token} is used up, so the tally ignores the duplicate and repeats its “Done!”"
+            case office.Write(token=token) if token < counter.written:
+                return f"Key {counter.written} has been used, so the older key {token} is shut out."
             case office.Write(token=token) if token > counter.written and counter.count:
-                return f"Key {token} is new, so the counter assumes the rider is too."
+                return f"Key {token} is new, so the tally assumes the rider is too."
             case office.Write(token=token) if token > counter.written:
                 return "Rex is counted, but Ann won’t know that until the reply arrives."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
         ann: Any = world.nodes["ann"]
-        lock: Any = world.nodes["lock"]
         counter: Any = world.nodes["disk"]
         if self.harm(world):
             return head_count(world, "The staff search all night for the second rider.", "bad")
         if ann.done:
             return head_count(world, "Ann has her reply, so she won’t retry.")
         if counter.count and ann.token > counter.written:
-            return head_count(world, "Same rider, new key. Will the counter notice?", "wait")
-        if counter.count and lock.token == counter.written and not lock.holder:
-            return head_count(world, f"Key {lock.token} has expired, and Ann still has no reply.", "wait")
+            return head_count(world, "Ann has a new key, and still no reply.", "wait")
         if counter.count:
             return head_count(world, "Ann doesn’t know that Rex is counted.", "wait")
         return head_count(world, "Rex is the only rider today.")
@@ -236,15 +242,15 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "a lock with fencing tokens": (
         Change(
             title="Lock the wheel",
-            boast="No counter, so nobody gets erased. I even recycle the keys!",
+            boast="No tally, so nobody gets erased. I even recycle the keys!",
             last_word="It was the right key. It was just the right key for the second time.",
             star=0,
-            rule="Borrowing a key now stops the wheel. Only “Unlock” with that key’s number starts it again.",
-            so_far="Keys don’t expire in this round. Ann is sending key 1 back, and Bob needs a key to load Dolly.",
+            rule="To let riders climb in, the booth now stops the wheel until it hears that its key is back.",
+            so_far="Keys don’t expire in this round. Ann has loaded Rex, and Bob needs a key to load Dolly.",
             hint="Which key does Bob get once Ann’s is back? Which old envelope has that number on it?",
             why=(
-                "The lock reused key 1 for Bob, so your duplicate of Ann’s old “Unlock” matched his key. "
-                "That’s why a fencing token must never be reused: the numbers may only go up."
+                "The booth reused key 1 for Bob, so your duplicate of Ann’s old message matched his key. A key’s "
+                "number is called a fencing token, and it must never be reused."
             ),
             display=_Boarding(),
             arguments={
@@ -255,15 +261,15 @@ CHANGES: dict[str, tuple[Change, ...]] = {
         ),
         Change(
             title="Just add 1",
-            boast="No more recycling: every key is brand new. Go on, send me a duplicate.",
+            boast="No more recycling, and one rider per key. Go on, send me a duplicate.",
             last_word="One rider got on, and two must get off. I’m not going up there to look.",
             star=1,
-            rule="The counter is back, and Ann just sends it “Add 1”. It accepts only one “Add 1” per key.",
-            so_far="Bob is off today. Ann has sent “Add 1”. If she gets no reply, she asks for a key and tries again.",
-            hint="Don’t let the reply reach Ann. What must happen before the lock will give her a new key?",
+            rule="Ann now just tells the tally “Add 1”. To stop duplicates, it accepts one “Add 1” per key.",
+            so_far="Bob is off today. Ann can try again until she hears “Done!”, and gets a new key if hers expires.",
+            hint="Don’t let “Done!” reach Ann. What would make her second try look different from her first?",
             why=(
-                "Ann never heard that Rex was counted, so she sent “Add 1” again with a new key. A key is a "
-                "fencing token, not a rider’s ID, so the counter took her retry for a second rider."
+                "Ann never heard that Rex was counted, so she tried again with a new key. The tally remembers "
+                "keys rather than riders, so it took her retry for a second rider."
             ),
             display=_Adding(),
             arguments=_ann_is_adding(),

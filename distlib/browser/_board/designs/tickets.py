@@ -2,19 +2,29 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.changes.tickets import GHOST, mistakes
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.tickets import RIDERS, Tickets, head_count, office
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.tickets import RIDERS, Tickets, head_count, office, rider
 from distlib.node import Message, Send, World
 
 
 class _PromptDesk(office.Worker):  # type: ignore[misc]
-    """A worker that writes as soon as it has read."""
+    """A worker that writes as soon as it has read, and starts over with each new token until it is acknowledged."""
+
+    def on_granted(self, lock: str, token: int, last: int = 0) -> Any:
+        desk: Any = self
+        if desk.done or token <= desk.token:
+            return desk, ()
+        return replace(desk, token=token).ask("disk", office.Read(token))
+
+    def on_refused(self, disk: str, token: int) -> Any:
+        return self, ()  # its token has expired, so the lock already owes it another
 
     def on_count(self, disk: str, token: int, count: int) -> Any:
         return self.ask("disk", office.Write(token, count + 1)) if self.waits_for(office.Read, token) else (self, ())
@@ -29,13 +39,27 @@ class _Expired(Message):
 
 @dataclass(frozen=True)
 class _Lock(office.Lock):  # type: ignore[misc]
-    """A lock that may notify the counter when a token expires."""
+    """A lock that gives an expired token's holder another turn, and may notify the counter of the expiry."""
 
     notifies: bool = False
+    waiting: str = ""
 
     def on_timer(self, over: str) -> Any:
-        node, effects = super().on_timer(over)
-        return node, (Send("disk", _Expired(self.token)),) if self.notifies and self.holder else effects
+        if not self.holder:
+            return self, ()
+        node, effects = self._lend(self.waiting, self.holder) if self.waiting else self._lend(self.holder)
+        return node, (*effects, Send("disk", _Expired(self.token))) if self.notifies else effects
+
+    def on_release(self, worker: str, token: int) -> Any:
+        lock: Any = self
+        if worker != lock.holder:
+            return replace(lock, waiting=""), ()
+        return self._lend(self.waiting) if self.waiting else (replace(lock, holder=""), ())
+
+    def _lend(self, worker: str, waiting: str = "") -> Any:
+        lock: Any = self
+        grant = Send(worker, office.Granted(lock.token + 1))
+        return replace(lock, token=lock.token + 1, holder=worker, waiting=waiting), (grant, self.expiry())
 
 
 @dataclass(frozen=True)
@@ -86,8 +110,20 @@ class _Designed(Tickets):
         label = self.message(message)
         return label._replace(detail=f"for {RIDERS[source]}") if isinstance(message, office.Write) else label
 
-    def is_redundant(self, target: str, message: Any) -> bool:
-        return bool(message == office.Release(1))  # in every script, that key has already expired
+    def status(self, name: str, world: World) -> Label:
+        if name in RIDERS and self._are_both_counted(world):
+            return Label("rider counted", "good")
+        return super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name in RIDERS and self._are_both_counted(world):
+            return [rider(name, "{} is counted", shade=2)]
+        return super().entries(name, world)
+
+    def _are_both_counted(self, world: World) -> bool:
+        """Return whether the count is right, and no later token has been used to read it."""
+        (counter,) = world.of(_Counter)
+        return bool(counter.count == len(RIDERS) and counter.newest == counter.written)
 
     def explain(self, step: Happening) -> str:
         return ""  # every step that is shown has a note in its script
@@ -101,23 +137,11 @@ class _Designed(Tickets):
         return super().harm(world) if _nobody_counted_twice(world) else GHOST
 
 
-def _routine(*keys: str) -> tuple[Move, ...]:
-    return tuple(Move(f"deliver {key}") for key in keys)
-
-
-_ANN_READS = _routine("lock>ann Granted", "ann>disk Read", "disk>ann Count")
-_BOB_TAKES_OVER = (Move("timer lock"), *_routine("bob>lock Acquire", "lock>bob Granted"))
-
-
-def _lost_update(expiry: str, late_write: str) -> dict[str, Any]:
-    """Return the first round's attack, with notes on the lock's expiry and on Ann's late write."""
+def _lost_update(so_far: str, late_write: str) -> dict[str, Any]:
+    """Return the first round's attack, with a note on Ann's late write."""
     return {
-        "so_far": "Ann has key 1. She read 0 and sent “Set to 1”. Bob wants the next key.",
+        "so_far": so_far,
         "script": (
-            *_ANN_READS,
-            Move("timer lock", expiry),
-            Move("deliver bob>lock Acquire", "Bob gets key 2."),
-            Move("deliver lock>bob Granted", "He asks what the counter shows."),
             Move("deliver bob>disk Read", "It answers 0, just as it did for Ann."),
             Move("deliver ann>disk Write", late_write),
             Move("deliver disk>bob Count", "Bob works out 0 + 1."),
@@ -126,103 +150,114 @@ def _lost_update(expiry: str, late_write: str) -> dict[str, Any]:
     }
 
 
+_SO_FAR = "Ann’s key 1 has expired with her “Set to 1” still in flight. Bob has key 2."
+
+
 def _story(fence: str, repeat: str) -> dict[str, Any]:
     """Return the engineer's attack on a design, and its explanation."""
     if fence == "write":
         return {
-            **_lost_update("Ann’s key expires.", "Bob hasn’t written yet, so Ann’s write gets in."),
-            "why": "Ann’s write landed after Bob’s read but before his write, so he erased it without ever seeing it.",
+            **_lost_update(_SO_FAR, "Bob hasn’t set the tally yet, so Ann’s write gets in."),
+            "why": "Ann’s late write can land after Bob reads 0 but before he sets the tally, so he erases Rex unseen.",
             "last_word": "That was my design from round 1. I’m touched.",
         }
     if fence == "expiry":
         return {
             **_lost_update(
-                "Ann’s key expires. The lock sends its warning, which the engineer holds back.",
-                "The counter hasn’t had the warning, so Ann’s write gets in.",
+                f"{_SO_FAR} The booth’s warning is delayed.",
+                "The tally hasn’t had the warning, so Ann’s write gets in.",
             ),
             "why": (
-                "The warning is a message too, so it can be late. Bob got his key before the counter knew that "
-                "Ann’s had expired. Her write landed after his read, and he erased it."
+                "The booth’s warning is a message too, so it can be late. Until it arrives, Ann’s write can still "
+                "land just after Bob has read 0, and then he erases Rex."
             ),
             "last_word": "An urgent warning! I’ve put it somewhere very safe.",
         }
     if repeat == "token":
+        bobs_turn = ("bob>disk Read", "disk>bob Count", "bob>disk Write", "disk>bob Written")
         return {
-            "so_far": "Both riders are counted, but Ann never heard back. She has sent her write again.",
+            "so_far": "Both riders are counted, but the engineer has lost the “Done!” that was meant for Ann.",
             "script": (
-                *_ANN_READS,
-                *_routine("ann>disk Write"),
+                Move("deliver ann>disk Write"),
                 Move("lose disk>ann Written"),
-                *_BOB_TAKES_OVER,
-                *_routine("bob>disk Read", "disk>bob Count", "bob>disk Write", "disk>bob Written"),
-                *_routine("bob>lock Release"),
-                Move("timer ann"),
-                Move("deliver ann>disk Write", "Key 1 is stale by now, so the counter refuses it."),
-                Move("deliver disk>ann Refused", "Ann thinks that Rex was never counted, and starts over."),
-                Move("deliver ann>lock Acquire", "She gets key 3."),
-                Move("deliver lock>ann Granted(token 3", "She starts by reading the counter."),
-                Move("deliver ann>disk Read(token 3", "It answers 2, which already includes Rex."),
-                Move("deliver disk>ann Count(token 3", "She works out 2 + 1."),
-                Move("deliver ann>disk Write(token 3", "The counter has never seen key 3, so it accepts the write."),
+                *(Move(f"deliver {key}") for key in bobs_turn),
+                Move("deliver bob>lock Release", "Ann’s key expired before she finished, so she gets another turn."),
+                Move("deliver lock>ann Granted", "She doesn’t know that Rex is counted, so she starts over."),
+                Move("deliver ann>disk Read", "It answers 2, which already includes Rex."),
+                Move("deliver disk>ann Count", "Ann works out 2 + 1."),
+                Move("deliver ann>disk Write(token 3", "Key 3 hasn’t set the tally before, so the write gets in."),
             ),
             "why": (
-                "Your fence stops anyone from erasing a rider. But Ann’s retry came with a new key, "
-                "so the counter took it for a new rider."
+                "If Ann never hears “Done!”, she tries again with a new key. The tally hasn’t seen that key, "
+                "so it counts Rex a second time."
             ),
             "last_word": "A lovely fence. Ghosts go straight through it.",
         }
     return {
-        "so_far": "The engineer has tried your old trick: Bob read 0 with key 2, and then Ann’s late write arrived.",
+        "so_far": _SO_FAR,
         "script": (
-            *_ANN_READS,
-            *_BOB_TAKES_OVER,
-            *_routine("bob>disk Read", "disk>bob Count", "ann>disk Write"),
-            Move("deliver disk>ann Refused", "Bob’s read has fenced out her write, so she asks for a new key."),
-            Move("deliver bob>disk Write", "Bob’s write erases nothing. Dolly is counted."),
-            Move("deliver disk>bob Written", "He has finished, and hands back the key."),
-            Move("deliver bob>lock Release", "The lock is free again."),
-            Move("deliver ann>lock Acquire", "She gets key 3."),
-            Move("deliver lock>ann Granted(token 3", "She starts by reading the counter."),
-            Move("deliver ann>disk Read(token 3", "This time, she sees Dolly."),
-            Move("deliver disk>ann Count(token 3", "She works out 1 + 1."),
-            Move("deliver ann>disk Write(token 3", "The counter hasn’t seen Rex’s name before, so that makes 2."),
+            Move("deliver bob>disk Read", "It answers 0, and shuts out key 1 from this moment on."),
+            Move("deliver ann>disk Write", "Boing! Your old trick fails, because Bob’s read has shut out key 1."),
+            Move("deliver disk>bob Count", "That 0 is still true. Bob works out 0 + 1."),
+            Move("deliver bob>disk Write", "Dolly is counted, and nobody is erased."),
+            Move("timer lock", "Bob’s time is up, so the booth gives Ann another turn."),
+            Move("deliver lock>ann Granted", "She starts over by reading the tally."),
+            Move("deliver ann>disk Read", "It answers 1, which is Dolly."),
+            Move("deliver disk>ann Count", "Ann works out 1 + 1."),
+            Move("deliver ann>disk Write(token 3", "The tally hasn’t seen Rex’s name before, so that makes 2."),
         ),
         "why": (
-            "Fence out old keys as soon as a newer key reads, so no late write can make that read stale. "
-            "Recognize a retry by the rider’s name (a request ID), which stays the same with every key."
+            "Bob’s read shuts out older keys, so no late write can slip in before he sets the tally. "
+            "A retry may have a new key, but it has the same rider’s name, so nobody is counted twice."
         ),
         "last_word": "A fence that goes all the way round. I did supply the first half.",
     }
 
 
 def _draft(fence: str, repeat: str) -> Draft:
+    """Return a game that starts as Ann's token expires, with her write and Bob's read in flight."""
     counter = (_Counter if fence == "read" else _OpenCounter)(checks_names=repeat == "name")
-    lock = _Lock(notifies=fence == "expiry")
+    lock, effects = _Lock(notifies=fence == "expiry", waiting="bob").on_acquire("ann", 0)[0].on_timer("over")
+    start = {
+        "ann": _PromptDesk().on_granted("lock", 1)[0].on_count("disk", 1, 0),
+        "bob": _PromptDesk().on_granted("lock", lock.token),
+        "lock": (lock, effects[1:]),  # Bob has already received his grant
+    }
     arguments = {
         "nodes": {"ann": _PromptDesk(), "bob": _PromptDesk(), "lock": lock, "disk": counter},
-        "start": {"lock": lock.on_acquire("ann", 0)},  # the desks are alike, so either may as well be first
+        "start": start,
         "always": {"nothing lost": office.nothing_lost, "nobody counted twice": _nobody_counted_twice},
     }
     return Draft(display=_Designed(), arguments=arguments, **_story(fence, repeat))
 
 
 _FENCES = (
-    Option("expiry", "Refuse once the lock warns", "When a key expires, the lock warns the counter.", "timer"),
-    Option("read", "Refuse once Bob has looked", "Key 2’s “How many riders?” shuts out key 1.", "lens"),
-    Option("write", "Refuse once Bob has set it", "Key 2’s “Set to 1” shuts out key 1.", "disk"),
+    Option("expiry", "Fence when the booth warns", "Its “Key 1 has expired” message shuts out key 1.", "timer"),
+    Option("read", "Fence when Bob reads", "His “How many riders?” shuts out key 1.", "lens"),
+    Option("write", "Fence when Bob writes", "His “Set to 1” shuts out key 1.", "disk"),
+)
+_LATE_WRITE = (
+    Panel("ann/calm snail", "Ann’s “Set to 1”, sent with key 1, is crawling along."),
+    Panel("@lock alarm-clock", "Time’s up! The booth lends key 2 to Bob."),
+    Panel("bob/happy horse", "Bob will read the tally, add Dolly, and write it back."),
 )
 _REPEATS = (
-    Option("token", "Accept each key once", "It ignores a second write with the same key.", "ticket"),
-    Option("name", "Count each name once", "It ignores a second write for Rex, or for Dolly.", "puppy"),
+    Option("token", "Accept each key once", "The tally ignores a second write with the same key.", "ticket"),
+    Option("name", "Count each name once", "The tally ignores a second write for the same rider.", "puppy"),
+)
+_RETRY = (
+    Panel("ann/happy dog-face", "Ann puts Rex on the tally."),
+    Panel("-envelope", "The tally’s “Done!” blows away."),
+    Panel("ann/worried hourglass-not-done", "Ann waits, and waits, and at last tries again."),
 )
 
 BLUEPRINTS = {
     "a lock with fencing tokens": Blueprint(
         goal="Count Rex and Dolly: nobody stranded, and no ghosts.",
-        premise="Ann and Bob read the counter and then set it, as in round 1. Anyone who is refused gets a new key.",
+        premise="Messages can be late, lost or duplicated. Anyone whose key expires gets a new one and starts over.",
         decisions=(
-            Decision("fence", "When should the counter refuse Ann’s late write?", _FENCES),
-            Decision("repeat", "How does the counter recognize a retry?", _REPEATS),
+            Decision("fence", "When does the tally shut out key 1?", _FENCES, _LATE_WRITE),
+            Decision("repeat", "How does the tally spot a retry?", _REPEATS, _RETRY),
         ),
         draft=_draft,
         is_done=office.all_done,

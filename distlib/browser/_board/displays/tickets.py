@@ -1,6 +1,7 @@
 """The puzzle about fencing tokens, told as two attendants who count the riders on a Ferris wheel.
 
-A lease is a key from the lock, and its token is the number on that key: "key 1" or "key 2".
+The lock is a booth that lends keys, and the counter is a tally of riders. A lease is a key, and its token is the number
+on that key: "key 1" or "key 2".
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ office: Any = import_module("distlib.consistency.leader_election.protocol")
 _OTHER = {"ann": "bob", "bob": "ann"}
 RIDERS = {"ann": "Rex", "bob": "Dolly"}
 """The rider that each desk must count."""
+_SECOND_KEY = 2
 _PICTURES = {"ann": "puppy", "bob": "pony"}
 
 
@@ -65,25 +67,30 @@ class Tickets(Story):
 
     top = ("ann", "bob")
     scenery = "fairground"
-    names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Lock", "disk": "Rider counter"}
+    names: ClassVar = {"ann": "Ann", "bob": "Bob", "lock": "Key booth", "disk": "Rider tally"}
+    symbols: ClassVar = {"ann": "person", "bob": "person", "lock": "shop", "disk": "page"}
 
     def timer(self, name: str, timer: Hashable) -> str:
         if isinstance(timer, int):  # a desk names this timer after the value that it read
             return f"Count {RIDERS[name]}"
-        return "Time’s up" if name == "lock" else ""  # a desk's retry would only do what “Resend” does
+        return "Expire the key" if name == "lock" else ""  # a desk's retry would only do what “Resend” does
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
-        return "" if name == "lock" and not node.holder else self.timer(name, timer)
+        if name == "lock":
+            return f"Expire key {node.token}" if node.holder else ""
+        return self.timer(name, timer)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "lock":
-            return Label("lends out keys")
+            return Label("one key at a time")
         if name == "disk" and not office.nothing_lost(world):
             return Label("one rider short", "bad")
+        if name == "disk" and node.newest > 1:
+            return Label("refuses key 1" if node.newest == _SECOND_KEY else "refuses older keys")
         if name == "disk":
-            return Label(f"accepts key {node.newest} and up" if node.newest else "accepts any key")
+            return Label("set with key 1" if node.written else "not set yet")
         if self.is_erased(name, world):
             return Label("hasn’t noticed", "wait")
         if node.done:
@@ -98,7 +105,7 @@ class Tickets(Story):
         """Show who has the key, which riders are counted, or a desk's rider and its new count."""
         node: Any = world.nodes[name]
         if name == "lock":
-            text = f"{node.holder.title()} has key {node.token}" if node.holder else "Free"
+            text = f"{node.holder.title()} has key {node.token}" if node.holder else "No key is out"
             return [Entry(text, shade=3, is_firm=bool(node.holder), symbol="lock")]
         if name == "disk":
             return counted_riders(self.writers(world)[-node.count :])
@@ -107,7 +114,7 @@ class Tickets(Story):
         if node.done:  # a desk knows only once the counter's reply has arrived
             return [rider(name, "{} is counted", shade=2)]
         if (value := self.value_read(name, world)) is not None:
-            return [rider(name, f"Saw {value}. {{}}\N{NO-BREAK SPACE}makes\N{NO-BREAK SPACE}{value + 1}")]
+            return [rider(name, f"{_riders(value)} + " + f"{{}} = {value + 1}".replace(" ", "\N{NO-BREAK SPACE}"))]
         return [rider(name, "Must count {}", is_firm=False)]
 
     def disk(self, name: str, saved: Any) -> str:
@@ -129,7 +136,7 @@ class Tickets(Story):
                 return Label(f"{_riders(message.count)} so far")
             case office.Refused():
                 return Label("Too late!", "bad")
-        return Label("Done!", "good") if isinstance(message, office.Written) else Label("Unlock")
+        return Label("Done!", "good") if isinstance(message, office.Written) else Label(f"Key {message.token} is back")
 
     def explain(self, step: Happening) -> str:
         if step.name == "lock":
@@ -174,25 +181,25 @@ class _LateWrite(Tickets):
 
     title = "A lock with fencing tokens"
     story = (
-        "Rex the dog and Dolly the pony are on the Ferris wheel, and will be left there unless they’re counted. "
-        "Ann and Bob take turns at the counter, using numbered keys from a lock. "
-        "Once key 2 has set the counter, key 1 can’t change it."
+        "Rex the dog and Dolly the pony will be left on the Ferris wheel unless they’re on the tally of riders. "
+        "The tally is locked, so Ann and Bob borrow numbered keys, which expire in case somebody dawdles. "
+        "Once key 2 has set the tally, key 1 can’t change it."
     )
     goal = "Get Rex counted, then erased."
-    normal = "The lock gives Ann a key, and then Bob. Each reads the counter and sets it one higher."
+    normal = "The booth lends Ann a key, and then Bob. Each reads the tally and sets it one higher."
     normal_moves = (
         *_routine("ann"),
         *("deliver ann>disk Write", "deliver disk>ann Written", "deliver ann>lock Release"),
         *_routine("bob"),
         "deliver bob>disk Write",
     )
-    prelude = (*_routine("ann"), "timer lock", "deliver bob>lock", "deliver lock>bob")
-    opening = "Ann read 0 and sent “Set to 1” to count Rex. Her key expired. Now Bob has key 2 and must count Dolly."
+    prelude = ("deliver ann>lock",)
+    opening = "The booth is lending Ann key 1. If she’s slow, it can expire her key, so that Bob gets a turn."
     experiments = (
         Experiment(
             "Yesterday’s key",
-            "Get the counter to refuse a write.",
-            "That’s fencing: once a newer key has set the counter, older keys can’t set it.",
+            "Get the tally to refuse a write.",
+            "That’s fencing: once a newer key has set the tally, older keys can’t set it.",
             _is_refused,
         ),
         Experiment(
@@ -203,16 +210,16 @@ class _LateWrite(Tickets):
         ),
         Experiment(
             "Yes, and also no",
-            "Get the counter to accept a write, and later refuse the very same one.",
+            "Get the tally to accept a write, and later refuse the very same one.",
             "“Too late!” doesn’t prove that a write failed. If Ann starts over, she’ll count Rex twice.",
             lambda step: _is_refused(step) and _was_accepted(step),
         ),
     )
-    hint = "Ann’s write must get in, so it has to arrive before Bob’s. When could it arrive without his noticing?"
+    hint = "Hold back Ann’s “Set to 1”, and expire her key. When could her write arrive without Bob noticing?"
     on_loss = "A write that never arrives erases nobody: its sender gets no “Done!” and can retry."
     why = (
-        "You slipped Ann’s late write in after Bob had read 0, so his “Set to 1” erased Rex: a lost update. "
-        "Refusing old keys is called fencing, and their numbers are fencing tokens. This fence went up too late."
+        "You slipped Ann’s late write in after Bob had read 0, so his “Set to 1” erased Rex. Shutting out an old "
+        "key is called fencing. The tally waited for Bob to write, but should have shut Ann out as soon as he read."
     )
     boast = "Delay Ann’s write as long as you like. She can’t erase Dolly."
     last_word = "I said that Ann couldn’t erase Dolly. And she didn’t."
@@ -231,8 +238,6 @@ class _LateWrite(Tickets):
         return super().status(name, world)
 
     def explain(self, step: Happening) -> str:
-        if isinstance(step.subject, office.Granted) and not step.is_ignored:
-            return f"{step.name.title()} puts that number on every request. It’s called a fencing token."
         if step.name == "disk" and (_count(step.before), _count(step.after)) == (0, 1):
             other = _OTHER[str(step.source)]
             if _can_erase(other, step.after):
@@ -245,17 +250,19 @@ class _LateWrite(Tickets):
         if self.harm(world) or _count(world) >= len(_OTHER):
             return super().stake(world)
         note = self._after_a_write(world) if _count(world) else self._before_any_write(world)
-        return head_count(world, note, "wait") if note else super().stake(world)
+        return head_count(world, note, "wait")
 
     def _before_any_write(self, world: World) -> str:
-        """Say what the desks believe while the counter is at 0, or return an empty string."""
+        """Say what the desks believe while the counter is at 0."""
         if all(_is_writing(name, world) for name in _OTHER):
             return "Ann and Bob have both sent “Set to 1”."
         if all(self.value_read(name, world) == 0 for name in _OTHER):
             return "Ann and Bob both think that the count is 0."
         if all(0 in _answers(name, world) for name in _OTHER):
-            return "Two riders, and the counter has said “0” twice."
-        return ""
+            return "Two riders, and the tally has said “0” twice."
+        if _has_expired("ann", world):
+            return "Ann’s key has expired, but she carries on."
+        return "A rider who isn’t counted stays up there all night."
 
     def _after_a_write(self, world: World) -> str:
         """Say whether the second desk's write would erase the rider who has been counted."""
@@ -325,29 +332,29 @@ def _explain_lock(step: Happening) -> str:
     holder = old.holder.title()
     match step.subject:
         case office.Acquire() if old.holder == step.source:
-            return f"{holder}’s key hasn’t expired, so the lock sends key {old.token} again."
+            return f"{holder}’s key hasn’t expired, so the booth sends key {old.token} again."
         case office.Acquire() if old.holder:
             return f"{holder}’s key is still good, so {str(step.source).title()} will have to ask again later."
         case office.Acquire():
-            return f"The lock is free, so {new.holder.title()} gets key {new.token}."
+            return f"No key is out, so {new.holder.title()} gets key {new.token}."
         case "over" if old.holder:
-            return f"{holder}’s key has expired, but {holder} isn’t told."
-    return f"{holder} releases the lock." if old.holder != new.holder else "That key is no longer in use."
+            return f"{holder} took too long, so the booth can lend a new key. Nobody tells {holder}."
+    return "The booth can now lend the next key." if old.holder != new.holder else "That key is no longer in use."
 
 
 def _explain_desk(step: Happening) -> str:
     clerk = step.name.title()
     match step.subject:
         case office.Granted():
-            return f"{clerk} starts by reading the counter."
+            return f"{clerk} starts by reading the tally."
         case office.Count(count=value):
-            return f"{clerk} sees {value}, and won’t look again. Counting {RIDERS[step.name]} will make {value + 1}."
+            return f"{clerk} won’t look again, and is ready to add {RIDERS[step.name]} to that {value}."
         case office.Written():
             return f"{clerk} has finished, and hands back the key."
         case office.Refused():
-            return f"{clerk} will start again with a new key, and read the counter first."
+            return f"{clerk} will start again with a new key, and read the tally first."
         case "again":
-            return f"The lock keeps no waiting list, so {clerk} sends a new request."
+            return f"The booth keeps no waiting list, so {clerk} sends a new request."
     saw = step.subject  # a desk names its remaining timer after the value that it read
     return f"{clerk} saw {saw} and adds {RIDERS[step.name]}, so the envelope says “Set to {saw + 1}”."
 
@@ -362,14 +369,14 @@ def _explain_counter(step: Happening) -> str:
             return f"It answers 0. Nothing has been set yet, and {clerk} is only looking."
         return "It answers 0, because no rider has been counted yet."
     if _is_refused(step):
-        return f"Boing! Key {request.token} is too old to set the counter. Nobody is erased, and {clerk} must retry."
+        return f"Boing! Key {request.token} is too old to set the tally. Nobody is erased, and {clerk} must retry."
     if request.token == counter.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= counter.count:
-        return f"Key {request.token} is the newest, so the counter obeys, although {clerk}’s count is stale."
+        return f"Key {request.token} is the newest, so the tally obeys, although {clerk}’s count is stale."
     if _has_expired(str(step.source), step.before):
         return f"{clerk}’s key has expired, but no write has used a newer one, so this write gets in."
-    return f"{RIDERS[str(step.source)]} is counted. Older keys can no longer set the counter."
+    return f"{RIDERS[str(step.source)]} is counted. No older key can set the tally now."
 
 
 DISPLAYS: dict[str, Display] = {"a lock with fencing tokens": _LateWrite()}
