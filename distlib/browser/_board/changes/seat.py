@@ -179,7 +179,7 @@ class _AskingSeat(CheckingSeat):
         if step.kind is Kind.CRASH:
             return super().explain(step)
         if step.kind is Kind.START:
-            return "It can’t remember any promise, so it stays closed and asks Bob."
+            return "The box office can’t remember any promise, so it stays closed and asks Bob."
         if isinstance(step.subject, _Question):
             app: Any = step.before.nodes[step.name]
             if app.promises:
@@ -317,8 +317,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Go on, pull the plug. I have a proof that it never sells a seat twice.",
             last_word="The proof says “at most one ticket”. Zero is at most one.",
             star=0,
-            rule="Promises now go on disk. Only the newest slip can book the seat.",
-            so_far="Both fans now get slips, so a silent fan can’t hog the seat. Ann is booking with slip 1.",
+            rule="Promises go on disk. No fan may hold the seat forever, so a new slip cancels the old one.",
+            so_far="Ann has joined the fan club, so she gets slips too. She’s booking with slip 1. Bob wants slip 2.",
             hint="Bob’s slip can cancel Ann’s. What does Ann do when she hears “no”?",
             why=(
                 "Each fan’s new slip cancelled the other’s before the booking arrived. This can repeat forever, and is "

@@ -18,7 +18,7 @@ from distlib.browser._board.changes.seat import (
     no_duel,
     slip_is_honoured,
 )
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.seat import FANS, Seat
 from distlib.consistency.paxos.protocol import Acceptor, Promise, Proposer
@@ -83,6 +83,8 @@ class _LeadingSeat(_ScriptedSeat, DuellingSeat):
     triumph = "One seat, one ticket"
 
     def status(self, name: str, world: World) -> Label:
+        if name == "p" and chosen_values(world) == {"y"}:
+            return Label("had the older slip")
         if name == "a1" or chosen_values(world):
             return super().status(name, world)
         if name == _leader(world):
@@ -97,6 +99,11 @@ class _LeadingSeat(_ScriptedSeat, DuellingSeat):
 
     def timer(self, name: str, timer: Any) -> str:
         return "Take over" if name == "p" else ""
+
+    def stake(self, world: World) -> Stake:
+        if chosen_values(world) == {"y"}:
+            return Stake("The promise to Bob was kept, and the seat is his.")
+        return super().stake(world)
 
 
 def _leader(world: World) -> str:
@@ -122,7 +129,7 @@ class _PausingSeat(_ScriptedSeat, DuellingSeat):
 _REQUEST, _SLIP = "deliver q>a1 Prepare", "deliver a1>q Promise"
 _ANNS_BOOKING, _BOBS_BOOKING = "deliver p>a1 Accept", "deliver q>a1 Accept"
 _BOB_BOOKS = Move(_SLIP, "Bob gets his slip, and sends his booking.")
-_BLANK_DISK = Move("start a1", "Its disk says nothing about Bob, so it reopens to both fans.")
+_BLANK_DISK = Move("start a1", "The disk says nothing about Bob, so the box office reopens to both fans.")
 
 _ENDINGS: dict[str, dict[str, Any]] = {
     "after": {
@@ -134,8 +141,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_BOBS_BOOKING, "Bob’s booking comes with a slip, so it sells him the seat too."),
         ),
         "why": (
-            "The crash came after the slip had left, but before the promise reached the disk. The box office restarted "
-            "with no promise to act on, and Bob still had a valid slip."
+            "A crash can come after Bob’s slip has left, but before the promise is saved. The box office then forgets "
+            "to keep Ann out, and sells the seat to both fans."
         ),
         "last_word": "You left me one millisecond. I didn’t need all of it.",
     },
@@ -149,8 +156,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_BOBS_BOOKING, "It checks the disk, finds Ann’s sale, and turns Bob away, slip and all."),
         ),
         "why": (
-            "Checking the disk does prevent a second sale. But the promise was never on the disk, so after the crash "
-            "the box office sold Ann the seat that it was holding for Bob."
+            "Checking prevents a second sale, but a crash still erases the promise. The box office can then sell Ann "
+            "the seat that it was holding for Bob."
         ),
         "last_word": "Only one sale, I grant you. Will you tell Bob, or shall I?",
     },
@@ -160,31 +167,27 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _BOB_BOOKS,
             Move(_ANNS_BOOKING, "Ann’s slip is void, so her booking gets a “no”."),
             Move("deliver a1>p Refusal", "Ann waits politely. The engineer holds Bob’s booking, and waits too."),
-            Move("timer p pause", "One second later, she asks for a new slip."),
+            Move("timer p pause", "One second later, Ann asks for a new slip."),
             Move("deliver p>a1 Prepare", "Ann’s slip 3 cancels Bob’s slip 2."),
             Move(_BOBS_BOOKING, "Only now does Bob’s booking arrive. It’s his turn to wait politely."),
         ),
         "why": (
-            "Bob’s booking took longer than Ann’s wait, and nothing limits how often the fans can cancel each other’s "
-            "slips. Real systems wait a random time (backoff), which only makes livelock less likely."
+            "A booking can take longer than any wait, so each fan’s new slip can still cancel the other’s, forever. "
+            "Waiting, which is called backoff, only makes livelock less likely."
         ),
         "last_word": "You can wait a second. I can wait two.",
     },
     "leader": {
         "script": (
             Move(_REQUEST, "It saves the promise, and the engineer pulls the plug before the slip leaves.", 1),
-            Move("start a1", "It finds the promise on its disk, and sends Bob his slip."),
+            Move("start a1", "The box office finds the promise on its disk, and sends Bob his slip."),
             Move(_ANNS_BOOKING, "Ann’s old slip is refused. She isn’t the leader, so she doesn’t ask for another."),
-            Move("lose a1>q Promise", "Bob never gets his slip, so he goes quiet. Will he hog the seat?"),
-            Move("timer p timeout", "Ann tires of waiting, and replaces Bob. The leader can never change again."),
-            Move("deliver p>a1 Prepare(ballot 3", "Ann gets slip 3. Bob no longer leads, so he can’t cancel it."),
-            Move("deliver a1>p Promise(ballot 3", "Ann sends a booking with her new slip."),
-            Move("deliver p>a1 Accept(ballot 3", "Ann gets the only ticket, and has the seat all to herself."),
+            Move(_SLIP, "Bob sends his booking. However long it takes, his slip is good while he leads."),
+            Move(_BOBS_BOOKING, "Slip 2 is still the newest, so Bob gets the seat that he was promised."),
         ),
         "why": (
-            "Save, then send, and no crash can erase a promise. The leader changes only once, so there’s no livelock, "
-            "but if Ann also goes quiet, nobody books. Real systems keep electing leaders, so livelock is unlikely "
-            "rather than impossible."
+            "The promise is on disk before the slip leaves, so no crash can erase it. Only the leader asks for slips, "
+            "and the leader changes at most once, so the fans can’t keep cancelling each other’s slips."
         ),
         "last_word": "So a promise only counts if it’s in writing. My lawyer did mention that.",
     },
@@ -221,22 +224,32 @@ def _draft(save: str, duel: str) -> Draft:
 
 
 _SAVES = (
-    Option("after", "Send the slip, then save", "It saves the promise as soon as the slip has left.", "send"),
-    Option("before", "Save, then send the slip", "It keeps Bob waiting until the promise is on disk.", "disk"),
-    Option("never", "Just check the disk", "It saves no promise, but never sells a sold seat.", "check"),
+    Option("after", "Send the slip, then save", "Bob gets his slip without waiting for the disk.", "send"),
+    Option("before", "Save, then send the slip", "Bob waits until the promise is on disk.", "disk"),
+    Option("never", "Never save it, but check sales", "The box office won’t sell a seat that’s already sold.", "lens"),
 )
 _DUELS = (
-    Option("wait", "Wait before asking again", "A refused fan gives the other a whole second to book.", "timer"),
-    Option("leader", "Elect one fan to ask for slips", "The leader changes only once, if Bob goes quiet.", "crown"),
+    Option("wait", "Wait before asking again", "A refused fan gives the other one second to book.", "timer"),
+    Option("leader", "Only a leader asks for slips", "Bob leads. If he goes quiet, Ann takes over for good.", "crown"),
+)
+_PROMISE = (
+    Panel("bob/happy chair", "Bob asks: “Hold the last seat for me?”"),
+    Panel("@a1 memo", "The box office promises, and writes out his slip."),
+    Panel("usher/silly electric-plug", "Any moment now, the usher may trip over the plug."),
+)
+_REFUSAL = (
+    Panel("bob/smug memo", "Bob gets slip 2, which cancels Ann’s."),
+    Panel("envelope snail", "His booking sets off, in no particular hurry."),
+    Panel("ann/suspicious -admission-tickets", "Ann’s booking is refused. She’d love a slip 3."),
 )
 
 BLUEPRINTS = {
     "a promise in memory": Blueprint(
         goal="Sell the seat once: no forgotten promise, no livelock.",
-        premise="A new slip still cancels the old one. Crashes can come at any time, and messages can be late.",
+        premise="The box office can crash, and messages can be late. Bob may go quiet, but Ann never gives up.",
         decisions=(
-            Decision("save", "When does the box office save its promise?", _SAVES),
-            Decision("duel", "How do you stop the livelock?", _DUELS),
+            Decision("save", "When is the promise saved?", _SAVES, _PROMISE),
+            Decision("duel", "Who may ask for a slip, and when?", _DUELS, _REFUSAL),
         ),
         draft=_draft,
         is_done=lambda world: bool(chosen_values(world)),

@@ -272,12 +272,12 @@ def _explain_crash(step: Happening) -> str:
     if saved and saved.accepted[0]:
         if step.kind is Kind.CRASH:
             return "The booking is safe on disk."
-        return f"It finds {_OWNERS[saved.accepted[1]]}’s booking on its disk, so the seat is still taken."
+        return f"The box office finds {_OWNERS[saved.accepted[1]]}’s booking on its disk, so the seat is still taken."
     if not _is_forgotten(step.after):
-        return "It hadn’t promised Bob anything, so nothing important is lost."
+        return "The box office hadn’t promised Bob anything, so nothing important is lost."
     if step.kind is Kind.CRASH:
-        return "No sale is lost, only its promise to turn Ann away."
-    return "It reopens with a clear conscience, because its disk says nothing about Bob."
+        return "No sale is lost, only the promise to turn Ann away."
+    return "The box office reopens with a clear conscience, because its disk says nothing about Bob."
 
 
 DISPLAYS: dict[str, Display] = {"a promise in memory": Seat()}
