@@ -8,26 +8,31 @@ from tests.browser.moves import last_frame, note_and_win
 NAME = "a bank times out"
 STANDBY, PERMISSION = CHANGES[NAME]
 CATS_YES, CATS_REQUEST = "deliver p1>coordinator Vote", "deliver p1>coordinator MayICancel"
-CAT_STANDS_BY = "deliver coordinator>p1 _PreCommit"
+DANS_YES = "deliver p2>coordinator Vote"
+CAT_STANDS_BY, DAN_STANDS_BY = (f"deliver coordinator>{name} _PreCommit" for name in ("p1", "p2"))
 
 
 def play(change, *keys):
     return note_and_win(change.board(games.arguments(NAME)), *keys)
 
 
-def test_standby_stops_a_yes_from_lunch_but_lets_cat_start_a_job_that_is_off():
-    note, won = play(STANDBY, "timer p1", CATS_YES, CAT_STANDS_BY)
+def test_standby_stops_a_yes_from_lunch_from_leading_to_go():
+    note, won = play(STANDBY, "timer p2", DANS_YES, CAT_STANDS_BY, "deliver p1>coordinator _Ready", DAN_STANDS_BY)
     assert "old trick fails" in note
     assert not won
-    _, won = play(STANDBY, CATS_YES, CAT_STANDS_BY, "timer p1", "timer coordinator")
-    assert won["harm"] == "The horse retires rich"
 
 
-def test_starting_work_is_no_win_while_dan_may_still_come():
+def test_the_teller_who_alone_is_on_standby_at_noon_works_alone():
+    for warning, harm in ((CAT_STANDS_BY, "The horse retires rich"), (DAN_STANDS_BY, "Forty miles with no gold")):
+        _, won = play(STANDBY, DANS_YES, warning, "timer p1", "timer p2")
+        assert won["harm"] == harm
+
+
+def test_two_tellers_on_standby_do_the_job_without_go():
     board = STANDBY.board(games.arguments(NAME))
-    scene = board.scene(last_frame(board, CATS_YES, CAT_STANDS_BY, "timer p1")["run"])
+    scene = board.scene(last_frame(board, DANS_YES, CAT_STANDS_BY, DAN_STANDS_BY, "timer p1", "timer p2")["run"])
     assert not scene["won"]
-    assert "Dan hasn’t gone home" in scene["stake"]["note"]
+    assert "worked perfectly" in scene["stake"]["note"]
 
 
 def test_asking_for_lunch_stops_a_delayed_yes_but_not_a_duplicate():
@@ -35,7 +40,7 @@ def test_asking_for_lunch_stops_a_delayed_yes_but_not_a_duplicate():
     assert "old trick fails" in note
     assert not won
     leaves = (CATS_YES, "timer p1", CATS_REQUEST, "deliver coordinator>p1 GoAhead")
-    _, won = play(PERMISSION, *leaves, CATS_YES, "deliver p2>coordinator Vote")
+    _, won = play(PERMISSION, *leaves, CATS_YES, DANS_YES)
     assert won["harm"] == "Forty miles with no gold"
 
 

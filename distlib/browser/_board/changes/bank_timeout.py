@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, ClassVar
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.change import Change
@@ -14,6 +14,8 @@ from distlib.browser._board.displays.banks import state_of, tpc
 from distlib.browser._board.displays.payments import CAT, DAN, OFFICE, TELLERS, GoldRun, awaited
 from distlib.node import Message, Send, SetTimer, World
 from distlib.runtimes.trace import Kind
+
+_HORSE = "The horse retires rich"
 
 
 @dataclass(frozen=True)
@@ -101,34 +103,24 @@ def _has_warned(world: World) -> bool:
 
 
 class _ThreePhases(GoldRun):
-    """Shows what Cat will do at noon, which depends on whether she is on standby. Her job is to load the horse."""
+    """Shows what each teller will do at noon, which depends on whether that teller is on standby."""
 
-    goal = "Make Cat start work while Dan goes home."
+    goal = "Make one teller do the job alone."
+    buttons: ClassVar = dict.fromkeys(TELLERS, "Noon")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        state = state_of(name, world)
-        if name == CAT and self.harm(world):
-            return [Entry("Horse and gold gone", shade=4, symbol="pony")]
-        if name == CAT and state == tpc.COMMITTED:
-            return [Entry("Gold on the horse", shade=2, symbol="pony")]
-        if name == DAN and state == tpc.ABORTED:
-            return [Entry("Home for a nap", shade=3, symbol="bed")]
-        if name == DAN and state == tpc.IN_DOUBT:
-            return [Entry("Ready to ride", symbol="thumb")]
+        if name == CAT and self.harm(world) == _HORSE:
+            return [Entry("The horse took it", shade=4, symbol="pony")]
         return super().entries(name, world)
 
     def harm(self, world: World) -> str:
-        return "The horse retires rich" if super().harm(world) else ""
+        harm = super().harm(world)
+        return _HORSE if harm and state_of(CAT, world) == tpc.COMMITTED else harm
 
     def stake(self, world: World) -> Stake:
-        cat, dan = state_of(CAT, world), state_of(DAN, world)
-        if self.harm(world):
-            return Stake("Dan went home, so the horse left with the gold.", "bad")
-        if (cat, dan) == (tpc.COMMITTED, tpc.IN_DOUBT):
-            return Stake("Cat has started, but Dan hasn’t gone home.", "wait")
-        if (cat, dan) == (tpc.IN_DOUBT, tpc.ABORTED):
-            return Stake("Dan has gone home, but Cat hasn’t started.", "wait")
-        return Stake("Both have left, and the gold is safe.") if cat == dan == tpc.ABORTED else super().stake(world)
+        if self.harm(world) == _HORSE:
+            return Stake("Dan was at lunch, so his horse took the gold.", "bad")
+        return super().stake(world)
 
     def message(self, message: Any) -> Label:
         labels = {_PreCommit: Label("Stand by", "wait", symbol="timer"), _Ready: Label("OK", symbol="check")}
@@ -140,22 +132,24 @@ class _ThreePhases(GoldRun):
         return Label("on standby", "wait") if _is_ready(name, world) else super().status(name, world)
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
-        if name != CAT:
-            return super().action(name, timer, world)
+        if name not in TELLERS:
+            return ""
         return "Noon: start work" if _is_ready(name, world) else "Noon: go to lunch"
 
     def twist(self, step: Happening, before: str, after: str) -> str:
+        teller = TELLERS.get(step.name)
         match step.subject:
             case _ if step.kind is Kind.TIMER and after == tpc.COMMITTED:
-                return "She’s on standby, so she assumes that the job is on. She loads the horse and unties it."
-            case tpc.Decision() if step.name == CAT and before != after == tpc.COMMITTED:
-                return "She loads the gold onto the horse, and unties it for Dan."
-            case tpc.Decision() if step.name == DAN and before != after:
-                return "He takes the reins." if after == tpc.COMMITTED else "The job is off, so Dan goes home."
-            case _PreCommit() if before == tpc.ABORTED and not state_of(OFFICE, step.after):
-                return "She’s at lunch and sends no OK, so head office can’t say “Go”. Your old trick fails."
+                job = "puts the gold outside" if step.name == CAT else "rides off"
+                return f"{teller} is on standby, assumes that “Go” is coming, and {job}."
+            case _ if step.kind is Kind.TIMER:
+                return f"{teller} hasn’t heard “Stand by”, assumes that the job is off, and goes to lunch."
+            case _PreCommit() if before == tpc.ABORTED:
+                return f"{teller} is at lunch and sends no OK, so head office can’t say “Go”. Your old trick fails."
             case _PreCommit() if before == tpc.IN_DOUBT:
-                return "She answers “OK”. Now she’ll start work at noon." if step.name == CAT else "He answers “OK”."
+                return f"{teller} answers “OK”, and will now start work at noon instead of going to lunch."
+            case _Ready() if not before and after == tpc.COMMITTED:
+                return "That’s two OKs, so it says “Go”."
             case tpc.Vote() if not step.is_ignored and _has_warned(step.after):
                 return "That’s two yeses, but it sends “Stand by” first, to check that both tellers are still there."
         return ""
@@ -178,7 +172,7 @@ class _Withdrawal(Request):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name in TELLERS and step.kind is Kind.TIMER:
-            return "She asks for lunch, but stays at her desk until head office agrees."
+            return "Cat asks for lunch, but stays at her desk until head office agrees."
         if step.kind is not Kind.DELIVER or step.name != OFFICE:
             return ""
         if isinstance(step.subject, MayICancel):
@@ -203,34 +197,34 @@ def _is_crossed_out(world: World) -> bool:
 _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the tellers first",
-        rule="Head office says “Stand by”, and needs two OKs before “Go”. On standby, Cat starts work at noon.",
-        so_far="Both have said yes. Cat’s job is now to load Dan’s horse. Dan has sandwiches, so he ignores the clock.",
+        rule="A teller who gets “Stand by” assumes that “Go” is coming, and at noon starts work without it.",
+        so_far="Both have said yes. Before “Go”, head office now sends “Stand by”, and waits for two OKs.",
         why=(
-            "Cat was on standby, so she started at noon, but head office was one OK short and called the job off. This "
+            "Only one teller got “Stand by” in time, so at noon one started work and the other went to lunch. This "
             "protocol, three-phase commit, is safe only if messages arrive on time."
         ),
-        hint="Suppose Cat is on standby, but her OK never arrives. What will she do? And head office?",
+        hint="What does a teller do at noon with “Stand by”, and without it? Must both tellers get it?",
         boast="Fixed it in the lift. A teller at lunch can’t say “OK”, so there’s no “Go”.",
         last_word="My protocol moved the gold. Nobody specified where to.",
         star=0,
         display=_ThreePhases(),
         arguments={
-            **voting(_ThreePhaseCoordinator, _ThreePhaseBank, voted=[CAT], counted=[DAN]),
+            **voting(_ThreePhaseCoordinator, _ThreePhaseBank, voted=[DAN], counted=[CAT]),
             "crashes": 0,
-            "timers": {DAN: 0},
+            "timers": {OFFICE: 0},
         },
     ),
     Change(
         title="Ask before you leave",
-        rule="Two yeses mean “Go” again. Before Cat may leave, head office must get her yes and cross it out.",
-        so_far="Both tellers have said yes. Dan still has his sandwiches, but Cat is hungry.",
+        rule="Cat may leave only after head office has crossed out her yes, so that it won’t count towards “Go”.",
+        so_far="Both have said yes, and Cat is hungry. Remember that a network can also deliver a message twice.",
         why=(
             "Head office crossed out Cat’s yes and let her leave, but it kept the job open. Your duplicate of her yes "
             "looked like a new one, so head office said “Go”."
         ),
         hint="You can resend any message that has arrived. Can head office tell a duplicate from a new yes?",
         needs_resend=True,
-        boast="No more standby, and no more guessing. Nobody leaves without permission.",
+        boast="No more standby: two yeses mean “Go”. But nobody leaves without permission.",
         last_word="I crossed that yes out! Who has time to check whether it came back?",
         star=2,
         display=_Withdrawal(),

@@ -8,7 +8,7 @@ from typing import Any
 
 from distlib.browser._board.changes.cancellation import GoAhead, MayICancel, PoliteBank, Request, RequestedCoordinator
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Label, Stake
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import DAN, OFFICE, REQUEST, TELLERS
@@ -18,14 +18,15 @@ from distlib.puzzles import tpc as chapter
 
 @dataclass(frozen=True)
 class _Coordinator(RequestedCoordinator):
-    """A coordinator that follows the `early` policy if a bank asks to cancel before its yes has arrived."""
+    """A coordinator that answers a `request` to cancel by aborting, or by releasing only the bank that asks."""
 
-    early: str = "abort"
+    request: str = "abort"
 
     def on_request(self, bank: str, transfer: str) -> Any:
-        if self.early == "release" and bank in self.missing[transfer]:
-            return self, (Send(bank, GoAhead(transfer)),)
-        return super().on_request(bank, transfer)
+        if self.request == "abort":
+            return super().on_request(bank, transfer)
+        changes: dict[str, Any] = {"missing": self.missing | {transfer: self.missing[transfer] | {bank}}}
+        return replace(self, **changes), (Send(bank, GoAhead(transfer)),)
 
 
 @dataclass(frozen=True)
@@ -83,40 +84,43 @@ def _leaves_unaided(world: World) -> bool:
 
 
 _CAT_VOTES = (Move(REQUEST), Move("deliver coordinator>p1 Prepare"))
-_DAN_IS_COUNTED = (*_CAT_VOTES, Move("deliver coordinator>p2 Prepare"), Move("deliver p2>coordinator Vote"))
+_BOTH_VOTE = (*_CAT_VOTES, Move("deliver coordinator>p2 Prepare"))
+_DANS_YES = "deliver p2>coordinator Vote"
 _CAT_ASKS = Move("timer p1", "Cat has said yes, so she asks before she leaves.")
 _CATS_YES, _CATS_REQUEST = "deliver p1>coordinator Vote(transfer t1, answer yes", "deliver p1>coordinator MayICancel"
 _DANS_REQUEST_IS_LOST = "lose p2>coordinator MayICancel"
-_YES_IN_FLIGHT = "Head office has Dan’s yes. The engineer is holding back Cat’s."
 _DAN_NOT_ASKED = "Cat has said yes. Dan hasn’t even been asked yet."
 
 _RETRACTED: dict[str, Any] = {
-    "so_far": _YES_IN_FLIGHT,
+    "so_far": "Head office has Dan’s yes. The engineer is holding back Cat’s.",
     "script": (
-        *_DAN_IS_COUNTED,
+        *_BOTH_VOTE,
+        Move(_DANS_YES),
         Move("timer p1", "Cat sends “No”, and leaves with a clear conscience."),
         Move(_CATS_YES, "Her yes gets there first. That makes two, so head office says “Go”."),
     ),
     "why": (
-        "Cat sent “No”, but her yes arrived first, and head office said “Go”. Sending a message doesn’t mean that "
-        "anybody has heard it."
+        "Cat sent “No” and left, but her earlier yes arrived first. Head office said “Go”, and Dan rode off with no "
+        "gold. Sending a message doesn’t mean that anybody has heard it."
     ),
     "last_word": "It was a very polite “No”. I’ll deliver it on Tuesday.",
 }
-_OVERTAKEN: dict[str, Any] = {
-    "so_far": _YES_IN_FLIGHT,
+_DUPLICATED: dict[str, Any] = {
+    "so_far": "Head office has Cat’s yes. The engineer is holding back Dan’s.",
     "script": (
-        *_DAN_IS_COUNTED,
+        *_BOTH_VOTE,
+        Move(_CATS_YES),
         _CAT_ASKS,
-        Move(_CATS_REQUEST, "It has no yes from Cat, so it lets her leave and keeps the job open."),
+        Move(_CATS_REQUEST, "Head office crosses out her yes, lets her go, and keeps the job open."),
         Move("deliver coordinator>p1 GoAhead", "Cat goes to lunch."),
-        Move(_CATS_YES, "Here comes her delayed yes. That makes two, so head office says “Go”."),
+        Move(_CATS_YES, "The engineer has resent her old yes, and head office counts it."),
+        Move(_DANS_YES, "That makes two yeses, so head office says “Go”."),
     ),
     "why": (
-        "Cat’s yes was still in flight when her request arrived. Head office let her leave but kept the job open, so "
-        "the delayed yes made it say “Go”."
+        "Head office let Cat go but kept the job open, so a duplicate of her old yes still counted. It said “Go” "
+        "while she was at lunch, and Dan rode off with no gold."
     ),
-    "last_word": "There was nothing to cross out, until I delivered it.",
+    "last_word": "I learnt that one from you.",
 }
 _STARVED: dict[str, Any] = {
     "so_far": _DAN_NOT_ASKED,
@@ -128,8 +132,8 @@ _STARVED: dict[str, Any] = {
         Move(_DANS_REQUEST_IS_LOST, "The engineer loses that one too. The horse is getting nervous."),
     ),
     "why": (
-        "The gold is safe, but Dan didn’t need to wait. He hadn’t said yes, so head office couldn’t possibly have "
-        "said “Go”."
+        "Dan’s requests for lunch were lost, so he waited for days. He could safely have left, because head office "
+        "can’t say “Go” without his yes."
     ),
     "last_word": "I can lose lunch requests all week.",
 }
@@ -139,29 +143,29 @@ _BLOCKING: dict[str, Any] = {
         *_CAT_VOTES,
         Move("timer p2", "Dan just leaves. Without his yes, there can be no “Go”."),
         _CAT_ASKS,
-        Move(_CATS_REQUEST, "It calls the whole job off."),
+        Move(_CATS_REQUEST, "Head office calls the whole job off."),
         Move(_CATS_YES, "The engineer tries your trick with the late yes, but the job is already off."),
         Move("lose coordinator>p1 Decision", "The engineer loses the reply to Cat instead."),
-        Move("timer p1", "She doesn’t guess. She asks again."),
-        Move(_CATS_REQUEST, "It repeats “It’s off”."),
+        Move("timer p1", "Cat doesn’t guess. She asks again."),
+        Move(_CATS_REQUEST, "Head office repeats “It’s off”."),
         Move("deliver coordinator>p1 Decision", "Cat joins Dan in time for pudding."),
     ),
     "why": (
-        "Dan had promised nothing, so he could just leave. Cat had said yes, so she had to wait for the decision, "
-        "which is called blocking. You may give up on your own before you say yes, but never afterwards."
+        "Dan can just leave, because “Go” needs his yes. Cat has said yes, so she must wait for the decision, which "
+        "is called blocking. Head office frees her by calling the job off, so no late or duplicate yes can count."
     ),
     "last_word": "So they can go to lunch, as I said all along. You just filled in the details.",
 }
 
 
-def _draft(before: str, after: str, early: str) -> Draft:
+def _draft(before: str, after: str, request: str) -> Draft:
     nodes = chapter.banks(2, coordinator=_Coordinator, bank=_Bank)
-    nodes[OFFICE] = replace(nodes[OFFICE], early=early)
+    nodes[OFFICE] = replace(nodes[OFFICE], request=request)
     nodes |= {name: replace(nodes[name], before=before, after=after) for name in TELLERS}
     if after == "leave":
         ending = _RETRACTED
-    elif early == "release":
-        ending = _OVERTAKEN
+    elif request == "release":
+        ending = _DUPLICATED
     else:
         ending = _STARVED if before == "ask" else _BLOCKING
     return Draft(display=_Lunches(), arguments={"nodes": nodes}, **ending)
@@ -170,30 +174,45 @@ def _draft(before: str, after: str, early: str) -> Draft:
 BLUEPRINTS = {
     "a bank times out": Blueprint(
         goal="Let nobody work alone or wait needlessly for lunch.",
-        premise="Two yeses still mean “Go”. Any message may be late or lost.",
+        premise="Two yeses mean “Go”. Any message may be late, lost or duplicated.",
         decisions=(
             Decision(
                 "before",
-                "At noon, what if a teller hasn’t said yes?",
+                "What does Dan do?",
                 (
-                    Option("ask", "Before a yes, ask for lunch", "Stay until head office answers.", "timer"),
-                    Option("leave", "Before a yes, just leave", "Tell nobody. If asked later, say no.", "sushi"),
+                    Option("ask", "Before a yes, ask for lunch", "Dan stays until head office answers.", "timer"),
+                    Option("leave", "Before a yes, just leave", "If he’s asked later, Dan says no.", "sushi"),
+                ),
+                (
+                    Panel("@coordinator envelope", "11:50. Head office sends Dan “Can you help?”"),
+                    Panel("envelope snail", "It hasn’t arrived, so Dan hasn’t said yes."),
+                    Panel("dan/worried sushi", "Noon. Dan’s stomach is frightening the horse."),
                 ),
             ),
             Decision(
                 "after",
-                "At noon, what if a teller has said yes?",
+                "What does Cat do?",
                 (
-                    Option("leave", "After a yes, send “No” and leave", "Take the yes back, and don’t wait.", "send"),
-                    Option("ask", "After a yes, ask for lunch", "Stay until head office answers.", "timer"),
+                    Option("leave", "After a yes, send “No” and leave", "Cat takes her yes back.", "send"),
+                    Option("ask", "After a yes, ask for lunch", "Cat stays until head office answers.", "timer"),
+                ),
+                (
+                    Panel("cat/happy thumbs-up", "11:55. Cat sends head office her yes."),
+                    Panel("cat/suspicious cactus", "No reply. She can’t tell what has been decided."),
+                    Panel("cat/worried sushi", "Noon. The café is down to its last sushi."),
                 ),
             ),
             Decision(
-                "early",
-                "What if a lunch request overtakes the yes?",
+                "request",
+                "How does head office let Cat go?",
                 (
-                    Option("abort", "Call the whole job off", "Even if the other teller has said yes.", "ban"),
-                    Option("release", "Let just that teller leave", "There’s no yes to cross out yet.", "thumb"),
+                    Option("abort", "Call the whole job off", "It sends Cat and Dan “It’s off”.", "ban"),
+                    Option("release", "Cross out that teller’s yes", "Cat leaves, but the job stays open.", "undo"),
+                ),
+                (
+                    Panel("@coordinator thumbs-up", "Head office has Cat’s yes."),
+                    Panel("dan/smug horse", "Dan’s yes is in flight. He has even brushed the horse."),
+                    Panel("cat/sheepish sushi", "Suppose Cat now asks: “Lunch, please?”"),
                 ),
             ),
         ),

@@ -238,7 +238,7 @@ class GoldRun(Story):
 
 def _explain_office(step: Happening, before: str, after: str) -> str:
     if step.kind is Kind.TIMER:
-        return "It’s tired of waiting for an answer, so it sends both tellers “It’s off”."
+        return "Head office is tired of waiting, so it sends both tellers “It’s off”."
     if isinstance(step.subject, tpc.Begin):
         return "It asks both tellers to help."
     if step.kind is not Kind.DELIVER:
@@ -255,7 +255,7 @@ def _explain_office(step: Happening, before: str, after: str) -> str:
 def _explain_teller(step: Happening, before: str, after: str) -> str:
     teller = TELLERS[step.name]
     if step.kind is Kind.TIMER:
-        return f"It’s noon and there’s no news, so {teller} assumes the job is off and leaves."
+        return f"{teller} has heard nothing by noon, assumes that the job is off, and leaves."
     if step.kind is not Kind.DELIVER:
         return ""
     if isinstance(step.subject, tpc.Prepare):
