@@ -17,6 +17,12 @@ def play(change, *keys):
     return note_and_win(change.board(games.arguments(NAME)), *keys)
 
 
+def test_the_first_round_marks_both_yeses_as_belonging_to_the_first_attempt():
+    board = games.board(NAME)
+    scene = board.scene(board.level()["prelude"])
+    assert [letter["detail"] for letter in scene["flying"] if letter["text"] == "Yes"] == ["first attempt"] * 2
+
+
 def test_the_hotel_refuses_a_retry_while_a_room_is_on_hold():
     note, _ = play(RETRYING, "timer coordinator", YES_1, RETRY)
     assert "says no" in note

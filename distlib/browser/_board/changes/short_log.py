@@ -16,7 +16,7 @@ from distlib.puzzles import tpc as chapter
 
 FIRST, SECOND = "t1", "t2"
 _AMOUNTS = {AIRLINE: -1, HOTEL: 1}
-_USED = "used"
+USED = "used"
 _DAN = "dan"
 _NUMBERS = {FIRST: 7, SECOND: 8}
 """The numbers of Alice's and Dan's requests, in the round whose log is a high-water mark."""
@@ -47,7 +47,7 @@ class _Agent(tpc.Coordinator):  # type: ignore[misc]
 
     def on_start(self, saved: Map | None) -> Step[Self]:
         saved = saved or Map()
-        return replace(self, log=saved - {_USED}, used=saved.get(_USED, 0)), ()
+        return replace(self, log=saved - {USED}, used=saved.get(USED, 0)), ()
 
     def on_begin(self, customer: str, transfer: str, amounts: Map) -> Step[Self]:
         return (self, ()) if self.log or self.missing else self._call_a_vote()
@@ -82,7 +82,7 @@ class _Agent(tpc.Coordinator):  # type: ignore[misc]
         return node, (node._save(), *requests, *timers)
 
     def _save(self) -> Save:
-        return Save(self.log | {_USED: self.used})
+        return Save(self.log | {USED: self.used})
 
     def _announcements(self, booking: str, state: str) -> tuple[Send, ...]:
         return tuple(Send(name, tpc.Decision(booking, state)) for name in self.banks)
@@ -262,7 +262,7 @@ class Numbered(Trip):
             case tpc.Decision(state=tpc.COMMITTED) if _booked(step.name, step.after) > 1:
                 return f"It books a second {thing}. Alice’s suitcase can have that one."
             case str() if step.name == AGENT:
-                return "It’s tired of waiting, so it sends request #2. Request #1 stays open."
+                return "The agent is tired of waiting, so it sends request #2. Request #1 stays open."
         return super().explain(step)
 
     def warning(self, world: World) -> str:
@@ -308,9 +308,9 @@ class _FullFlight(Numbered):
             return [Entry("Sold out", shade=1, is_firm=False, symbol="ban")]
         if name == _DAN:
             has_room = bookings(HOTEL, world)[SECOND] == tpc.COMMITTED
-            return [Entry("Has #8" if has_room else "Wants #8", is_firm=has_room, symbol="bed")]
+            return [Entry("Has a room" if has_room else "Request #8", is_firm=has_room, symbol="bed")]
         if name == APP and not self.harm(world):
-            return [Entry("Wants #7", is_firm=False, symbol="suitcase")]
+            return [Entry("Request #7", is_firm=False, symbol="suitcase")]
         return super().entries(name, world)
 
     def disk(self, name: str, saved: Any) -> str:
@@ -323,9 +323,9 @@ class _FullFlight(Numbered):
         agent: Any = step.before.nodes[AGENT]
         match step.subject:
             case str():
-                return "It’s still holding Alice’s room, so it asks what the agent has decided."
+                return "The hotel is still holding Alice’s room, so it asks what the agent has decided."
             case tpc.Ask() if FIRST in agent.missing:
-                return "It’s still deciding #7, so it won’t answer yet. It needs to hear from the airline."
+                return "The agent won’t answer yet, because it needs to hear from the airline about #7."
             case tpc.Ask() if agent.mark < _NUMBERS[FIRST]:
                 return "The log says “booked up to #6”, so #7 isn’t booked. It answers “Cancel”."
             case tpc.Ask():
@@ -348,7 +348,7 @@ class _FullFlight(Numbered):
             return Stake("No seat, no room: the protocol worked.", "good")
         if (AGENT, HOTEL, tpc.Decision(FIRST, tpc.COMMITTED)) in world.in_flight:
             return Stake("The agent thinks that #7 is booked!", "wait")
-        return Stake("Only Alice needs a flight." if FIRST in agent.missing else "Alice’s #7 is cancelled.", "wait")
+        return Stake("Only Alice needs a flight." if FIRST in agent.missing else "Alice’s trip is cancelled.", "wait")
 
 
 _SHORT_LOG = (
@@ -369,8 +369,8 @@ _SHORT_LOG = (
     ),
     Change(
         title="Keep just one line",
-        rule="Unless it’s still deciding, the agent answers from a one-line log, such as “booked up to #6”.",
-        so_far="Alice (#7) and Dan (#8) each have a room on hold. Dan is driving, but Alice’s flight is sold out.",
+        rule="To save space, the agent logs just one line, like “booked up to #6”, and uses it to answer the hotel.",
+        so_far="Alice (request #7) and Dan (#8) have rooms on hold. Dan is driving, but Alice’s flight is sold out.",
         hint="Suppose the hotel misses “Cancel”, and has to ask. What could change the agent’s answer?",
         why=(
             "You kept “Cancel” from the hotel, and let Dan’s booking move the log past Alice’s number. “Booked up to "

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from functools import partial
+from typing import Any
 
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.changes.short_log import NoRecord, Numbered, agency
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.changes.short_log import USED, NoRecord, Numbered, agency
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Happening
 from distlib.browser._board.displays.banks import tpc
 from distlib.browser._board.displays.trip import AGENT, AIRLINE, COMPANIES, HOTEL, bookings, is_booked, paid_for
@@ -33,11 +34,11 @@ class _Design(Numbered):
 
     def explain(self, step: Happening) -> str:
         if step.kind is Kind.START:
-            return "It finds no record of #1."
+            return "The agent finds no record of #1."
         if step.kind is Kind.TIMER and step.name == HOTEL:
-            return "It promised the room, so it can’t let go until the agent says so."
+            return "The hotel promised the room, so it can’t let go until the agent says so."
         if isinstance(step.subject, tpc.Ask):
-            return "It has no record of #1, so it says “No idea”, however often the hotel asks."
+            return "The agent has no record of #1, so it says “No idea”, however often the hotel asks."
         return super().explain(step)
 
     def is_over(self, world: World) -> bool:
@@ -47,7 +48,18 @@ class _Design(Numbered):
         return "An empty room, held forever" if _is_stranded(world) else super().harm(world)
 
     def verdict(self, world: World) -> str:
-        return "Room #1 will never be booked or cancelled." if _is_stranded(world) else super().verdict(world)
+        return "The room will never be booked or resold." if _is_stranded(world) else super().verdict(world)
+
+
+class _CountingDesign(_Design):
+    """Shows a design that gives each retry a new number, from a counter on disk."""
+
+    def disk(self, name: str, saved: Any) -> str:
+        booked = super().disk(name, saved)
+        if name != AGENT:
+            return booked
+        counter = f"next: #{(saved or {}).get(USED, 0) + 1}"
+        return f"{booked}, {counter}" if {*(saved or ())} - {USED} else counter
 
 
 def _down(company: str, kind: str, number: int, note: str = "") -> Move:
@@ -77,20 +89,21 @@ def _draft(retry: str, answer: str) -> Draft:
         "eventually_possible": {"no room on hold": _no_room_on_hold},
         "repair": True,
     }
-    draft = partial(Draft, display=_Design(), arguments=arguments, so_far=_SO_FAR)
+    display = _Design() if retry == "same" else _CountingDesign()
+    draft = partial(Draft, display=display, arguments=arguments, so_far=_SO_FAR)
     if retry == "same":
         return draft(
             script=(
                 *_ONE_VOTE_SHORT,
-                _TIMEOUT._replace(note="It cancels #1, and asks both companies again, reusing #1."),
+                _TIMEOUT._replace(note="The agent cancels #1, and asks both companies again, reusing #1."),
                 _down(HOTEL, "Decision", 1),
                 _down(AIRLINE, "Prepare", 1, "It hasn’t heard “Cancel”, so it says yes again."),
                 _up(AIRLINE, "Vote", 1),
                 _up(HOTEL, "Vote", 1, "This yes is from before the cancellation, but it says #1, so the agent books."),
             ),
             why=(
-                "The hotel’s old yes said #1, and so did the retry. The agent counted that yes, and booked a room "
-                "that the hotel had resold. How could it tell the two attempts apart?"
+                "The retry was also called #1, so the hotel’s slow yes from the first attempt counted for it. The "
+                "agent booked a room that the hotel had already resold."
             ),
             last_word="Same number, same yes, same bench.",
         )
@@ -103,23 +116,23 @@ def _draft(retry: str, answer: str) -> Draft:
                 *_SECOND_SEAT,
                 _up(HOTEL, "Vote", 1, "The slow yes arrives. Request #1 is still open, so the agent books it."),
                 *(_down(name, "Decision", 1) for name in COMPANIES),
-                _down(HOTEL, "Prepare", 2, "Room #1 is no longer on hold, so the hotel offers another."),
+                _down(HOTEL, "Prepare", 2, "The first room is no longer on hold, so the hotel offers another."),
                 _up(HOTEL, "Vote", 2),
             ),
-            why="As in round 2, the agent sent #2 without cancelling #1. The slow yes arrived, so both were booked.",
+            why="Request #1 was still open when its slow yes arrived, so the agent booked it as well as #2.",
             last_word="One holiday for Alice, and one for me. Thank you.",
         )
     if answer == "unknown":
         return draft(
             script=(*_ONE_VOTE_SHORT, Move(f"crash {AGENT}", "The crash erases #1, which was only in memory.")),
             why=(
-                "The hotel has promised the room, so it must hold it until it hears “Book it” or “Cancel”. After the "
-                "crash, the agent will never say either. It saves every booking, so what does a missing record prove?"
+                "The hotel has promised the room, so it must hold it until it hears “Book it” or “Cancel”. An agent "
+                "that has forgotten #1 only ever says “No idea”, so the room stays empty forever."
             ),
-            last_word="You can check in any time you like, but room #1 can never leave.",
+            last_word="The hotel still puts a chocolate on the pillow every night.",
         )
     cancelled = (*_ONE_VOTE_SHORT, _TIMEOUT, _down(AIRLINE, "Decision", 1), Move(f"lose {AGENT}>{HOTEL} Decision"))
-    question = _QUESTION._replace(note="It’s still holding a room for #1, so it asks.")
+    question = _QUESTION._replace(note="The hotel is still holding a room for #1, so it asks.")
     so_far = "The agent has cancelled #1, forgotten it, and started #2. Its “Cancel” to the hotel was lost."
     if answer == "commit":
         return draft(
@@ -127,12 +140,12 @@ def _draft(retry: str, answer: str) -> Draft:
             script=(
                 *cancelled,
                 question,
-                _up(HOTEL, "Ask", 1, "It has no record of #1, so it answers “Book it”."),
+                _up(HOTEL, "Ask", 1, "The agent has no record of #1, so it answers “Book it”."),
                 Move(f"deliver {AGENT}>{HOTEL} Decision(transfer t1, state committed", "It books the room."),
             ),
             why=(
-                "The agent told the airline “Cancel”, forgot #1, and then told the hotel “Book it”. It saves every "
-                "booking, so what must have happened to a request that isn’t on disk?"
+                "The agent cancelled #1, so the airline resold the seat. Then the agent forgot #1 and told the hotel "
+                "“Book it”, which left Alice with a room and no flight."
             ),
             last_word="I tried optimism in round 3. Alice is still swimming.",
         )
@@ -144,14 +157,14 @@ def _draft(retry: str, answer: str) -> Draft:
             _up(HOTEL, "Vote", 1, "The engineer tries the hotel’s old yes. It says #1, so it doesn’t count for #2."),
             question,
             _up(HOTEL, "Ask", 1, "Every booking is on disk, and #1 isn’t there. The answer is “Cancel”."),
-            _down(HOTEL, "Decision", 1, "It lets room #1 go."),
+            _down(HOTEL, "Decision", 1, "The hotel lets the room go."),
             _down(HOTEL, "Prepare", 2),
             _up(HOTEL, "Vote", 2, "Request #2 has both yeses, so the agent saves the booking."),
             *(_down(name, "Decision", 2) for name in COMPANIES),
         ),
         why=(
-            "The retry had a new number, so #1’s old yes couldn’t count. The agent saves every booking, so a request "
-            "that it has forgotten can’t have been booked. Answering “Cancel” is therefore safe, and is called "
+            "The counter on disk gives each retry a new number, so an old yes can’t count. Every booking is on disk "
+            "too, so a forgotten request can’t have been booked. Answering “Cancel” is therefore safe, and is called "
             "presumed abort."
         ),
         last_word="So I can forget cancellations, as long as I save my counter. I need a holiday.",
@@ -161,24 +174,34 @@ def _draft(retry: str, answer: str) -> Draft:
 BLUEPRINTS = {
     "a short log": Blueprint(
         goal="Book Alice one whole holiday, and leave no room on hold.",
-        premise="Back to round 1’s log: the agent saves every booking, but forgets cancelled or unfinished requests.",
+        premise="The agent logs only bookings, and may crash. Messages may be late, lost or duplicated.",
         decisions=(
             Decision(
                 "retry",
-                "Request #1 times out. How does the agent retry?",
+                "How does the agent retry?",
                 (
                     Option("same", "Cancel #1, and retry as #1", "It’s the same trip, so it keeps its number.", "undo"),
                     Option("new", "Cancel #1, and retry as #2", "A counter on disk supplies new numbers.", "ticket"),
                     Option("open", "Keep #1 open, and add #2", "A slow yes never goes to waste.", "timer"),
                 ),
+                (
+                    Panel("alice/happy luggage", "Alice’s trip is request #1. The airline says yes."),
+                    Panel("@p2 snail", "The hotel’s yes to #1 takes the scenic route."),
+                    Panel("alice/worried alarm-clock", "The agent times out. Alice is already in flippers."),
+                ),
             ),
             Decision(
                 "answer",
-                "The hotel asks about a request that the agent has forgotten. What’s the answer?",
+                "What does the agent answer?",
                 (
                     Option("unknown", "No record? Say “No idea”", "An honest agent never guesses.", "question"),
-                    Option("commit", "No record? Say “Book it”", "Alice never loses her room.", "check"),
+                    Option("commit", "No record? Say “Book it”", "Alice never loses her room.", "bed"),
                     Option("abort", "No record? Say “Cancel”", "The hotel can sell the room again.", "ban"),
+                ),
+                (
+                    Panel("@p2 bed", "The hotel holds a room for #1 until it hears back."),
+                    Panel("@coordinator collision", "The agent crashes. Its log of bookings has no #1."),
+                    Panel("@p2 red-question-mark", "The hotel asks: “Any news about #1?”"),
                 ),
             ),
         ),

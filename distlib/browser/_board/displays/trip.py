@@ -246,14 +246,14 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Vote(answer="yes") if missing:
             return f"It counts this yes, and still needs one from the {missing[0]}."
     if step.kind is Kind.START:
-        return f"Its disk says that the trip is {_OUTCOMES[after]}." if after else "It has never heard of Alice’s trip."
+        return f"The agent’s disk says “{_OUTCOMES[after]}”." if after else "The agent has never heard of Alice’s trip."
     if step.kind is Kind.CRASH:
         if not before:
-            return "It hadn’t decided anything yet, so it had no decision to forget."
-        return "Its decision is safe on disk." if after else "That was its only record of cancelling the trip."
+            return "The agent hadn’t decided anything yet, so it had no decision to forget."
+        return "The decision is safe on disk." if after else "That was the agent’s only record of cancelling the trip."
     if not is_decision(step):
         return ""
-    return "That makes two yeses, so it books the trip." if after == tpc.COMMITTED else "It cancels the trip."
+    return "That makes two yeses, so it books the trip." if after == tpc.COMMITTED else "The agent cancels."
 
 
 def _why_a_vote_is_ignored(voter: str, decision: str, missing: Sequence[str]) -> str:
@@ -272,7 +272,7 @@ def _explain_company(step: Happening, before: str, after: str) -> str:
         case tpc.Prepare() if after == tpc.COMMITTED:
             return "It has already booked this trip, so it repeats its yes."
         case tpc.Prepare() if before:
-            return "The booking is still on hold here, so it says yes again."
+            return "The booking is still on hold here, so it repeats its earlier yes."
         case tpc.Prepare():
             return "It holds a seat and says yes." if is_airline else "It holds a room and says yes."
         case tpc.Decision() if before == after:
@@ -307,23 +307,21 @@ class _ShortLog(Trip):
     title = "A short log"
     story = (
         "Alice’s travel agent needs a yes from both an airline and a hotel. With two yeses it books the trip and "
-        "records the booking in its log, a file on disk. If it times out, it cancels. "
-        "The agent refuses Alice’s retry while it remembers cancelling, but it never logs a cancellation."
+        "records the booking in its log, a file on disk. If they’re slow, it cancels, and won’t reopen that trip. "
+        "To keep its log short, the agent stores cancellations in memory instead of on disk."
     )
     normal = "When nothing fails, both companies say yes, the agent books the trip, and Alice is off to the beach."
     goal = "Book Alice only half a holiday."
     boast = "Same Alice, same trip. Why count attempts, or log holidays that nobody takes?"
     last_word = "Half a holiday, yes. But look how light my log travels."
     prelude = ("deliver customer", *(f"deliver coordinator>{name} Prepare" for name in COMPANIES))
-    opening = (
-        "Both companies have said yes. The agent books the trip if it gets both yeses, or cancels if it times out."
-    )
+    opening = "Two yeses will book the trip. If they’re slow, the agent times out and cancels, and Alice may try again."
     experiments = (
         Experiment(
             "Mental note",
             "Get the agent to announce a decision without writing it down.",
             "The cancellation never reaches the disk, which spares the agent a write.",
-            lambda step: step.name == AGENT and has_announced_an_abort(step.after),
+            lambda step: is_decision(step) and state_of(AGENT, step.after) == tpc.ABORTED,
         ),
         Experiment(
             "Clean slate",
@@ -341,8 +339,8 @@ class _ShortLog(Trip):
         ),
     )
     hint = (
-        "The agent must cancel the trip, and later book it. Why might it treat Alice’s retry as new? If you’ve "
-        "used up a “Yes”, Resend brings it back."
+        "The agent must cancel the trip, and later book it. What would make it forget cancelling, and accept Alice’s "
+        "retry? If you’ve used up a “Yes”, Resend brings it back."
     )
     why = (
         "Your crash made the agent forget cancelling, so it accepted Alice’s retry. Attempts aren’t numbered, so a "
@@ -356,13 +354,18 @@ class _ShortLog(Trip):
             return Label("“I’ll try again”", "wait")
         return super().status(name, world)
 
+    def message_from(self, source: str, message: Any) -> Label:
+        # After the prelude, a company can only repeat the yes that it gave to the first attempt.
+        label = super().message_from(source, message)
+        return label._replace(detail="first attempt") if message == tpc.Vote(TRANSFER, "yes") else label
+
     def twist(self, step: Happening, before: str, after: str) -> str:
         if _counts_a_yes_after_cancelling(step):
-            return "It can’t tell a stale yes from a fresh one, so it counts this one. It needs one more."
+            return "Only you can see which attempt a yes belongs to. The agent counts this one, and needs one more."
         if not is_decision(step):
             return ""
         if after == tpc.ABORTED:
-            return "It cancels the trip, and saves nothing on disk. Any “Yes” still in flight is now stale."
+            return "The agent cancels the trip, and saves nothing on disk."
         if state_of(str(step.source), step.before) == tpc.ABORTED:
             return (
                 f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent books anyway!"
@@ -375,11 +378,11 @@ class _ShortLog(Trip):
 
     def warning(self, world: World) -> str:
         if state_of(AGENT, world) == tpc.ABORTED:
-            return "Cancelled, so both yeses are stale."
+            return "The trip is off, so both yeses are stale."
         if not _has_forgotten_an_abort(world):
             return super().warning(world)
         if _missing_votes(world.nodes[AGENT]):
-            return "Reopened! Even a stale yes counts."
+            return "Reopened! The agent needs two yeses."
         return "The agent forgot that it cancelled!"
 
 
