@@ -138,6 +138,11 @@ def _ticks(voters: Collection[str]) -> str:
     return ", ".join(f"{acrobat} ✓" for name, acrobat in ACROBATS.items() if name in voters) or "no ticks yet"
 
 
+def _box(name: str, *, is_ticked: bool) -> Entry:
+    """Return an acrobat's box on the ringmaster's list."""
+    return Entry(ACROBATS[name], shade=2, is_firm=is_ticked, symbol="check" if is_ticked else "question")
+
+
 def _acrobats_agree(world: World) -> bool:
     """No participant commits while the other one aborts."""
     return not (acrobats_who_are(tpc.COMMITTED, world) and acrobats_who_are(tpc.ABORTED, world))
@@ -175,7 +180,7 @@ class _SecondThoughts(RollCall):
         node: Any = world.nodes[name]
         if name != RINGMASTER or self.victim(world) or not (node.missing or state_of(name, world) == tpc.COMMITTED):
             return super().entries(name, world)
-        return [Entry(_ticks(node.voters if node.missing else ACROBATS), shade=-1, is_firm=False)]
+        return [_box(each, is_ticked=each in node.voters or not node.missing) for each in ACROBATS]
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if step.name != RINGMASTER:
@@ -186,7 +191,7 @@ class _SecondThoughts(RollCall):
             return f"“It’s off” releases {ACROBATS[step.name]} from the promise. Home time!"
         ringmaster: Any = step.before.nodes[RINGMASTER]
         if step.kind is Kind.TIMER:
-            return "He’s tired of waiting, and shouts “It’s off”. His list is still in his hand."
+            return "The ringmaster is tired of waiting, and shouts “It’s off”. His list is still in his hand."
         if not is_yes(step) or not ringmaster.missing:
             return ""
         name = ACROBATS[str(step.source)]

@@ -9,7 +9,7 @@ from typing import Any
 
 from distlib.browser._board.changes.one_yes import Ringmaster, RollCall
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Label
 from distlib.browser._board.displays.banks import TRANSFER, tpc
 from distlib.browser._board.displays.circus import ACROBATS, LOLA
@@ -94,7 +94,7 @@ _STORIES: dict[str, dict[str, Any]] = {
             Move(f"timer p2 {_QUIT}", "“Nobody ignores an artist!” Hugo hasn’t promised anything, and quits."),
             Move(_TIMEOUT, "Hugo hasn’t objected, so the ringmaster shouts “Go!”"),
         ),
-        "why": "Silence isn’t a promise. An acrobat who has gone home is just as quiet as one who has no objection.",
+        "why": "Silence isn’t a promise. Hugo may be quiet because he has gone home, and then Lola swings out alone.",
         "last_word": "Not one complaint from Hugo. He was on the bus.",
     },
     "leave": {
@@ -104,8 +104,8 @@ _STORIES: dict[str, dict[str, Any]] = {
             Move(f"timer p2 {_GUESS}", "Hugo has heard nothing, so he plays safe and leaves."),
         ),
         "why": (
-            "Going home is safe only until you call “Ready!” After that, the ringmaster may have shouted “Go!” "
-            "without your hearing it."
+            "The order that Hugo missed may have been “Go!” If he goes home after calling “Ready!”, Lola swings out "
+            "with nobody to catch her."
         ),
         "last_word": "Hugo was perfectly safe. You never asked about Lola.",
     },
@@ -114,11 +114,11 @@ _STORIES: dict[str, dict[str, Any]] = {
         "script": (
             *_BOTH_ARE_READY,
             Move(_TIMEOUT, "The engineer delays Hugo’s call until the ringmaster shouts “It’s off”."),
-            Move("deliver coordinator>p2 Decision", "Hugo goes home, as ordered."),
-            Move("lose coordinator>p1 Decision", "The engineer loses Lola’s “It’s off”."),
-            Move(f"timer p1 {_GUESS}", "Lola has heard nothing, so she keeps her promise and swings."),
+            Move("deliver coordinator>p1 Decision", "Lola goes home, as ordered."),
+            Move("lose coordinator>p2 Decision", "The engineer loses Hugo’s “It’s off”."),
+            Move(f"timer p2 {_GUESS}", "Hugo has heard nothing, so he keeps his promise and swings."),
         ),
-        "why": "Both were ready, but the ringmaster had called it off. A lost “It’s off” sounds just like a lost “Go!”",
+        "why": "The order that Hugo missed may have been “It’s off”. Then Lola has gone home, and he swings out alone.",
         "last_word": "The show must go on. And, in this case, down.",
     },
     "stay": {
@@ -130,8 +130,8 @@ _STORIES: dict[str, dict[str, Any]] = {
             Move("deliver coordinator>p2 Decision", "“Go!” at last. Hugo swings out and catches Lola."),
         ),
         "why": (
-            "The ringmaster may call it off, because nobody swings before his “Go!” A ready acrobat can’t tell which "
-            "order was lost, and so must ask instead of guessing. That’s two-phase commit."
+            "The ringmaster can safely call it off, because nobody swings before his “Go!” But once Hugo is ready, "
+            "either order may have been given, so he must ask instead of guessing. That’s two-phase commit."
         ),
         "last_word": "It holds! Now, what do I do with 900 litres of custard?",
     },
@@ -150,23 +150,33 @@ def _draft(silence: str, doubt: str) -> Draft:
 BLUEPRINTS = {
     "one yes": Blueprint(
         goal="Keep everybody out of the custard.",
-        premise="Two ticks mean “Go!”, and orders are now final. Messages get lost, and an unready acrobat may quit.",
+        premise="Orders are now final, but messages can be lost. An acrobat who isn’t ready may quit.",
         decisions=(
             Decision(
                 "silence",
-                "What if the ringmaster gets no answer?",
+                "What does the ringmaster do?",
                 (
-                    Option("commit", "No answer? Shout “Go!”", "Anybody who objects has had time to say so.", "thumb"),
-                    Option("abort", "No answer? Call it off", "Even though both acrobats may be ready.", "ban"),
+                    Option("commit", "No answer? Shout “Go!”", "Hugo has had ten minutes to object.", "trapeze"),
+                    Option("abort", "No answer? Call it off", "Even though Hugo may be ready.", "ban"),
+                ),
+                (
+                    Panel("lola/happy ladder", "Lola calls “Ready!”, and gets her tick."),
+                    Panel("door red-question-mark", "The ringmaster hears nothing from Hugo."),
+                    Panel("ringmaster/worried tomato", "Ten minutes later, the crowd is reaching for tomatoes."),
                 ),
             ),
             Decision(
                 "doubt",
-                "What if a ready acrobat gets no order?",
+                "What does Hugo do?",
                 (
                     Option("leave", "No order? Go home", "Nobody ever fell off a bus stop.", "suitcase"),
-                    Option("stay", "No order? Ask “Any news?”", "And keep asking, while the crowd boos.", "ladder"),
-                    Option("swing", "No order? Swing out", "“Ready!” was a promise, after all.", "trapeze"),
+                    Option("stay", "No order? Ask “Any news?”", "Hugo keeps asking, while the crowd boos.", "ladder"),
+                    Option("swing", "No order? Swing out", "Hugo’s “Ready!” was a promise, after all.", "trapeze"),
+                ),
+                (
+                    Panel("hugo/happy ladder", "The next night, Hugo calls “Ready!”"),
+                    Panel("ringmaster/calm megaphone", "The ringmaster shouts an order."),
+                    Panel("hugo/worried elephant", "An elephant sneezes, and Hugo doesn’t hear a word."),
                 ),
             ),
         ),

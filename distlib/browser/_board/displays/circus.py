@@ -96,7 +96,7 @@ class Circus(Story):
     def message(self, message: Any) -> Label:
         match message:
             case tpc.Prepare():
-                return Label("Are you ready?", symbol="question")
+                return Label("All set?", symbol="question")
             case tpc.Vote(answer="yes"):
                 return Label("Ready!", symbol="thumb")
             case tpc.Vote():
@@ -174,7 +174,7 @@ def _explain_acrobat(step: Happening, before: str, after: str) -> str:
     person, partner = "She" if step.name == LOLA else "He", _PARTNER[step.name]
     if step.kind is Kind.TIMER:
         if not acrobats_who_are("", step.after):
-            return f"It’s cold up there, and {ACROBATS[step.name]} is tired of waiting."
+            return f"{ACROBATS[step.name]} is getting cold up there."
         return f"{ACROBATS[step.name]} is tired of waiting. {partner} isn’t ready, and hates being hurried."
     match step.subject:
         case tpc.Prepare() if after == tpc.ABORTED:
@@ -228,9 +228,8 @@ class _OneYes(Circus):
     title = "One yes"
     plays_on = True
     story = (
-        "Lola and Hugo catch each other on the trapeze, high above a tub of custard. An acrobat who calls “Ready!” "
-        "promises to stay, but until then will quit on hearing “Hurry up!” The ringmaster is a "
-        "careful man, who waits for “Ready!” before he shouts “Go!”"
+        "Lola and Hugo catch each other on the trapeze, high above a tub of custard. An acrobat who isn’t ready yet "
+        "will quit if hurried. The ringmaster is a careful man, who waits for “Ready!” before he shouts “Go!”"
     )
     normal = "Both call “Ready!”, the ringmaster shouts “Go!”, and they catch each other."
     normal_moves = (
