@@ -143,7 +143,7 @@ class _RobotWithSign(WorkingRobot):
         return (replace(self, log=log), (Save(log),)) if _BUSY in self.log else (self, ())
 
 
-def _after_lunch() -> dict[str, Any]:
+def _after_delivery() -> dict[str, Any]:
     """Return a game in which Rusty is still locked for an earlier job, whose release is in flight."""
     game = voting(tpc.Coordinator, _RobotWithSign, counted=[SPARKY])
     mayor, (save, *effects) = game["start"][MAYOR]
@@ -252,7 +252,7 @@ class _BusySign(Pizza):
             return super().entries(name, world)
         if jobs := _jobs(world):
             return jobs
-        return [Entry("Mayor’s lunch", shade=3, symbol="sushi")] if _is_busy(world) else super().entries(name, world)
+        return [Entry("Mayor’s pizza", shade=3, symbol="pizza")] if _is_busy(world) else super().entries(name, world)
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> None:
         return None
@@ -261,7 +261,7 @@ class _BusySign(Pizza):
         return "" if name != RUSTY else "BUSY" if _BUSY in (saved or {}) else "FREE"
 
     def message(self, message: Any) -> Label:
-        return Label("Job done", symbol="sushi") if isinstance(message, _JobDone) else super().message(message)
+        return Label("Job done", symbol="pizza") if isinstance(message, _JobDone) else super().message(message)
 
     def explain(self, step: Happening) -> str:
         if step.name != RUSTY:
@@ -269,16 +269,16 @@ class _BusySign(Pizza):
         before, after = change_in(step)
         was_busy = _is_busy(step.before)
         if step.kind is Kind.START and was_busy:
-            return "Its disk still says BUSY. Your old trick won’t work this time."
+            return "Rusty’s disk still says BUSY. Your old trick won’t work this time."
         if step.subject == JOB:
-            return "“Sorry, I’m BUSY.”" if was_busy else "Rusty is FREE, so it takes the order."
+            return "Rusty is BUSY, so it turns the order down." if was_busy else "Rusty is FREE, so it takes the order."
         match step.subject:
             case _JobDone() if not was_busy:
                 return "Rusty is FREE already."
             case _JobDone() if _jobs(step.before):
-                return "That was about lunch, but Rusty doesn’t check which job is done. It’s FREE again!"
+                return "That was about the mayor’s pizza, but Rusty doesn’t check which job is done. It’s FREE again!"
             case _JobDone():
-                return "The mayor has had lunch, so Rusty is FREE for another job."
+                return "The mayor has the pizza, so Rusty is FREE for another job."
             case tpc.Prepare() if not after:
                 return "Rusty is BUSY, so it says no."
             case tpc.Prepare() if not before:
@@ -318,20 +318,20 @@ _VOTE_THEN_SAVE = (
     ),
     Change(
         title="Add a BUSY sign",
-        rule="Rusty saves BUSY to disk before it takes a job, and refuses other jobs. “Job done” makes it FREE.",
-        so_far="Rusty is still BUSY delivering the mayor’s lunch. With Resend, you can deliver a message twice.",
+        rule="Rusty also delivers pizza, so it saves BUSY before it takes any job. “Job done” makes it FREE.",
+        so_far="Rusty is BUSY with the mayor’s pizza, and won’t take a second job until it’s FREE.",
         why=(
-            "Your duplicate “Job done” was about lunch, but it freed Rusty from another job. Databases call the BUSY "
-            "sign a lock. A lock must survive a crash, and only the job that took it may release it."
+            "Your duplicate “Job done” was about the mayor’s pizza, but it freed Rusty from its next job. Databases "
+            "call a BUSY sign a lock, and only the job that took a lock may release it."
         ),
         hint="A crash can’t clear BUSY. Which message can, and could it arrive twice?",
         needs_resend=True,
-        boast="Fine, it saves first. Crash and resend all you like: BUSY means BUSY.",
+        boast="Fine, it saves first. Crash it all you like: BUSY means BUSY.",
         last_word="On the bright side, it arrived in under 30 minutes.",
         star=2,
         display=_BusySign(),
         arguments={
-            **_after_lunch(),
+            **_after_delivery(),
             "crashes": {RUSTY: 1},
             "always": {"one job at a time": one_job_at_a_time},
         },

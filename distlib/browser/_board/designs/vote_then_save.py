@@ -10,7 +10,7 @@ from typing import Any
 from distlib.browser._board.changes.payments import same_outcome
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.changes.vote_then_save import JOB, Pizza, WorkingRobot, one_job_at_a_time
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.horse import MAYOR, ROBOTS, RUSTY
 from distlib.browser._board.displays.payments import REQUEST
@@ -75,8 +75,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _GO,
         ),
         "why": (
-            "The yes left while the disk was still writing, and the crash came before the write finished. Rusty "
-            "restarted with no promise on disk, but its yes still counted."
+            "If Rusty crashes during those five seconds, its yes still counts but its promise is never saved. It "
+            "restarts with no idea which end of the horse it is."
         ),
         "last_word": "It was 99% saved. I do love a progress bar.",
     },
@@ -88,8 +88,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("start p1", "Rusty finds its promise on disk, and trots off before “It’s off” can reach it."),
         ),
         "why": (
-            "A yes is a promise to go if the mayor says so. This time the mayor called it off while Rusty was down, "
-            "and Rusty couldn’t learn that from its own disk."
+            "A yes is a promise to go only if the mayor says so. The mayor may have called it off while Rusty was "
+            "down, and then Rusty parades alone."
         ),
         "last_word": "Such a loyal robot. Such a short horse.",
     },
@@ -101,8 +101,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_PIZZA, "The engineer orders a pizza. Rusty has had no answer yet, so it takes the order."),
         ),
         "why": (
-            "The promise survived the crash, but Rusty took another job while it was waiting for the mayor’s answer. "
-            "The network can make that wait as long as it likes."
+            "While Rusty is waiting for news, the mayor may already have shouted “Go!” If Rusty takes a pizza order "
+            "in the meantime, it has promised to do two jobs."
         ),
         "last_word": "I delayed one little question, and I got lunch out of it.",
     },
@@ -116,8 +116,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_TELL_SPARKY, "Sparky takes the head. The crash only made the parade late."),
         ),
         "why": (
-            "The promise is on disk before the yes leaves, which is called write-ahead logging. After a crash, Rusty "
-            "reads it and turns down other work until the mayor decides. The price: every yes waits for the disk."
+            "Rusty saves before it says yes, so no crash can erase a promise that the mayor has heard. That’s "
+            "write-ahead logging. And because only the mayor knows the outcome, Rusty stays BUSY until it is told."
         ),
         "last_word": "It’s slow, it’s right, and I never got my pizza.",
     },
@@ -143,48 +143,33 @@ def _draft(order: str, recovery: str) -> Draft:
 BLUEPRINTS = {
     "vote, then save": Blueprint(
         goal="Parade one whole horse, with no pizza.",
-        premise="The “Job done” bug is fixed. A robot can still crash at any time, and the mayor may give up waiting.",
+        premise="A robot can crash at any time. Messages can be slow, and the mayor may give up waiting.",
         decisions=(
             Decision(
                 "order",
-                "When does a robot say yes?",
+                "When does Rusty say yes?",
                 (
-                    Option(
-                        "during",
-                        "Say yes while saving",
-                        "It starts writing its promise, and answers while the disk is busy.",
-                        "bolt",
-                    ),
-                    Option(
-                        "after",
-                        "Say yes after saving",
-                        "It sits idle until the disk has finished, and only then answers.",
-                        "disk",
-                    ),
+                    Option("during", "Say yes while saving", "Rusty answers now, and the disk catches up.", "bolt"),
+                    Option("after", "Say yes after saving", "Rusty ignores the mayor for five seconds.", "disk"),
+                ),
+                (
+                    Panel("mayor/happy tail", "The mayor asks Rusty: “Be the tail?”"),
+                    Panel("rusty/happy floppy-disk", "Rusty starts saving its promise. That takes five seconds."),
+                    Panel("goat electric-plug", "The mayor is in a hurry. A goat is eyeing Rusty’s cable."),
                 ),
             ),
             Decision(
                 "recovery",
-                "What if it restarts and finds its promise?",
+                "What does Rusty do?",
                 (
-                    Option(
-                        "go",
-                        "On restart, join the parade",
-                        "A promise is a promise, so it sets off immediately.",
-                        "pony",
-                    ),
-                    Option(
-                        "hold",
-                        "On restart, ask and sit idle",
-                        "It asks the mayor for news, and refuses all jobs until it hears.",
-                        "lock",
-                    ),
-                    Option(
-                        "ask",
-                        "On restart, ask and keep working",
-                        "It asks the mayor for news, and takes other jobs until it hears.",
-                        "question",
-                    ),
+                    Option("go", "On restart, join the parade", "A promise is a promise, so off it trots.", "pony"),
+                    Option("hold", "On restart, ask and sit idle", "No pizzas until the mayor answers.", "pause"),
+                    Option("ask", "On restart, ask and keep working", "Pizzas until the mayor answers.", "pizza"),
+                ),
+                (
+                    Panel("rusty/shocked goat", "Rusty saves its promise and says yes. The goat bites."),
+                    Panel("rusty/worried floppy-disk", "Rusty restarts an hour later. Its disk says “I’m the tail”."),
+                    Panel("telephone pizza", "No word from the mayor. The phone rings: “One pizza!”"),
                 ),
             ),
         ),

@@ -174,9 +174,9 @@ class Horse(Story):
 def _explain_robot(step: Happening, before: str, after: str) -> str:
     robot = ROBOTS[step.name]
     if step.kind is Kind.CRASH:
-        return "Only its disk survives."
+        return f"Only {robot}’s disk survives."
     if step.kind is Kind.START:
-        return f"{robot} reads its disk, and carries on." if after else "Horse? What horse? Its disk says nothing."
+        return f"{robot} reads its disk, and carries on." if after else f"{robot}’s disk is empty. Horse? What horse?"
     if step.kind is Kind.TIMER:
         return f"{robot} is getting nervous, and checks with the other end."
     if (before, after) == ("", tpc.COMMITTED):
@@ -218,11 +218,11 @@ class _VoteThenSave(Horse):
     title = "Vote, then save"
     plays_on = True
     story = (
-        "Two robots share a horse costume in the village parade. The mayor shouts “Go!” only if both ends have said "
-        "yes. Each robot says yes before saving its promise. If it forgets that promise, it still obeys “Go!”, but "
-        "pulls out if its partner asks first."
+        "Two robots share a horse costume, and the mayor shouts “Go!” once both have said yes. Each robot says yes "
+        "before saving its promise. A robot that forgets its promise will pull out if its partner asks “Still on?” "
+        "before “Go!” arrives."
     )
-    goal = "Parade half a horse: one end must pull out."
+    goal = "Get only one robot to parade, as half a horse."
     on_loss = "A lost message only delays the parade. Sparky has to pull out for good."
     normal = "Both robots say yes, the mayor shouts “Go!”, and the village gets a whole horse."
     boast = "Two robots, one horse costume. Even a crash won’t stop this parade."
@@ -265,7 +265,10 @@ class _VoteThenSave(Horse):
     )
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return "Ask Sparky “Still on?”" if name == RUSTY else super().timer(name, timer)
+        return f"Check on {_PARTNERS[name]}" if name in ROBOTS else ""
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        return "Ask Sparky “Still on?”" if name == RUSTY else ""  # Rusty never forgets, so Sparky needs no button
 
     def explain(self, step: Happening) -> str:
         is_dressing = step.name == RUSTY and change_in(step) == (tpc.IN_DOUBT, tpc.COMMITTED)
