@@ -1,13 +1,14 @@
-"""In the wedding's third round, no partner gives up early, and a vote has to be saved for the second attempt."""
+"""In the wedding's third round, the first attempt's cancellation has to arrive during the second attempt."""
 
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
 from tests.browser.moves import last_frame
 
 NAME = "everybody in doubt"
-CANCEL = ("timer coordinator", "deliver coordinator>p1 Decision")
+OLD_CANCELLATION = "deliver coordinator>p1 Decision(transfer t1, state aborted"
 REAPPLY = ("deliver coordinator>p2 Decision", "deliver p2>coordinator")
-OLD_VOTE = "deliver p1>coordinator Vote(transfer t1, answer yes)"
+QUESTION, ANSWER = "deliver coordinator>p1 Prepare", "deliver p1>coordinator Vote"
+GOOD_NEWS = "deliver coordinator>p1 Decision(transfer t1, state committed"
 
 
 def is_won_after(*keys):
@@ -16,9 +17,13 @@ def is_won_after(*keys):
     return bool(board.scene(last["run"])["won"])
 
 
-def test_a_late_vote_does_no_harm_while_the_wedding_is_off():
-    assert not is_won_after(*CANCEL, OLD_VOTE, *REAPPLY)
+def test_a_cancellation_does_no_harm_before_ann_votes():
+    assert not is_won_after(*REAPPLY, OLD_CANCELLATION, QUESTION, ANSWER)
 
 
-def test_a_vote_for_the_first_wedding_counts_for_the_second():
-    assert is_won_after(*CANCEL, *REAPPLY, OLD_VOTE)
+def test_a_cancellation_does_no_harm_once_ann_knows_that_she_is_married():
+    assert not is_won_after(*REAPPLY, QUESTION, ANSWER, GOOD_NEWS, OLD_CANCELLATION)
+
+
+def test_the_first_weddings_cancellation_releases_ann_from_the_second():
+    assert is_won_after(*REAPPLY, QUESTION, OLD_CANCELLATION, ANSWER)

@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import AMOUNTS, voting
 from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.wedding import COUPLE, REGISTRAR, Wedding
-from distlib.node import Map, Message, Save, Send, SetTimer, World
-from distlib.runtimes.trace import Kind
+from distlib.node import Map, Message, Node, Save, Send, SetTimer, World
+
+_DAN = "dan"
 
 
 @dataclass(frozen=True)
@@ -45,6 +46,14 @@ class _HopefulPartner(_PatientPartner):
         if state == tpc.ABORTED and not self.has_reapplied:
             return replace(self, has_reapplied=True), (Send(REGISTRAR, _Reapply()),)
         return super().on_decision(source, transfer, state)
+
+
+@dataclass(frozen=True)
+class _Bystander(Node[Any, Any]):
+    """A node that takes no part in the protocol, and exists only to have a card."""
+
+    def on_start(self, saved: Any) -> Any:
+        return self, ()
 
 
 class _ObligingRegistrar(tpc.Coordinator):  # type: ignore[misc]
@@ -123,13 +132,26 @@ def _is_second_attempt(world: World) -> bool:
     return bob.has_reapplied and ("p2", REGISTRAR, _Reapply()) not in world.in_flight
 
 
+def _has_one_husband(world: World) -> bool:
+    """Check that the coordinator hasn't committed while Ann has aborted."""
+    return not (_has_married_dan(world) and state_of(REGISTRAR, world) == tpc.COMMITTED)
+
+
 class _Rebound(Wedding):
     goal = "Get Ann married twice."
-
-    def timer(self, name: str, timer: Hashable) -> str:
-        return "Call it off"
+    top = (REGISTRAR, _DAN)
+    names: ClassVar = {**Wedding.names, _DAN: "Dan"}
+    symbols: ClassVar = dict.fromkeys(names, "person")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name == REGISTRAR:
+            state = state_of(name, world)
+            outcome = {"": "open", tpc.COMMITTED: "signed", tpc.ABORTED: "off"}[state]
+            (register,) = super().entries(name, world) or ()
+            return [register._replace(text=f"Wedding {2 if _is_second_attempt(world) else 1}: {outcome}")]
+        if name == _DAN:
+            is_married = _has_married_dan(world)
+            return [Entry("Husband no. 1", shade=1, symbol="rings") if is_married else Entry("Hoping", symbol="heart")]
         if name in COUPLE and self.harm(world):
             return [Entry("Ann + Dan + Bob" if name == "p1" else "Husband no. 2", shade=2, symbol="rings")]
         if name == "p1" and _has_married_dan(world):
@@ -137,12 +159,14 @@ class _Rebound(Wedding):
         return super().entries(name, world)
 
     def status(self, name: str, world: World) -> Label:
+        if self.harm(world) and name != REGISTRAR:
+            return Label({"p1": "married twice", "p2": "“Who’s Dan?”", _DAN: "“Who’s Bob?”"}[name], "bad")
+        if name == _DAN:
+            return Label("married to Ann", "good") if _has_married_dan(world) else Label("Ann’s plan B")
         if name == "p1" and _has_married_dan(world):
-            return Label("married twice", "bad") if self.harm(world) else Label("moved on", "good")
-        if name == "p2" and self.harm(world):
-            return Label("“Who’s Dan?”", "bad")
+            return Label("moved on", "good")
         if name == "p2" and state_of(name, world) == tpc.ABORTED:
-            return Label("has got the message")
+            return Label("has got the message", "wait")
         return super().status(name, world)
 
     def message(self, message: Any) -> Label:
@@ -150,50 +174,47 @@ class _Rebound(Wedding):
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.name, step.subject:
-            case _ if step.kind is Kind.TIMER:
-                return "The registrar is tired of waiting for Ann’s answer. She cancels the wedding, and keeps the fee."
+            case "p1", tpc.Decision() if (before, after) == ("", tpc.ABORTED):
+                return "Ann grieves for a whole afternoon and then marries Dan. She has promised Bob nothing."
             case "p1", tpc.Decision() if (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
-                return "It’s official, so Ann grieves for a whole afternoon and then marries her ex, Dan."
+                return "The letter doesn’t say which wedding is off. Ann grieves for an afternoon and marries Dan."
             case "p1", tpc.Prepare() if after == tpc.ABORTED:
                 return "Ann is on honeymoon with Dan, so she answers “I don’t”."
-            case "p1", tpc.Prepare() if after == tpc.IN_DOUBT:
-                return "Ann hasn’t heard that the first wedding is off, so she repeats her “I do”."
             case "p1", tpc.Decision(state=tpc.ABORTED) if after == tpc.COMMITTED:
                 return "Ann already knows that she has married Bob, so she ignores it."
             case "p2", tpc.Decision() if after == tpc.IN_DOUBT:
                 return "Bob can’t take a hint. He says “I do” again, and applies for a second wedding."
             case _, _Reapply():
-                return "The registrar opens a second wedding. She has Bob’s “I do”, so she asks for Ann’s."
-            case _, tpc.Vote() if before == tpc.ABORTED:
-                return "The wedding is off, so the registrar throws Ann’s answer away."
-            case _, tpc.Vote() if not before and after == tpc.COMMITTED and _is_second_attempt(step.before):
-                return "The letter doesn’t say which wedding it’s for, so the registrar counts it and marries them."
+                return "The registrar opens wedding 2. She has Bob’s “I do”, so she asks for Ann’s."
         return ""
 
     def warning(self, world: World) -> str:
-        decision = state_of(REGISTRAR, world)
-        if decision == tpc.COMMITTED:
+        if state_of("p1", world) == tpc.COMMITTED:
+            return "Ann has one husband, and it’s Bob."
+        if state_of(REGISTRAR, world) == tpc.COMMITTED:
             return "The register says that Ann has married Bob."
         if _has_married_dan(world):
             return "Ann has one husband, and it’s Dan."
-        if decision:
-            return "The wedding is off, but Ann doesn’t know yet."
-        return f"The {'second ' if _is_second_attempt(world) else ''}wedding needs only Ann’s “I do”."
+        return "Wedding 2 needs only Ann’s “I do”." if _is_second_attempt(world) else "Ann has no husbands so far."
 
     def harm(self, world: World) -> str:
-        return "Ann has two husbands" if _has_married_dan(world) and state_of(REGISTRAR, world) == tpc.COMMITTED else ""
+        return "" if _has_one_husband(world) else "Ann has two husbands"
 
     def verdict(self, world: World) -> str:
         return "Ann married Dan, and the registrar married her to Bob."
 
 
-def _with_second_attempt() -> dict[str, Any]:
-    """Return a game in which only Ann's vote is missing, and every message arrives exactly once."""
-    game = voting(_ObligingRegistrar, _PatientPartner, voted=["p1"], counted=["p2"])
-    bob, effects = game["start"]["p2"]
-    game["nodes"]["p2"] = _HopefulPartner(**vars(game["nodes"]["p2"]))
-    game["start"]["p2"] = _HopefulPartner(**vars(bob)), effects
-    return {**game, "crashes": 0, "messages": "multiset"}
+def _after_cancellation() -> dict[str, Any]:
+    """Return a game in which the coordinator has aborted without Ann's vote, and every message arrives once."""
+    game = voting(_ObligingRegistrar, _PatientPartner, counted=["p2"])
+    nodes, start = game["nodes"], game["start"]
+    registrar, _ = start[REGISTRAR][0].decide(TRANSFER, tpc.ABORTED)
+    letters = (Send(name, tpc.Decision(TRANSFER, tpc.ABORTED)) for name in COUPLE)
+    start[REGISTRAR] = registrar, (Save(registrar.log), *letters)
+    bob, effects = start["p2"]
+    start["p2"] = _HopefulPartner(**vars(bob)), effects
+    nodes |= {"p2": _HopefulPartner(**vars(nodes["p2"])), _DAN: _Bystander()}
+    return {**game, "crashes": 0, "messages": "multiset", "always": {"all or nothing": _has_one_husband}}
 
 
 _EVERYBODY_IN_DOUBT = (
@@ -202,7 +223,7 @@ _EVERYBODY_IN_DOUBT = (
         rule=(
             "Partners now ask the registrar for news. Unless she is still waiting for an “I do”, she answers “Married”."
         ),
-        so_far="The registrar has Ann’s “I do” and is waiting for Bob’s. Pulling her plug wipes her memory.",
+        so_far="The registrar has Ann’s “I do” and is waiting for Bob’s.",
         why=(
             "The crash made the registrar forget that she was waiting for Bob, so she mistook an unfinished wedding "
             "for a finished one. She should have written “Wait for Bob” in the register, which survives a crash."
@@ -217,17 +238,17 @@ _EVERYBODY_IN_DOUBT = (
     Change(
         title="Make it official",
         rule="Only the registrar can cancel. On hearing “It’s off”, Ann marries Dan, while Bob asks to try again.",
-        so_far="The registrar has Bob’s “I do”, but Ann’s is still in the post. You can’t lose messages.",
+        so_far="The registrar has cancelled wedding 1, because Ann never got her “Do you?” You can’t lose messages.",
         why=(
-            "Ann meant her “I do” for the first wedding, which was called off. The letter didn’t say so, and the "
-            "registrar counted it for the second. That’s why every attempt needs its own transaction ID."
+            "You delayed the “It’s off” from wedding 1 until Ann had said “I do” to wedding 2. The letter didn’t say "
+            "which wedding it meant, so she married Dan too. That’s why every attempt needs its own transaction ID."
         ),
-        hint="Once Ann has married Dan, she’ll never say “I do” to Bob again. Does she need to?",
+        hint="Once Ann has married Dan, she’ll never say “I do” to Bob. Could she say it first?",
         boast="No guesses and no defaults. Nobody gets married without a real “I do”.",
-        last_word="She said “I do”. It didn’t come with a best-before date.",
+        last_word="“It’s off” was perfectly true when we posted it.",
         star=2,
         display=_Rebound(),
-        arguments=_with_second_attempt(),
+        arguments=_after_cancellation(),
     ),
 )
 

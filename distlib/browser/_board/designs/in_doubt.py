@@ -9,7 +9,7 @@ from typing import Any
 
 from distlib.browser._board.changes.payments import before_voting
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.wedding import COUPLE, REGISTRAR, Wedding, those_who_are
@@ -85,8 +85,8 @@ _LATE_WITHDRAWAL: dict[str, Any] = {
         _BOBS_YES._replace(note="His “I do” gets there first, so the registrar signs the register."),
     ),
     "why": (
-        "Bob tried to take back his “I do”, but it was already in the post. The registrar married the couple before "
-        "his second letter arrived."
+        "Bob can’t take back an “I do” that is already in the post. The registrar may marry the couple before his "
+        "“I don’t” arrives."
     ),
     "last_word": "I sent “I do” first class. “I don’t” went by barge.",
 }
@@ -103,8 +103,8 @@ _SILENT_COMMIT: dict[str, Any] = {
         Move(f"timer p2 {_SILENCE}", "A year passes, so Bob calls it off. But “Married” is still in the post."),
     ),
     "why": (
-        "The registrar had signed the register before she crashed. However long a silence lasts, it doesn’t tell Bob "
-        "what she decided."
+        "The registrar may have married them just before she crashed. Even a year of silence doesn’t tell Bob what "
+        "she decided."
     ),
     "last_word": "He called it off on their first anniversary.",
 }
@@ -120,13 +120,13 @@ _NEEDLESS_WAIT: dict[str, Any] = {
         Move("deliver p2>p1", "Ann keeps the dress on. The cake grows cobwebs."),
     ),
     "why": (
-        "Ann may now wait for years, quite needlessly. The registrar can’t marry them without Bob’s “I do”, so Bob "
-        "knew that they weren’t married. What could he safely have told Ann instead of “Hold on”?"
+        "“Hold on” can keep Ann waiting for years, quite needlessly. The registrar can’t marry them without Bob’s "
+        "“I do”, so he already knows that they aren’t married."
     ),
     "last_word": "I do love a long engagement.",
 }
 _TERMINATION: dict[str, Any] = {
-    "so_far": "The registrar has just married them, but neither Ann nor Bob has heard.",
+    "so_far": "Until his “I do”, Bob can set Ann free. So the engineer waits until both have said it.",
     "script": (
         _ANN_ANSWERS,
         _ANNS_YES,
@@ -134,14 +134,14 @@ _TERMINATION: dict[str, Any] = {
         _BOBS_YES,
         Move("crash coordinator", "The engineer crashes the registrar, and holds back her letters."),
         _WRITE,
-        Move(_READ, "That was your trick, but this time Bob waits. So does Ann. Seven years go by."),
-        Move("start coordinator", "The register is on disk, so it still says “Ann + Bob”."),
-        Move("deliver coordinator>p1 Decision", "The engineer gives in, and Ann cuts a very hard cake."),
-        Move("deliver coordinator>p2 Decision", "Bob has gone grey, but he still has the ring."),
+        Move(_READ, "That was your trick, but this time Bob waits, because they may be married already."),
+        Move("start coordinator", "The registrar is back on Monday, and the register still says “Ann + Bob”."),
+        Move("deliver coordinator>p1 Decision", "The engineer gives in, and Ann cuts the cake."),
+        Move("deliver coordinator>p2 Decision", "Bob is married too, and glad that he kept the ring."),
     ),
     "why": (
-        "Both had said “I do”, so they might have been married already, and had to wait. That’s called blocking. "
-        "Before his “I do”, Bob can safely call it off, because there is no wedding without it."
+        "Before his “I do”, Bob knows that they aren’t married, so he can free Ann immediately. After it, they may be "
+        "married already, so both must wait for the registrar. That unavoidable wait is called blocking."
     ),
     "last_word": "I came to object, and stayed for the cake.",
 }
@@ -163,51 +163,33 @@ def _have_cancelled_alone(world: World) -> bool:
 BLUEPRINTS = {
     "everybody in doubt": Blueprint(
         goal="Marry both or neither, and never keep Ann waiting longer than you must.",
-        premise=(
-            "Rounds 2 and 3 are fixed: no guessing, and letters carry transaction IDs. Back to round 1: Ann has said "
-            "“I do”, and tells Bob “No reply yet”. The registrar can stay down for years."
-        ),
+        premise="Letters can be lost or delayed, and the registrar can crash and stay down for years.",
         decisions=(
             Decision(
                 "unvoted",
-                "What if Bob hasn’t said “I do” yet?",
+                "What does Bob tell Ann?",
                 (
-                    Option(
-                        "wait",
-                        "Before “I do”, Bob says “Hold on”",
-                        "The registrar’s question may reach him at any moment.",
-                        "pause",
-                    ),
-                    Option(
-                        "refuse",
-                        "Before “I do”, Bob calls it off",
-                        "He tells Ann, and will answer the registrar with “I don’t”.",
-                        "heartbreak",
-                    ),
+                    Option("wait", "Before “I do”, Bob says “Hold on”", "He may be asked any day now.", "pause"),
+                    Option("refuse", "Before “I do”, Bob calls it off", "If asked, he’ll say “I don’t”.", "heartbreak"),
+                ),
+                (
+                    Panel("ann/happy love-letter", "Ann puts on the dress, and posts her “I do”."),
+                    Panel("bob/calm open-mailbox-with-lowered-flag", "Bob hasn’t even been asked yet."),
+                    Panel("ann/worried spider-web", "A month later, Ann writes to Bob: “No reply yet”."),
                 ),
             ),
             Decision(
                 "both",
-                "What if Bob has said “I do” too?",
+                "What does Bob do now?",
                 (
-                    Option(
-                        "wait",
-                        "After “I do”, Bob just waits",
-                        "He waits for the registrar, however long that takes.",
-                        "question",
-                    ),
-                    Option(
-                        "withdraw",
-                        "After “I do”, Bob takes it back",
-                        "He calls it off, and sends the registrar “I don’t”.",
-                        "send",
-                    ),
-                    Option(
-                        "silence",
-                        "After “I do”, Bob sets a deadline",
-                        "He calls it off after a whole year without news.",
-                        "timer",
-                    ),
+                    Option("wait", "After “I do”, Bob just waits", "However long the registrar takes.", "question"),
+                    Option("withdraw", "After “I do”, Bob takes it back", "He posts “I don’t”, and is single.", "send"),
+                    Option("silence", "After “I do”, Bob sets a deadline", "He calls it off after a year.", "timer"),
+                ),
+                (
+                    Panel("ann/happy bob/happy", "This time, both have posted “I do”."),
+                    Panel("registrar/calm zzz", "A month passes without a word from the registrar."),
+                    Panel("bob/worried envelope", "Ann writes “No reply yet”. Bob has had none either."),
                 ),
             ),
         ),

@@ -25,7 +25,7 @@ _STATUSES = {
     "": Label("engaged"),
     tpc.IN_DOUBT: Label("awaiting reply", "wait"),
     tpc.COMMITTED: Label("married", "good"),
-    tpc.ABORTED: Label("called it off"),
+    tpc.ABORTED: Label("called it off", "wait"),
 }
 _REGISTER = {
     "": Entry("Blank register", is_firm=False, symbol="page"),
@@ -128,7 +128,7 @@ class Wedding(Story):
     def _explain_partner(self, step: Happening, before: str, after: str) -> str:
         person, pronoun = COUPLE[step.name], _PRONOUNS[step.name]
         if step.kind is Kind.CRASH:
-            return "It’s been a big day."
+            return f"{person} has had a big day."
         if step.kind is Kind.START:
             return f"{person} comes round, and remembers everything."
         if step.kind is Kind.TIMER:
@@ -198,9 +198,9 @@ class Wedding(Story):
 def _explain_registrar(step: Happening, before: str, after: str) -> str:
     awaited = _awaited(step.after)
     if step.kind is Kind.CRASH:
-        return "She forgets everything that isn’t written in the register."
+        return "The registrar forgets everything that isn’t written in the register."
     if step.kind is Kind.START:
-        return f"The register on her disk {'still shows her decision.' if after else 'is blank. What wedding?'}"
+        return f"The register {'still shows her decision.' if after else 'is blank. What wedding?'}"
     if isinstance(step.subject, tpc.Begin):
         return "The registrar posts the big question to Ann and Bob."
     if awaited:
