@@ -111,7 +111,7 @@ CARTOONS = {
     "The crown is out to lunch": "sandwich crown teapot",
     "Exactly one crown": "castle crown check-mark-button",
     # The circus, whose scenery shows a performer who has landed in the custard
-    "Everybody stays dry": "person-cartwheeling circus-tent clapping-hands",
+    "Everybody stays dry": "lola/happy handshake hugo/happy",
     # The parade
     "Half a horse": "drum tail trumpet",
     "A parade with no horse": "-head drum -tail",

@@ -174,7 +174,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Stuck at 1–1": [("Reporter", "I lost my voice shouting “Goal!”, and for what?")],
     "“Cancelled”, but Alice paid": [("Alice", "If it was cancelled, why is Bob thanking me?")],
     "Safe, but Bob has a veto": [("Mal", "I can’t spend it twice. I can’t even spend it once.")],
-    "Worth the wait": [("Ann", "We’ve missed seven anniversaries. That’s seven presents.")],
+    "Worth the wait": [("Ann", "Married since Friday! Nice of somebody to mention it.")],
     "Ann is left at the altar": [("Ann", "I’ll just stand here until the flowers wilt, shall I?")],
     "One payment, one bike": [("Mia", "Exactly what I ordered. How disappointing.")],
     "Lunch, and not a dollar lost": [("Head office", "The gold is safe, and the soup is still hot.")],

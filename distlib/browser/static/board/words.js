@@ -56,7 +56,7 @@ dsBoard.WORDS = {
   sentOne: "*{message}* is on its way to {to}.",
   sentSeveral: "That sends {count} messages.",
   sentNothing: "Nothing is sent, so the others don’t know yet.",
-  restarted: "After the restart, {node} knows only what was saved to disk.",
+  restarted: "After the restart, {node} knows only what was saved.",
   crash: "{node} crashes, and everything in memory is lost.",
   cut: "{node} crashes partway through the to-do list, and everything in memory is lost.",
   failedStart: "{node} crashes while starting, just before this line:",
