@@ -9,6 +9,7 @@ SHREDDER, ONE_DESK = CHANGES[NAME]
 BIG, SMALL = (f"deliver coordinator>p1 Prepare(transfer {order}" for order in ("t1", "t2"))
 CANCEL, GO_AHEAD = (f"deliver coordinator>p1 Decision(transfer {order}" for order in ("t1", "t2"))
 BIG_READY, SMALL_READY = (f"deliver p1>coordinator Vote(transfer {order}" for order in ("t1", "t2"))
+BIG_GO_AHEAD = "deliver coordinator>p1 Decision"
 
 
 def play(*keys, change=ONE_DESK):
@@ -40,10 +41,15 @@ def test_a_misapplied_cancel_makes_room_for_the_big_order_under_the_small_ones_a
 
 
 def test_the_shredder_spots_a_duplicate_order_until_he_has_paid():
-    note, _ = play(BIG, change=SHREDDER)
+    note, _ = play(BIG, BIG, change=SHREDDER)
     assert "spots the duplicate" in note
-    _, won = play(BIG_READY, "deliver coordinator>p1 Decision", BIG, "deliver coordinator>p1 Decision", change=SHREDDER)
+    _, won = play(BIG, BIG_READY, BIG_GO_AHEAD, BIG, BIG_GO_AHEAD, change=SHREDDER)
     assert won["harm"] == "Alice pays twice"
+
+
+def test_the_shredders_round_leaves_every_duplicate_to_the_player():
+    scene = SHREDDER.board(games.arguments(NAME)).scene("")
+    assert [letter["text"] for letter in scene["flying"]] == ["Order: $1,000"]
 
 
 def test_the_letters_wait_in_the_order_in_which_alice_wrote_them():
@@ -52,5 +58,5 @@ def test_the_letters_wait_in_the_order_in_which_alice_wrote_them():
 
 
 def test_a_second_ready_is_told_why_it_draws_no_second_go_ahead():
-    note, _ = play(BIG_READY, "deliver coordinator>p1 Decision", BIG, BIG_READY, change=SHREDDER)
+    note, _ = play(BIG, BIG_READY, BIG_GO_AHEAD, BIG, BIG_READY, change=SHREDDER)
     assert "won’t say “Go ahead” twice" in note

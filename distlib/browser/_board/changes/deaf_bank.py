@@ -6,9 +6,9 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.payments import AMOUNTS, voting
+from distlib.browser._board.changes.payments import voting
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.banks import OPENING, TRANSFER, state_of, tpc
+from distlib.browser._board.displays.banks import OPENING, state_of, tpc
 from distlib.browser._board.displays.deaf_bank import (
     ALICE,
     BOB,
@@ -38,14 +38,6 @@ class _TidyBank(mistakes.DeafBank):  # type: ignore[misc]
         return replace(node, log=log), (cancellation, Save(log))
 
 
-def _with_a_duplicate_order() -> dict[str, Any]:
-    """Return a game in which the manager's yes is in flight, and so is a duplicate of the order that he has read."""
-    game = voting(tpc.Coordinator, _TidyBank, voted=[MANAGER], counted=[BOB])
-    alice, effects = game["start"][ALICE]
-    duplicate = Send(MANAGER, tpc.Prepare(TRANSFER, AMOUNTS[MANAGER]))
-    return {**game, "start": {**game["start"], ALICE: (alice, (*effects, duplicate))}}
-
-
 def _times_done(name: str, world: World) -> int:
     """Return how many times a participant has carried out his half of the order."""
     node: Any = world.nodes[name]
@@ -63,7 +55,8 @@ class _Tidy(PizzaOrder):
     def card(self, name: str, world: World) -> Card:
         if not _times_done(name, world):
             status, picture = super().card(name, world)
-            return status, picture._replace(text="Order on file", symbol="page") if name == MANAGER else picture
+            is_filed = name == MANAGER and state_of(name, world)
+            return status, picture._replace(text="Order on file", symbol="page") if is_filed else picture
         if name == BOB:
             return CARDS[BOB][tpc.COMMITTED]
         if self.harm(world):
@@ -76,7 +69,7 @@ class _Tidy(PizzaOrder):
         if ignores_decision(step):
             return "“Go ahead with what?” He has no order on file, so this falls on deaf ears."
         if step.name == ALICE and before:
-            return "She won’t say “Go ahead” twice. But you’re the network, and Resend duplicates a letter."
+            return "Alice has already sent that letter, and she won’t say “Go ahead” twice."
         if step.name != MANAGER:
             return ""
         if isinstance(step.subject, tpc.Decision):
@@ -165,7 +158,7 @@ class _OneDesk(PizzaOrder):
             texts = {tpc.IN_DOUBT: "One small pizza", tpc.COMMITTED: "Dinner for one"}
             return status, picture._replace(text=texts.get(state, picture.text))
         if order := _order(name, tpc.IN_DOUBT, world):
-            return Label("ready, waiting"), Entry(f"On his desk: {_price(order)}", shade=3, symbol=PENNIES)
+            return Label("desk is full"), Entry(f"On his desk: {_price(order)}", shade=3, symbol=PENNIES)
         if not _never_pays_for_the_big_order(world):
             return Label("a job well done", "good"), Entry("$1,000 paid", shade=4, symbol=PENNIES)
         if state == tpc.COMMITTED:
@@ -236,9 +229,9 @@ _DEAF_BANK = (
     Change(
         title="Shred the paperwork",
         star=0,
-        rule="On “Go ahead”, the manager pays the order on file. Then he shreds it.",
-        so_far="You’ve duplicated Alice’s order, as networks do. After you deliver a letter, Resend can duplicate it.",
-        hint="When would the duplicate order look new to the manager? Which other letter must you duplicate?",
+        rule="On “Go ahead”, the manager pays the order on file. Then he shreds it, to save space.",
+        so_far="Bob is ready again. Alice’s order for the money is on its way to the bank.",
+        hint="Resend duplicates a letter that you have delivered. When would an old order look new to him?",
         needs_resend=True,
         why=(
             "The manager had shredded the order, so its duplicate looked new. A second “Go ahead” made him pay again. "
@@ -248,7 +241,7 @@ _DEAF_BANK = (
         last_word="We have no record of charging her twice. Or once.",
         display=_Tidy(),
         arguments={
-            **_with_a_duplicate_order(),
+            **voting(tpc.Coordinator, _TidyBank, counted=[BOB]),
             "always": {"paid once": _pays_once},
             "crashes": 0,
             "timers": 0,
@@ -257,7 +250,7 @@ _DEAF_BANK = (
     Change(
         title="One order at a time",
         star=1,
-        rule="The manager’s new desk holds only one order. “Go ahead” pays that order, and “Cancel” bins it.",
+        rule="While one order fills his desk, the manager refuses others. “Go ahead” pays it; “Cancel” bins it.",
         so_far="Alice ordered 100 pizzas ($1,000), said “Cancel that”, and ordered just one ($10) instead.",
         hint="Alice says “Go ahead” only after “$10 ready”. Could a different order be on the desk by then?",
         why=(

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.banks import OWNERS, state_of, tpc
 from distlib.browser._board.displays.deaf_bank import ALICE, MANAGER, WASTED_WORK, Card, PizzaOrder
@@ -126,8 +126,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _COUNTS,
         ),
         "why": (
-            "The reply told Alice nothing new, and the manager himself kept no record. When the order arrived, nothing "
-            "stopped him from starting work."
+            "Replying “I refuse” told Alice nothing new, and the manager kept no record. When order #1 arrived, "
+            "nothing stopped him from counting."
         ),
         "last_word": "Your bank talks, but it still doesn’t listen.",
     },
@@ -135,12 +135,12 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "script": (
             Move(_ABORT, "“Cancel” arrives first, and he makes a mental note."),
             _CRASH,
-            Move("start p1", "He wakes up refreshed, and his mind is a blank."),
+            Move("start p1", "The manager wakes up refreshed, and his mind is a blank."),
             _COUNTS,
         ),
         "why": (
-            "The only record of “Cancel” was in the manager’s head, so the crash erased it. The order was in flight "
-            "all along, and looked brand new when it arrived."
+            "A crash wiped the manager’s mental note while order #1 was still in flight. When the order arrived, it "
+            "looked brand new."
         ),
         "last_word": "My bank was deaf. Yours listens beautifully, and has amnesia.",
     },
@@ -151,8 +151,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_PREPARE, "The engineer resends the order. With no note to stop him, the manager starts counting."),
         ),
         "why": (
-            "The note stopped the order once, but a network can deliver a message twice. The duplicate arrived after "
-            "the note had gone, so it looked like a new order."
+            "The manager refused order #1 and threw his note away. Then a duplicate of the order arrived, and it "
+            "looked brand new."
         ),
         "last_word": "First no, then yes. Your position has evolved.",
     },
@@ -163,8 +163,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _COUNTS,
         ),
         "why": (
-            "The note expired while the order was still in flight. A longer timeout makes that less likely, but this "
-            "network can delay a message for any length of time."
+            "The engineer delayed order #1 until the manager had thrown his note away. A longer wait wouldn’t help, "
+            "because this network can outwait any deadline."
         ),
         "last_word": "You waited a day. I waited a day and a minute.",
     },
@@ -172,12 +172,12 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "script": (
             _SAVED,
             _CRASH,
-            Move("start p1", "He wakes up and finds his note."),
+            Move("start p1", "The manager wakes up and finds his note."),
             Move(_PREPARE, "Your old trick: order #1 arrives late. Its number is on his note, so he refuses."),
         ),
         "why": (
-            "A saved note that says “#1 is off” is called a tombstone. It survives a crash and stops every late copy "
-            "of order #1, but not Alice’s next order, #2. Keep it for as long as order #1 could still arrive."
+            "A written note survives a crash, and because he never throws it away, it stops every copy of order #1, "
+            "however late. Such a note is called a tombstone. Keep it for as long as the order could still arrive."
         ),
         "last_word": "A record of an order that never happened? More paperwork! I love it.",
     },
@@ -206,24 +206,34 @@ def _draft(early: str, forget: str) -> Draft:
 BLUEPRINTS = {
     "a deaf bank": Blueprint(
         goal="After “Cancel”, the manager never starts on that order.",
-        premise="Orders are numbered. The manager refuses any that he knows are cancelled. A crash wipes his memory.",
+        premise="The engineer can delay or duplicate any letter, and crash the manager, which wipes his memory.",
         decisions=(
             Decision(
                 "early",
-                "What if “Cancel” arrives before the order?",
+                "What does he do with it?",
                 (
-                    Option("memory", "Make a mental note", "No money is involved yet, so skip the form.", "memory"),
-                    Option("disk", "Write “Cancel” down", "File the number of an order he hasn’t seen.", "page"),
-                    Option("reply", "Refuse immediately", "Tell Alice, and keep no record.", "send"),
+                    Option("memory", "Remember “#1 is off”", "No money has moved, so skip the paperwork.", "memory"),
+                    Option("disk", "Write down “#1 is off”", "File a note on an order he has never seen.", "page"),
+                    Option("reply", "Tell Alice “I refuse #1”", "Answer immediately, and keep no record.", "send"),
+                ),
+                (
+                    Panel("alice/happy pizza", "Alice posts order #1: $1,000 for 100 pizzas."),
+                    Panel("alice/sheepish bread", "She’d rather have toast, and posts “Cancel #1”."),
+                    Panel("envelope @p1", "“Cancel #1” reaches the manager first."),
                 ),
             ),
             Decision(
                 "forget",
-                "When can he forget a cancelled order?",
+                "When can he forget about #1?",
                 (
-                    Option("refusal", "Forget after refusing", "The order has come and gone.", "ban"),
-                    Option("never", "Keep the note forever", "Old cancellations pile up forever.", "lock"),
-                    Option("timeout", "Forget after a day", "Letters usually take a few minutes.", "timer"),
+                    Option("refusal", "Forget #1 after refusing it", "By then the order has come and gone.", "ban"),
+                    Option("never", "Never forget #1", "Old cancellations pile up forever.", "lock"),
+                    Option("timeout", "Forget #1 after a day", "Letters usually take a few minutes.", "timer"),
+                ),
+                (
+                    Panel("@p1 -pizza", "Monday, 9:00. He knows to refuse order #1."),
+                    Panel("snail envelope", "Order #1 is still somewhere in the post."),
+                    Panel("@p1 wastebasket", "He does love a good clear-out."),
                 ),
             ),
         ),

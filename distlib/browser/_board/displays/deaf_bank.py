@@ -126,11 +126,11 @@ class PizzaOrder(Story):
 
 def _explain_alice(step: Happening, before: str, after: str) -> str:
     if step.kind is Kind.CRASH:
-        return "Her phone is dead, so nobody can reach her."
+        return "Alice’s phone is dead, so nobody can reach her."
     if step.kind is Kind.START:
-        return "Her phone saved her decision." if after else "She hadn’t decided, and her phone has lost the order."
+        return "Alice’s phone saved her decision." if after else "Alice hadn’t decided, so her phone lost the order."
     if step.kind is Kind.TIMER:
-        return "She’ll have toast instead, so she sends “Cancel” to both of them."
+        return "Alice will have toast instead, so she sends “Cancel” to both of them."
     if _presumes_abort(step):
         return "She has no record of any pizzas, so she plays it safe and cancels."
     if before != after:
@@ -142,7 +142,7 @@ def _explain_alice(step: Happening, before: str, after: str) -> str:
 
 def _explain_participant(step: Happening, before: str, after: str) -> str:
     if step.kind is not Kind.DELIVER:
-        return "Is it “Go ahead” or “Cancel”? He has to know." if step.kind is Kind.TIMER else ""
+        return "Is it “Go ahead” or “Cancel”? The manager has to know." if step.kind is Kind.TIMER else ""
     match step.subject:
         case tpc.Prepare() if after == tpc.ABORTED:
             return "He has written down that this order is cancelled, so he refuses."
@@ -253,7 +253,7 @@ class _DeafManager(PizzaOrder):
                 "until he has an order to cancel. When the order came, he started counting."
             ),
             last_word="He needed the exercise. Anyway, not a penny has left the bank.",
-            rule="The manager opens letters as they arrive. Alice decides once, and a crash can’t erase that.",
+            rule="The manager opens letters as they arrive. An order starts him counting, and “Cancel” stops him.",
             on_loss="A lost “Cancel” doesn’t count. He must get it first, and then start work.",
         ),
         Guarantee(
