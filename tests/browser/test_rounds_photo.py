@@ -1,4 +1,4 @@
-"""The photo's later rounds: what can replace a tombstone, and when a photo counts as newer than its tombstone."""
+"""The photo's later rounds: what can replace a tombstone, and how a photo gets past one that stays forever."""
 
 import pytest
 
@@ -9,6 +9,7 @@ from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from tests.browser.moves import note_and_win
 
 NAME = "back from the dead"
+PHOTO, TOMBSTONE = "deliver a>b File", "deliver a>b Tombstone"
 
 
 def is_broken(*keys):
@@ -16,14 +17,21 @@ def is_broken(*keys):
     return bool(explore(**{**games.arguments(NAME), **draft.arguments}, stop_at_violation=True).violations)
 
 
-def test_the_newest_tombstone_is_enough_only_if_stamps_never_go_back():
-    assert not is_broken("count", "latest")
-    assert is_broken("clock", "latest")
+def test_a_count_is_enough_only_if_duplicates_keep_their_number():
+    assert not is_broken("drop", "count")
+    assert is_broken("renumber", "count")
 
 
-@pytest.mark.parametrize("cleanup", ["acknowledged", "month"])
-def test_version_numbers_do_not_help_a_phone_that_forgets_them(cleanup):
-    assert is_broken("count", cleanup)
+@pytest.mark.parametrize("record", ["unacknowledged", "newest"])
+def test_a_phone_that_bins_any_tombstone_and_keeps_no_count_lets_a_photo_back(record):
+    assert is_broken("drop", record)
+
+
+@pytest.mark.parametrize(("phone_syncs_first", "is_won"), [(False, False), (True, True)])
+def test_the_first_round_depends_on_which_device_syncs_first(phone_syncs_first, is_won):
+    board = games.board(NAME)
+    syncs = ["timer a gossip"] * phone_syncs_first + ["timer b gossip", "deliver b>a"]
+    assert bool(note_and_win(board, *board.display.prelude, "timer a update", *syncs)[1]) == is_won
 
 
 def test_the_phone_refuses_to_tidy_up_until_the_laptop_has_acknowledged_the_tombstone():
@@ -36,15 +44,17 @@ def test_the_phone_refuses_to_tidy_up_until_the_laptop_has_acknowledged_the_tomb
     assert note_and_win(board, *start, *acknowledgement, tidy, old_sync)[1]
 
 
+def play_with_names(*keys):
+    return note_and_win(CHANGES[NAME][1].board(games.arguments(NAME)), *keys)
+
+
 def test_a_stale_sync_loses_to_a_tombstone_that_stays_forever():
-    board = CHANGES[NAME][1].board(games.arguments(NAME))
-    photo, tombstone = (f"deliver b>a State(data LwwRegister(value {value}" for value in ("x", "nothing"))
-    moves = ("timer b gossip", "timer a update", "timer a gossip", "deliver a>b", "timer b gossip", tombstone, photo)
-    assert note_and_win(board, *moves) == ("1:35 is later than 1:30, so the tombstone wins.", None)
+    note, won = play_with_names(PHOTO, "timer b gossip", TOMBSTONE, "deliver b>a")
+    assert "That name is on the tombstone" in note
+    assert not won
 
 
-@pytest.mark.parametrize("waits", range(5))
-def test_the_photo_returns_only_if_it_is_deleted_just_after_the_clocks_go_back(waits):
-    board = CHANGES[NAME][1].board(games.arguments(NAME))
-    _, won = note_and_win(board, *["timer a wait"] * waits, "timer a update", "timer b gossip", "deliver b>a")
-    assert bool(won) == (waits == 2)
+def test_a_duplicate_gets_a_new_name_only_if_it_arrives_before_the_tombstone():
+    assert "turns the photo away" in play_with_names(PHOTO, TOMBSTONE, PHOTO)[0]
+    _, won = play_with_names(PHOTO, PHOTO, TOMBSTONE, "timer b gossip", "deliver b>a")
+    assert won["harm"] == "Back under a false name"

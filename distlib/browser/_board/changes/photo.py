@@ -8,19 +8,16 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.photo import Photo
+from distlib.browser._board.displays.photo import Photo, dignity
 from distlib.file_systems.gossip import deletion
 from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
 from distlib.file_systems.gossip.protocol import UPDATE_INTERVAL, Replica
-from distlib.node import Map, Message, Send, SetTimer, Step, World
+from distlib.node import Map, Message, Node, Send, SetTimer, Step, World
 
-TAKEN = 130
-"""The photo's timestamp in round 3. A time of day is written as its digits, so this is 1:30."""
-_READINGS = (135, 155, 115, 135, 155)
-"""What the phone's clock shows at intervals of 20 minutes, on the night when it goes back from 2:00 to 1:00."""
+_ORIGINAL, _RENAMED = "party.jpg", "party (1).jpg"
 
 
-def is_tombstone(data: Any) -> bool:
+def _is_tombstone(data: Any) -> bool:
     """Return whether a register records a deletion."""
     return bool(data.time) and not data.value
 
@@ -42,7 +39,7 @@ class _AcknowledgingReplica(Replica):
 
     def on_state(self, peer: str, data: Crdt, seen: Map) -> Step[Self]:
         node, effects = super().on_state(peer, data, seen)
-        return node, (*effects, Send(peer, Deleted())) if is_tombstone(data) else effects
+        return node, (*effects, Send(peer, Deleted())) if _is_tombstone(data) else effects
 
 
 @dataclass(frozen=True)
@@ -62,66 +59,83 @@ class _CautiousReplica(Replica):
             return super().on_timer(name)
         if self.is_acknowledged:
             return self.store(LwwRegister(), self.seen)
-        return replace(self, has_refused=is_tombstone(self.data)), (SetTimer("tidy", UPDATE_INTERVAL),)
+        return replace(self, has_refused=_is_tombstone(self.data)), (SetTimer("tidy", UPDATE_INTERVAL),)
 
     def on_deleted(self, peer: str) -> Step[Self]:
         return replace(self, is_acknowledged=True, has_refused=False), ()
 
 
+def _photo_on_both() -> dict[str, Replica]:
+    """Return a cautious phone and an acknowledging laptop, both of which already have the photo."""
+    nodes = {"a": deletion(_CautiousReplica)["a"], "b": deletion(_AcknowledgingReplica)["b"]}
+    return {name: replace(node, data=LwwRegister("x", 1, "a"), seen=Map(a=1)) for name, node in nodes.items()}
+
+
 @dataclass(frozen=True)
-class _WallClockReplica(Replica):
-    """A replica that never discards its tombstone, and takes the tombstone's timestamp from the local time of day."""
+class File(Message):
+    """A copy of the photo, under a file name."""
 
-    ticks: int = 0
+    name: str
 
-    @property
-    def clock(self) -> int:
-        """The local time of day."""
-        return _READINGS[self.ticks]
 
-    def on_start(self, saved: Any) -> Step[Self]:
-        node, effects = super().on_start(saved)
-        return node, (*effects, SetTimer("wait", UPDATE_INTERVAL))
+@dataclass(frozen=True)
+class Tombstone(Message):
+    """Phone to laptop: the file with this name has been deleted."""
+
+    name: str
+
+
+@dataclass(frozen=True)
+class _Folder(Node[Message, None]):
+    """A device that keeps its tombstones forever, and refuses any file that one of them names."""
+
+    files: tuple[str, ...] = ()
+    tombstones: frozenset[str] = frozenset()
+
+    def on_file(self, peer: str, name: str) -> Step[Self]:
+        is_known = name in self.tombstones or name in self.files
+        return self if is_known else replace(self, files=(*self.files, name)), ()
+
+
+class _PhoneFolder(_Folder):
+    """A phone that has just synced the photo and then deleted it."""
+
+    def on_start(self, saved: None) -> Step[Self]:
+        node = replace(self, tombstones=frozenset({_ORIGINAL}))
+        return node, (Send("b", File(_ORIGINAL)), Send("b", Tombstone(_ORIGINAL)))
+
+
+class _LaptopFolder(_Folder):
+    """A laptop that renames an incoming file if its name is taken. It has room for one renamed file."""
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, (SetTimer("gossip", UPDATE_INTERVAL),)
 
     def on_timer(self, name: str) -> Step[Self]:
-        if name == "update":
-            return self.store(LwwRegister(None, self.clock, self.name), self.seen | {self.name: 2})
-        if name != "wait":
-            return super().on_timer(name)
-        if self.is_too_late_to_wait:
-            return self, ()
-        return replace(self, ticks=self.ticks + 1), (SetTimer("wait", UPDATE_INTERVAL),)
+        return self, (*(Send("a", File(file)) for file in self.files), SetTimer("gossip", UPDATE_INTERVAL))
 
-    @property
-    def is_too_late_to_wait(self) -> bool:
-        """Whether the game has stopped the clock, because the night is over or the tombstone has its timestamp."""
-        return is_tombstone(self.data) or self.ticks == len(_READINGS) - 1
+    def on_file(self, peer: str, name: str) -> Step[Self]:
+        return super().on_file(peer, _RENAMED if name in self.files else name)
+
+    def on_tombstone(self, peer: str, name: str) -> Step[Self]:
+        files = tuple(file for file in self.files if file != name)
+        return replace(self, files=files, tombstones=self.tombstones | {name}), ()
 
 
-def photo_on_both(phone: type[Replica], time: int = 1, laptop: type[Replica] = Replica) -> dict[str, Replica]:
-    """Return a phone and a laptop of the given classes, both of which already have the photo."""
-    nodes = {"a": deletion(phone)["a"], "b": deletion(laptop)["b"]}
-    return {name: replace(node, data=LwwRegister("x", time, "a"), seen=Map(a=1)) for name, node in nodes.items()}
+def _phone_stays_empty(world: World) -> bool:
+    """Check that the phone doesn't hold the deleted photo under any name."""
+    phone: Any = world.nodes["a"]
+    return not phone.files
 
 
 # Their displays -------------------------------------------------------------------------------------------------------
 
 
-class SharedTombstone(Photo):
-    """A game that starts with the photo on both devices, and in which a sync can carry the tombstone."""
+class _Acknowledgement(Photo):
+    """Shows a phone with separate buttons for syncing and for tidying up, and the laptop's acknowledgement."""
 
-    def message(self, message: Any) -> Label:
-        return Label("Tombstone", "good") if is_tombstone(message.data) else super().message(message)
-
-    def explain(self, step: Happening) -> str:
-        old: Any = step.before.nodes[step.name]
-        if step.subject == "gossip" and is_tombstone(old.data):
-            return f"The {self.device(step)} sends a copy of its tombstone."
-        if isinstance(step.subject, str) or not is_tombstone(step.subject.data):
-            return super().explain(step)
-        if old.data.value:
-            return f"The {self.device(step)} deletes its copy of the photo, and keeps the tombstone instead."
-        return f"The {self.device(step)} already has this tombstone."
+    cause = "An old sync was still carrying the photo."
+    timers: ClassVar = {**Photo.timers, "tidy": "Tidy up"}
 
     def outlook(self, world: World) -> tuple[str, str]:
         phone: Any = world.nodes["a"]
@@ -135,35 +149,31 @@ class SharedTombstone(Photo):
             return "The tombstone is standing guard.", "good"
         return "The phone is spotless. Party? What party?", "wait"
 
-
-class _Acknowledgement(SharedTombstone):
-    """Shows a phone with separate buttons for syncing and for tidying up, and the laptop's acknowledgement."""
-
-    cause = "An old sync was still carrying the photo."
-    timers: ClassVar = {**SharedTombstone.timers, "tidy": "Tidy up"}
-
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
-        if timer == "tidy" and not is_tombstone(node.data):
+        if timer == "tidy" and not _is_tombstone(node.data):
             return ""
-        if (name, timer) == ("b", "gossip") and is_tombstone(node.data):
+        if (name, timer) == ("b", "gossip") and _is_tombstone(node.data):
             return ""  # the laptop has already acknowledged the tombstone
         return super().action(name, timer, world)
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        if name == "a" and is_tombstone(node.data) and node.has_refused:
+        if name == "a" and _is_tombstone(node.data) and node.has_refused:
             return Label("won’t tidy yet", "good")
         return super().status(name, world)
 
     def message(self, message: Any) -> Label:
-        return Label("Deleted it too", symbol="thumb") if isinstance(message, Deleted) else super().message(message)
+        if isinstance(message, Deleted):
+            return Label("Deleted it too", symbol="thumb")
+        return Label("Tombstone", "good") if _is_tombstone(message.data) else super().message(message)
 
     def is_redundant(self, target: str, message: Any) -> bool:
         return not isinstance(message, Deleted) and super().is_redundant(target, message)
 
     def explain(self, step: Happening) -> str:
         phone: Any = step.after.nodes["a"]
+        old: Any = step.before.nodes[step.name]
         match step.subject:
             case "tidy" if phone.is_acknowledged:
                 return "Both devices have deleted the photo, so the phone bins its tombstone. Twelve bytes saved!"
@@ -173,77 +183,81 @@ class _Acknowledgement(SharedTombstone):
                 return "The phone already knows."
             case Deleted():
                 return "The phone now knows that the laptop’s copy is gone, so it is willing to tidy up."
-        return super().explain(step)
+            case "gossip" if _is_tombstone(old.data):
+                return f"The {self.device(step)} sends a copy of its tombstone."
+        if isinstance(step.subject, str) or not _is_tombstone(step.subject.data):
+            return super().explain(step)
+        if old.data.value:
+            return f"The {self.device(step)} deletes its copy of the photo, and keeps the tombstone instead."
+        return f"The {self.device(step)} already has this tombstone."
+
+    def harm(self, world: World) -> str:
+        return super().harm(world) and "Deleted twice, back anyway"
 
 
-def time_of_day(digits: int) -> str:
-    return f"{digits // 100}:{digits % 100:02}"
-
-
-class _Timestamps(SharedTombstone):
-    """Shows the phone's clock, and the timestamp of every photo and tombstone."""
-
-    cause = "The clocks went back, and the photo came back."
-    timers: ClassVar = {**SharedTombstone.timers, "wait": "Wait 20 min"}
+class _FileNames(Photo):
+    """Shows the name on every file and tombstone."""
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
-        if timer == "wait" and node.is_too_late_to_wait:
-            return ""
-        if (name, timer) == ("a", "gossip") and node.data.value:
-            return ""  # the laptop already has the photo
-        return super().action(name, timer, world)
+        return self.timer(name, timer) if node.files else ""
 
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
-        if name == "a" and not node.covers(Map(a=2)):
-            return Label(f"{time_of_day(node.clock)} am")
-        return super().status(name, world)
+        if node.files:
+            return Label("has the photo" if len(node.files) == 1 else "has it twice", "wait")
+        return Label("blocks this name", "good") if node.tombstones else Label("no photo")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
-        (picture,) = super().entries(name, world)
-        return [picture._replace(text=f"{'Taken' if node.data.value else 'Deleted'} {time_of_day(node.data.time)}")]
+        if node.files:
+            return [Entry(node.files[-1], shade=1, symbol="photo")]
+        if node.tombstones:
+            return [Entry(_ORIGINAL, symbol="tombstone")]
+        return [Entry("No photo", is_firm=False, symbol="ban")]
 
     def message(self, message: Any) -> Label:
-        return super().message(message)._replace(detail=time_of_day(message.data.time))
+        if isinstance(message, File):
+            return Label(message.name, "wait")
+        return Label("Tombstone", "good", message.name)
 
-    def stake(self, world: World) -> Stake:
-        phone: Any = world.nodes["a"]
-        stake = super().stake(world)
-        return stake._replace(figures=[*stake.figures, ("Phone’s clock", time_of_day(phone.clock))])
-
-    def outlook(self, world: World) -> tuple[str, str]:
-        phone: Any = world.nodes["a"]
-        if phone.data.value:
-            if phone.clock < TAKEN:
-                return f"The clocks have gone back! It’s {time_of_day(phone.clock)} again.", "wait"
-            is_past = phone.ticks > _READINGS.index(min(_READINGS))
-            return "It’s getting late. Try “Undo”." if is_past else "Ann wants the photo gone.", "good"
-        if phone.data.time > TAKEN:
-            return "This tombstone will always win. Try “Undo”.", "good"
-        return f"Taken at {time_of_day(TAKEN)}, and deleted at {time_of_day(phone.data.time)}…", "wait"
+    def is_redundant(self, target: str, message: Any) -> bool:
+        return False
 
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         new: Any = step.after.nodes[step.name]
         match step.subject:
-            case "wait" if new.clock < old.clock:
-                return f"At 2:00 the clocks go back, so it’s now {time_of_day(new.clock)}. An extra hour of party!"
-            case "wait":
-                return f"Ann dances on. It’s now {time_of_day(new.clock)}."
-            case "update":
-                return f"The phone checks its clock, and writes “Deleted {time_of_day(new.clock)}” on the tombstone."
             case str():
-                return super().explain(step)
-        if step.subject.data == old.data:
-            return super().explain(step)
-        earlier, later = sorted((old.data, step.subject.data), key=lambda data: data.time)
-        winner = "photo" if later.value else "tombstone"
-        return f"{time_of_day(later.time)} is later than {time_of_day(earlier.time)}, so the {winner} wins."
+                return "The laptop sends every file that it has."
+            case Tombstone() if new.files:
+                return f"The laptop deletes {_ORIGINAL}. Nobody said anything about {_RENAMED}."
+            case Tombstone():
+                return f"The laptop now has no {_ORIGINAL}, and will block that name forever."
+            case File(name) if name in old.tombstones:
+                return f"That name is on the tombstone, so the {self.device(step)} turns the photo away."
+        if step.name == "a":
+            return "That name isn’t on the tombstone. Welcome, total stranger!"
+        if old == new:
+            return "The laptop has no room for a third lampshade."
+        if old.files:
+            return f"The laptop already has a {_ORIGINAL}, so it saves this one as {_RENAMED}."
+        return f"The laptop has no file called {_ORIGINAL} yet, so it saves the photo under that name."
+
+    def stake(self, world: World) -> Stake:
+        laptop: Any = world.nodes["b"]
+        if self.harm(world):
+            note, tone = "Different name, same lampshade.", "bad"
+        elif _RENAMED in laptop.files:
+            note, tone = "The photo has a second name.", "wait"
+        elif laptop.tombstones:
+            note, tone = "It worked: both devices block it. Try “Undo”.", "good"
+        else:
+            note, tone = "The tombstone is standing guard.", "good"
+        return dignity(note, tone, len(laptop.files))
 
     def harm(self, world: World) -> str:
-        return super().harm(world) and "Deleted before it was taken"
+        return "" if _phone_stays_empty(world) else "Back under a false name"
 
 
 # The changes ----------------------------------------------------------------------------------------------------------
@@ -262,22 +276,26 @@ _HOTFIXES = (
         ),
         hint="The laptop will have to delete its copy. Where else could you keep one until later?",
         display=_Acknowledgement(),
-        arguments={"nodes": photo_on_both(_CautiousReplica, laptop=_AcknowledgingReplica)},
+        arguments={"nodes": _photo_on_both()},
     ),
     Change(
         title="Keep the tombstone forever",
-        boast="No more tidying. Send all the old copies you like.",
-        last_word="It works perfectly on 364 nights of the year.",
+        boast="No more tidying. That name is banned for life.",
+        last_word="That’s a different photo. Of an identical lampshade.",
         star=1,
-        rule="Tombstones now stay forever. When a tombstone meets a photo, the later timestamp wins.",
-        so_far="Both devices have the photo. Summer time ends tonight: at 2:00, the clocks go back to 1:00.",
+        rule="Tombstones stay forever and block photos by name. The laptop never overwrites a file: it keeps both.",
+        so_far="Ann synced party.jpg and then deleted it. Neither message has reached the laptop yet.",
         why=(
-            "You deleted the photo just after the clocks went back, so the tombstone looked older than the photo. "
-            "Keeping the later one is called “last writer wins”, and it’s only as reliable as the clock."
+            "You duplicated the photo, so the laptop renamed the second copy, and no tombstone had that name. "
+            "Real systems give each item a unique ID, which stays the same in every copy."
         ),
-        hint="The photo says 1:30. Will the phone’s clock ever show an earlier time than that?",
-        display=_Timestamps(),
-        arguments={"nodes": photo_on_both(_WallClockReplica, TAKEN)},
+        hint="The tombstone knows only one name. What would make the laptop invent another?",
+        needs_resend=True,
+        display=_FileNames(),
+        arguments={
+            "nodes": {"a": _PhoneFolder(), "b": _LaptopFolder()},
+            "always": {"stays deleted": _phone_stays_empty},
+        },
     ),
 )
 

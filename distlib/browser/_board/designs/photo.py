@@ -1,206 +1,293 @@
-"""The photo's blueprint: how changes are ordered, and how tombstones are cleared out."""
+"""The photo's blueprint: how a duplicate is numbered, and what the phone remembers of two deleted photos."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
-from distlib.browser._board.changes.photo import TAKEN, SharedTombstone, is_tombstone, photo_on_both, time_of_day
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
-from distlib.browser._board.display import Entry, Happening, Label
-from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
-from distlib.file_systems.gossip.protocol import UPDATE_INTERVAL, Replica
-from distlib.node import Map, SetTimer, Step, World
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.photo import Photo, dignity
+from distlib.file_systems.gossip.protocol import UPDATE_INTERVAL
+from distlib.node import Map, Message, Node, Send, SetTimer, Step, World
 
-_MONTH, _MONTH_SECONDS = "month", 30 * 24 * 3600.0
-_CORRECT, _FAST_TIME, _TRUE_TIME = "correct", 131, 129
-"""The timer that corrects the phone's clock, and the time of day before and after it fires."""
+_PARTY, _THUMB = "party", "thumb"
+_NUMBERS = {_PARTY: 1, _THUMB: 2}
+_ALBUM = Map({number: subject for subject, number in _NUMBERS.items()})
+_NEXT_NUMBER = 3
 
 
 @dataclass(frozen=True)
-class _Device(Replica):
-    """A replica that stamps a deletion with its `clock` if it has one, and otherwise with the next version number.
+class Copy(Message):
+    """A numbered photo. Its `subject` stands for the pixels, which no device compares."""
 
-    Its `cleanup` policy discards a tombstone once it is "acknowledged", or after a `_MONTH`. With "latest", it keeps
-    only the newest tombstone, which blocks every older sync. This album has only one photo, so its tombstone stays.
+    number: int
+    subject: str
+
+
+@dataclass(frozen=True)
+class Tombstone(Message):
+    """Phone to laptop: the photo with this number has been deleted."""
+
+    number: int
+
+
+@dataclass(frozen=True)
+class Deleted(Message):
+    """Laptop to phone: an acknowledgement of a tombstone."""
+
+    number: int
+
+
+@dataclass(frozen=True)
+class _Phone(Node[Message, None]):
+    """A phone that has taken two photos, and may delete them in either order.
+
+    Its `record` is the key of the chosen option: it keeps the "unacknowledged" tombstones, the "newest" tombstone, or
+    only a "count" of the photos that it has had.
     """
 
-    cleanup: str = "latest"
-    clock: int | None = None
+    record: str
+    album: Map = _ALBUM
+    tombstones: frozenset[int] = frozenset()
+    count: int = len(_ALBUM)
+    deleted: frozenset[str] = frozenset()
+    """A ghost field with the subjects of the deleted photos."""
 
-    def on_start(self, saved: Any) -> Step[Self]:
-        node, effects = super().on_start(saved)
-        return node, (*effects, SetTimer(_CORRECT, UPDATE_INTERVAL)) if self.clock else effects
+    def on_start(self, saved: None) -> Step[Self]:
+        duplicate = Send("b", Copy(_NUMBERS[_PARTY], _PARTY))
+        return self, (duplicate, *(SetTimer(subject, UPDATE_INTERVAL) for subject in _NUMBERS))
 
-    def store(self, data: Crdt, seen: Any) -> Step[Self]:
-        node, effects = super().store(data, seen)
-        if self.cleanup == _MONTH and is_tombstone(data) and not is_tombstone(self.data):
-            return node, (*effects, SetTimer(_MONTH, (_MONTH_SECONDS, _MONTH_SECONDS)))
-        return node, effects
+    def on_timer(self, subject: str) -> Step[Self]:
+        number = _NUMBERS[subject]
+        kept = {"unacknowledged": {*self.tombstones, number}, "newest": {number}}.get(self.record, ())
+        node = replace(self, album=self.album - {number}, tombstones=frozenset(kept), deleted=self.deleted | {subject})
+        return node, (Send("b", Tombstone(number)),)
 
-    def tidy(self) -> Step[Self]:
-        """Discard the tombstone."""
-        return self.store(LwwRegister(), self.seen)
+    def on_deleted(self, peer: str, number: int) -> Step[Self]:
+        return replace(self, tombstones=self.tombstones - {number}) if self.record == "unacknowledged" else self, ()
+
+    def on_copy(self, peer: str, number: int, subject: str) -> Step[Self]:
+        if number <= self.count if self.record == "count" else number in self.tombstones:
+            return self, ()
+        return replace(self, album=self.album | {number: subject}, count=max(self.count, number)), ()
+
+
+@dataclass(frozen=True)
+class _Laptop(Node[Message, None]):
+    """A laptop that has both photos, and room for every tombstone. If it `renumbers`, a duplicate gets a new number."""
+
+    renumbers: bool
+    album: Map = _ALBUM
+    tombstones: frozenset[int] = frozenset()
+
+    def on_start(self, saved: None) -> Step[Self]:
+        return self, (SetTimer("gossip", UPDATE_INTERVAL),)
 
     def on_timer(self, name: str) -> Step[Self]:
-        if name == _CORRECT:
-            return replace(self, clock=_TRUE_TIME), ()
-        if name == "update" and self.clock:
-            return self.store(LwwRegister(None, self.clock, self.name), self.seen | {self.name: 2})
-        return self.tidy() if name == _MONTH else super().on_timer(name)
+        return self, (*(Send("a", Copy(*photo)) for photo in self.album.items()), SetTimer(name, UPDATE_INTERVAL))
 
-    def on_state(self, peer: str, data: Crdt, seen: Map) -> Step[Self]:
-        is_acknowledged = is_tombstone(data) and (self.name, self.cleanup) == ("a", "acknowledged")
-        return self.tidy() if is_acknowledged else super().on_state(peer, data, seen)
+    def on_copy(self, peer: str, number: int, subject: str) -> Step[Self]:
+        is_renumbered = self.renumbers and number in self.album
+        return replace(self, album=self.album | {_NEXT_NUMBER: subject}) if is_renumbered else self, ()
+
+    def on_tombstone(self, peer: str, number: int) -> Step[Self]:
+        node = replace(self, album=self.album - {number}, tombstones=self.tombstones | {number})
+        return node, (Send(peer, Deleted(number)),)
 
 
-class _Stamps(SharedTombstone):
-    """Shows any of the designs, with the stamp on every photo and deletion."""
+def _stays_deleted(world: World) -> bool:
+    """Check that the phone holds no deleted photo under any number."""
+    phone: Any = world.nodes["a"]
+    return not phone.deleted & {*phone.album.values()}
+
+
+def _party_numbers(device: Any) -> list[int]:
+    """Return the numbers under which a device holds the party photo."""
+    return sorted(number for number, subject in device.album.items() if subject == _PARTY)
+
+
+def _is_gone(world: World) -> bool:
+    """Return whether neither device has the party photo."""
+    return not any(map(_party_numbers, world.nodes.values()))
+
+
+def _listed(numbers: Any) -> str:
+    return ", ".join(f"#{number}" for number in sorted(numbers))
+
+
+class _Numbers(Photo):
+    """Shows any of the designs: where the party photo is, and what each device remembers."""
 
     triumph = "Deleted for good"
-    timers: ClassVar = {**SharedTombstone.timers, _MONTH: "Wait a month", _CORRECT: "Set the clock"}
+    timers: ClassVar = {"gossip": "Sync", _PARTY: "Delete #1", _THUMB: "Delete #2"}
 
-    def __init__(self, order: str) -> None:
-        self.uses_clock = order == "clock"
-        self.cause = "The photo looked newer than its deletion." if self.uses_clock else "The phone forgot too much."
+    def __init__(self, record: str) -> None:
+        self.shows_acknowledgements = record == "unacknowledged"
 
-    def stamp(self, data: Any) -> str:
-        """Return a register's time of day or version number."""
-        return time_of_day(data.time) if self.uses_clock else f"#{data.time}"
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        return self.timer(name, timer)
+
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "a" and node.record == "count":
+            return Label(f"has had #1 to #{node.count}", "good")
+        return Label(f"blocks {_listed(node.tombstones)}", "good") if node.tombstones else Label("no tombstone")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
-        (picture,) = super().entries(name, world)
-        return [picture._replace(text=f"{picture.text} {self.stamp(node.data)}") if node.data.time else picture]
+        if numbers := _party_numbers(node):
+            return [Entry(_listed(numbers), shade=1, symbol="photo")]
+        if _NUMBERS[_PARTY] in node.tombstones:
+            return [Entry("Tombstone #1", symbol="tombstone")]
+        return [Entry("No lampshade", is_firm=False, symbol="ban")]
 
     def message(self, message: Any) -> Label:
-        return super().message(message)._replace(detail=self.stamp(message.data))
+        if isinstance(message, Copy):
+            return Label(f"Photo #{message.number}", "wait")
+        if isinstance(message, Tombstone):
+            return Label(f"Tombstone #{message.number}", "good")
+        return Label("Deleted it too", symbol="thumb")
+
+    def is_redundant(self, target: str, message: Any) -> bool:
+        phone_ignores_it = isinstance(message, Deleted) and not self.shows_acknowledgements
+        return bool(message.number == _NUMBERS[_THUMB]) or phone_ignores_it
 
     def explain(self, step: Happening) -> str:
         return ""  # the scripts have their own notes
 
-    def outlook(self, world: World) -> tuple[str, str]:
+    def stake(self, world: World) -> Stake:
+        copies = sum(len(_party_numbers(device)) for device in world.nodes.values())
+        if self.harm(world):
+            return dignity("The phone took it for a new photo.", "bad", copies)
+        return dignity(
+            "Ann wants the photo gone." if copies else "The photo is gone from both devices.", "good", copies
+        )
+
+    def harm(self, world: World) -> str:
         phone: Any = world.nodes["a"]
-        if phone.data.value:
-            return "Ann wants the photo gone.", "good"
-        if not _is_gone(world):
-            return "The laptop still has its old copy.", "wait"
-        return "The photo is gone from both devices.", "good"
+        if _stays_deleted(world):
+            return ""
+        return "Back under a false name" if _NEXT_NUMBER in phone.album else "The photo is back"
 
 
-def _is_gone(world: World) -> bool:
-    """Return whether neither device has the photo."""
-    devices: list[Any] = [*world.nodes.values()]
-    return not any(device.data.value for device in devices)
-
-
-_PHOTO, _DELETION = "State(data LwwRegister(value x", "State(data LwwRegister(value nothing"
-_SO_FAR = "Both devices have the photo. The laptop has just synced, and the engineer is holding that sync back."
-_HELD, _OLD_SYNC = Move("timer b gossip"), f"deliver b>a {_PHOTO}"
+_DUPLICATE, _OLD_SYNC = "deliver a>b Copy", "deliver b>a Copy(number 1"
+_HELD = Move("timer b gossip", "The laptop syncs, and the engineer holds that sync back.")
 _DELETED = (
-    _HELD,
-    Move("timer a update", "Taking the photo was change #1. Ann deletes it, so its tombstone is #2."),
-    Move("timer a gossip", "The phone sends the tombstone to the laptop."),
-    Move(f"deliver a>b {_DELETION}", "#2 is newer than #1, so the laptop deletes its copy."),
+    Move(f"timer a {_PARTY}", "Ann deletes #1, and the phone tells the laptop."),
+    Move("deliver a>b Tombstone(number 1", "The laptop deletes its copy too."),
 )
-_RETURNS = Move(_OLD_SYNC, "The old sync arrives. The phone has no record of #2, so it saves the photo.")
 
-_CLOCK_GOES_BACK: dict[str, Any] = {
-    "script": (
-        _HELD,
-        Move(f"timer a {_CORRECT}", "The phone’s clock was two minutes fast, so the internet sets it back to 1:29."),
-        Move("timer a update", "Ann deletes the photo at 1:29."),
-        Move(_OLD_SYNC, "The old sync arrives. 1:30 is later than 1:29, so the photo wins."),
-    ),
-    "why": (
-        "Correcting a fast clock sets it back, so the deletion looked older than the photo again. A later change "
-        "must always get a higher timestamp, and a wall clock can’t guarantee that."
-    ),
-    "last_word": "It’s a very accurate clock. Now.",
-}
-_WITH_NUMBERS: dict[str, dict[str, Any]] = {
-    "acknowledged": {
+_ENDINGS: dict[str, dict[str, Any]] = {
+    "renumber": {
         "script": (
-            *_DELETED,
-            Move("timer b gossip", "The laptop acknowledges the tombstone by sending it back."),
-            Move(f"deliver b>a {_DELETION}", "Both devices have the tombstone, so the phone drops its own."),
-            _RETURNS,
+            Move(_DUPLICATE, "The laptop already has a #1, so it saves the duplicate as #3."),
+            Move(f"timer a {_PARTY}", "Ann deletes #1."),
+            Move("timer b gossip", "The laptop sends every photo that it has."),
+            Move("deliver b>a Copy(number 3", "The phone has never heard of #3. Welcome, total stranger!"),
         ),
         "why": (
-            "Both devices had deleted the photo, but the network still had a copy. Version numbers help only if the "
-            "phone keeps one to compare."
+            "Ann deleted #1, but its duplicate had become #3, so the phone took it for a new photo. A new number "
+            "disguises a photo just as well as a new name does."
+        ),
+        "last_word": "I learnt that one from you, in round 3.",
+    },
+    "unacknowledged": {
+        "script": (
+            Move(_DUPLICATE),
+            _HELD,
+            *_DELETED,
+            Move("deliver b>a Deleted", "Both devices have deleted #1, so the phone bins its tombstone."),
+            Move(_OLD_SYNC, "The old sync arrives. Nothing blocks #1, so the phone saves it."),
+        ),
+        "why": (
+            "Both devices had deleted #1, so the phone binned its tombstone. But a delayed sync still carried the "
+            "photo, and nothing was left to block it."
         ),
         "last_word": "I learnt that one from you, in round 2.",
     },
-    _MONTH: {
+    "newest": {
         "script": (
+            Move(_DUPLICATE),
+            _HELD,
             *_DELETED,
-            Move(f"timer a {_MONTH}", "The engineer takes a month off, and the phone drops its tombstone."),
-            _RETURNS,
+            Move(f"timer a {_THUMB}", "Ann deletes #2, the photo of her thumb. Its tombstone replaces #1’s."),
+            Move(_OLD_SYNC, "The old sync arrives. Only #2 is blocked, so the phone saves #1."),
         ),
         "why": (
-            "The old sync stayed in flight for longer than the tombstone lasted. A longer wait makes that less "
-            "likely, but the network can outwait any deadline."
+            "A tombstone blocks only its own photo. When Ann deleted #2, the phone binned #1’s tombstone, so a "
+            "delayed copy of #1 got back in."
         ),
-        "last_word": "I held it for a month and a day. I’m very patient when I’m being petty.",
+        "last_word": "On the bright side, we’ll never see that thumb again.",
     },
-    "latest": {
+    "count": {
         "script": (
+            Move(_DUPLICATE, "The duplicate is still #1, which the laptop already has."),
+            _HELD,
             *_DELETED,
-            Move(_OLD_SYNC, "The old sync arrives. It’s only #1, so the newest tombstone, #2, turns it away."),
+            Move(f"timer a {_THUMB}", "Ann deletes #2 as well. The phone remembers only that it has had #1 to #2."),
+            Move(_OLD_SYNC, "The old sync arrives. The phone has had #1 before, so it turns the photo away."),
         ),
         "why": (
-            "Your count is a version number, which never decreases, so tombstone #2 always beats photo #1. Refusing "
-            "an older sync loses nothing, because only the phone changes the album. Always keep the "
-            "newest number."
+            "Copies keep their number, and the phone has had every number up to its count. If one of those is missing, "
+            "Ann must have deleted it. One count replaces all the tombstones, and a version vector has one per device."
         ),
-        "last_word": "Beaten by one tombstone. I had plans for that space.",
+        "last_word": "Beaten by the number 2. It doesn’t even take twelve bytes.",
     },
 }
+"""Each attack and its explanation, keyed by the option that determines the verdict."""
 
 
-def _draft(order: str, cleanup: str) -> Draft:
-    uses_clock = order == "clock"
-    nodes = {
-        name: _Device(**vars(node), cleanup=cleanup, clock=_FAST_TIME if uses_clock and name == "a" else None)
-        for name, node in photo_on_both(Replica, TAKEN if uses_clock else 1).items()
-    }
-    attack = _CLOCK_GOES_BACK if uses_clock else _WITH_NUMBERS[cleanup]
-    return Draft(display=_Stamps(order), arguments={"nodes": nodes}, so_far=_SO_FAR, **attack)
+def _draft(duplicate: str, record: str) -> Draft:
+    renumbers = duplicate == "renumber"
+    return Draft(
+        display=_Numbers(record),
+        arguments={
+            "nodes": {"a": _Phone(record), "b": _Laptop(renumbers)},
+            "always": {"stays deleted": _stays_deleted},
+        },
+        so_far="Both devices have the lampshade (#1) and a photo of Ann’s thumb (#2).",
+        **_ENDINGS[duplicate if renumbers else record],
+    )
 
 
 BLUEPRINTS = {
     "back from the dead": Blueprint(
-        goal="Keep the deleted photo off Ann’s phone.",
-        premise="Only the phone adds or deletes photos; the laptop just copies. The phone can’t keep every tombstone.",
+        goal="Keep deleted photos off Ann’s phone.",
+        premise="The phone numbers each photo as Ann takes it. The engineer can delay or duplicate any sync.",
         decisions=(
             Decision(
-                "order",
-                "How does a device tell which change is newer?",
+                "duplicate",
+                "What does the laptop do with it?",
                 (
-                    Option("clock", "Use internet time", "It’s very accurate, and ignores summer time.", "timer"),
-                    Option("count", "Number the changes", "The phone counts them: #1, #2, #3…", "ticket"),
+                    Option("renumber", "Save the second #1 as #3", "Never throw away a customer’s photo.", "photo"),
+                    Option("drop", "Ignore the second #1", "Trust the number, without a look at the photo.", "ban"),
+                ),
+                (
+                    Panel("ann/silly snapshot", "Ann takes #1 (a lampshade) and #2 (her thumb)."),
+                    Panel("laptop floppy-disk", "The laptop saves both photos."),
+                    Panel("envelope laptop", "Then another photo marked #1 arrives."),
                 ),
             ),
             Decision(
-                "cleanup",
-                "Which tombstones does the phone keep?",
+                "record",
+                "What does the phone keep?",
                 (
                     Option(
-                        "acknowledged",
-                        "Keep unacknowledged tombstones",
-                        "Bin each one once the laptop says “Deleted it too”.",
+                        "unacknowledged",
+                        "Keep tombstones until confirmed",
+                        "Bin each one when the laptop says “Deleted it too”.",
                         "link",
                     ),
-                    Option(
-                        "latest",
-                        "Keep the newest tombstone",
-                        "Refuse older syncs: the phone already has every older change.",
-                        "shield",
-                    ),
-                    Option(_MONTH, "Keep a month of tombstones", "A sync normally takes only seconds.", "tombstone"),
+                    Option("count", "Keep a count: 2 photos so far", "No tombstones. Accept only #3 and up.", "ticket"),
+                    Option("newest", "Keep the newest tombstone", "Block #2, which Ann deleted last.", "tombstone"),
+                ),
+                (
+                    Panel("ann/shocked snapshot", "Next morning, Ann deletes #1 and then #2."),
+                    Panel("snail envelope", "An old sync is still out there somewhere."),
+                    Panel("mobile-phone headstone", "The phone is too full to keep every tombstone."),
                 ),
             ),
         ),

@@ -23,9 +23,9 @@ def _has_tombstone(world: World) -> bool:
     return bool(phone.data.time) and not phone.data.value
 
 
-def _dignity(world: World) -> str:
-    """Return how Ann is bearing up, which depends on how many devices have the photo."""
-    return ("restored", "dented", "wobbling")[sum(_has_photo(name, world) for name in world.nodes)]
+def dignity(note: str, tone: str, copies: int) -> Stake:
+    """Return a stake that shows Ann's dignity, which falls with each stored copy and is gone once harm is done."""
+    return Stake(note, tone, [("Ann’s dignity", "0%" if tone == "bad" else f"{100 - 30 * copies}%")])
 
 
 def _reaches_laptop(step: Happening) -> bool:
@@ -50,12 +50,13 @@ class Photo(Story):
     title = "Back from the dead"
     story = (
         "Ann has taken a party photo that she already regrets. “Sync” copies it between her phone and her laptop. "
-        "The phone is nearly full, so it likes to tidy up. "
+        "The phone is nearly full, so it tidies up whenever it syncs. "
         "Deleting a photo leaves a “tombstone”: a tiny note that stops old copies from coming back."
     )
     goal = "Make Ann’s deleted photo return to her phone."
-    prelude = ("timer a update",)
-    opening = "Ann wore a lampshade, and her phone has the only evidence."
+    prelude = ("timer a update", "timer a gossip", "deliver a>b")
+    opening = "Both devices have Ann in a lampshade. Her phone is nearly full, so it tidies up whenever it syncs."
+    top: Sequence[str] = ("b",)
     normal = "Ann deletes the photo, and the tombstone turns the laptop’s old copy away."
     normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
     experiments = (
@@ -78,9 +79,9 @@ class Photo(Story):
             _appears_from_nowhere,
         ),
     )
-    hint = "You need a spare copy, and a phone with no tombstone. When does the phone tidy up?"
+    hint = "The tombstone blocks the laptop’s copy. Does it matter which device syncs first?"
     why = (
-        "The phone tidied its tombstone away before it could tell the laptop. With no record of the deletion, it "
+        "You made the phone sync, so it tidied its tombstone away without telling the laptop. It then "
         "mistook the laptop’s old copy for a new photo. Engineers call this zombie data."
     )
     boast = "Deleted means deleted. Nobody will ever see Ann in that lampshade again."
@@ -139,11 +140,11 @@ class Photo(Story):
         new: Any = step.after.nodes[step.name]
         match step.subject:
             case "update" if new.data.value:
-                return "It seemed a good idea at the time. So far, only the phone has it."
+                return "Ann thinks it’s a good idea at the time. So far, only the phone has the photo."
             case "update":
-                return "A tombstone takes its place. It says “Ann deleted this. Don’t let it back in.”"
+                return "The phone swaps the photo for a tombstone: “Ann deleted this. Don’t let it back in.”"
             case "gossip" if old.data != new.data:
-                return "The phone bins the tombstone and frees twelve bytes! Then it syncs what’s left: nothing."
+                return "The phone tidies up and bins the tombstone. Twelve bytes saved! Then it syncs what’s left: nothing."
             case "gossip" if new.data.value:
                 return f"The {self.device(step)} sends a copy of the photo, lampshade and all."
             case "gossip":
@@ -163,7 +164,7 @@ class Photo(Story):
     def stake(self, world: World) -> Stake:
         """Return how close the photo is to coming back, and what that has done to Ann's dignity."""
         note, tone = (self.cause, "bad") if self.harm(world) else self.outlook(world)
-        return Stake(note, tone, [("Ann’s dignity", "in ruins" if self.harm(world) else _dignity(world))])
+        return dignity(note, tone, sum(_has_photo(name, world) for name in world.nodes))
 
     def outlook(self, world: World) -> tuple[str, str]:
         """Say how close the photo is to coming back, and return a tone to match."""
@@ -172,7 +173,7 @@ class Photo(Story):
         if not phone.seen:
             return "Ann hasn’t taken the photo yet.", "good"
         if phone.data.value:
-            return ("A copy has left the phone.", "wait") if is_copied else ("Only the phone has the photo.", "good")
+            return "Ann wants the photo gone.", "good"
         if not is_copied:
             return "It worked: no copy is left anywhere. Try “Undo”.", "good"
         if phone.data.time:
@@ -188,11 +189,6 @@ class Photo(Story):
 
 class _TidyPhone(Photo):
     """Shows round 1's phone, which drops its tombstone at the start of the next sync."""
-
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        """Return a button's label, which says so if a sync will drop the tombstone."""
-        is_tidying = (name, timer) == ("a", "gossip") and _has_tombstone(world)
-        return "Tidy up, then sync" if is_tidying else super().action(name, timer, world)
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Show the phone's empty sync, because the button says that it will sync."""
