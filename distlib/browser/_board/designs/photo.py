@@ -232,7 +232,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "Copies keep their number, and the phone has had every number up to its count. If one of those is missing, "
-            "Ann must have deleted it. One count replaces all the tombstones, and a version vector has one per device."
+            "Ann must have deleted it. That count, called a high-water mark, replaces every tombstone."
         ),
         "last_word": "Beaten by the number 2. It doesn’t even take twelve bytes.",
     },
