@@ -144,7 +144,7 @@ class Photo(Story):
             case "update":
                 return "The phone swaps the photo for a tombstone: “Ann deleted this. Don’t let it back in.”"
             case "gossip" if old.data != new.data:
-                return "The phone tidies up and bins the tombstone. Twelve bytes saved! Then it syncs what’s left: nothing."
+                return "The phone tidies the tombstone away. Twelve bytes saved! Then it syncs what’s left: nothing."
             case "gossip" if new.data.value:
                 return f"The {self.device(step)} sends a copy of the photo, lampshade and all."
             case "gossip":
