@@ -215,10 +215,10 @@ def test_of_two_equally_short_endings_the_board_shows_the_worse():
     assert board.scene(run)["won"]["harm"] == "A bed, but no flight"
 
 
-def test_the_photo_button_says_what_it_will_do_next():
+def test_the_photo_button_says_whether_it_takes_or_deletes_the_photo():
     phones = [scene["nodes"][0] for scene in tour("back from the dead").scenes]
     labels = {(phone["entries"][0]["text"], timer["text"]) for phone in phones for timer in phone["timers"]}
-    actions = {("No photo", "Take a photo"), ("party.jpg", "Delete it"), ("Tombstone", "Tidy up, then sync")}
+    actions = {("No photo", "Take a photo"), ("party.jpg", "Delete it")}
     assert {pair for pair in labels if pair[1] not in ("Sync", "")} == actions
 
 

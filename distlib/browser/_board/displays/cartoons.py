@@ -91,7 +91,8 @@ CARTOONS = {
     # The photo
     "The photo is back": "headstone snapshot ghost",
     "Deleted for good": "broom -snapshot sparkles",
-    "Deleted before it was taken": "headstone alarm-clock snapshot",
+    "Deleted twice, back anyway": "wastebasket snapshot incoming-envelope",
+    "Back under a false name": "headstone disguised-face snapshot",
     # The restaurant
     "Ann eats alone": "chair fork-and-knife-with-plate chair",
     "Pizza for two": "ann/happy clinking-glasses bob/happy",

@@ -148,7 +148,8 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "The laundered pony": [("Cat", "I only changed the envelope, officer.")],
     "Ann hands in the rude draft": [("Ann", "Perhaps he’ll stop before the bit about his beard.")],
     "One essay, two opinions": [("Ann", "So do I get an A or a zero? Can I pick the server?")],
-    "Deleted before it was taken": [("Ann", "So I have 15 minutes to stay away from that lampshade?")],
+    "Deleted twice, back anyway": [("Ann", "Do I have to delete it from the air as well?")],
+    "Back under a false name": [("Ann", "There’s a sequel?"), ("Ann", "I’m changing my name to Ann (1).")],
     "Bob queues behind Bob": [("Bob", "Whoever this Bob is, he’s taking his time.")],
     "Half a horse": [
         ("Mayor", "And it isn’t even the good half."),
