@@ -7,7 +7,7 @@ from typing import Any, ClassVar, NamedTuple
 
 from distlib.browser._board.changes.essay import QuietDirectory, TrustingClient
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Label
 from distlib.browser._board.displays.essay import Essay, disks_with_essay, sharding
 from distlib.node import Message, Send, SetTimer, World
@@ -102,7 +102,7 @@ class _Handover(Essay):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, Receipt):
-            return Label("Got the file", detail="with essay" if message.text else "still blank", symbol="thumb")
+            return Label("Got the file", detail="the newer one" if message.text else "the blank one", symbol="thumb")
         return Label("Ann’s save", symbol="page") if isinstance(message, Forwarded) else super().message(message)
 
     def is_redundant(self, target: str, message: Any) -> bool:
@@ -129,35 +129,37 @@ class _Attack(NamedTuple):
 _BLANK_FILE, _FULL_FILE = "deliver s1>s2 Take(move 1, text )", "deliver s1>s2 Take(move 1, text (client"
 _BLANK_RECEIPT, _FULL_RECEIPT = "deliver s2>s1 Receipt(text )", "deliver s2>s1 Receipt(text (client"
 _SAVE, _SAVED = "deliver client>s1 Write", "deliver s1>client Answer"
-_FILE_ARRIVES = Move(_BLANK_FILE, "It installs the blank file, takes charge of it and replies “Got the file”.")
+_FILE_ARRIVES = Move(
+    _BLANK_FILE, "The new server installs the blank file, takes charge of it and replies “Got the file”."
+)
 _RESENT = (
-    Move(_SAVE, "It saves the essay and sends the file again. Now it needs a new “Got the file”."),
+    Move(_SAVE, "The old server saves the essay and sends the file again. Now it needs a new “Got the file”."),
     Move(_SAVED),
 )
 _REDIRECTED = (
     Move(_SAVE, "The engineer tries your late save. The old server refuses it, and promises Ann nothing."),
     Move("deliver s1>client At", "Ann sends her essay again, this time to the new server."),
     _FILE_ARRIVES,
-    Move(_BLANK_RECEIPT, "It wipes its copy, which hasn’t changed since the file left."),
+    Move(_BLANK_RECEIPT, "The old server wipes its copy, which hasn’t changed since the file left."),
     Move("deliver client>s2 Write"),
     Move("deliver s2>client Answer"),
 )
 
 _OVERTAKEN = _Attack(
     (
-        Move(_SAVE, "It saves the essay, replies to Ann and forwards her save."),
+        Move(_SAVE, "The old server saves the essay, replies to Ann and forwards her save."),
         Move(_SAVED),
         Move(
             "deliver s1>s2 Forwarded",
-            "The save has overtaken the file. The server has nowhere to put it, and drops it.",
+            "The save has overtaken the file. The new server has nowhere to put it, and drops it.",
         ),
         _FILE_ARRIVES,
-        Move(_BLANK_RECEIPT, "The file that it sent has arrived, so it wipes its disk, essay and all."),
+        Move(_BLANK_RECEIPT, "The blank file has arrived, so the old server wipes its disk, essay and all."),
     ),
     cause="The forwarded save came too early, and the old server wiped the only copy.",
     why=(
-        "The old server promised Ann that her late save was safe, but “Got the file” meant the blank file. A "
-        "forwarded save can overtake the file or get lost, and the old server never checked that it had been stored."
+        "The forwarded save can get lost, or arrive before there is a file to put it in. "
+        "The old server still hears “Got the file” for the blank file, and wipes the only copy of the essay."
     ),
     last_word="I didn’t lose a thing. I gave her essay express delivery.",
 )
@@ -165,21 +167,24 @@ _DISCARDED = _Attack(
     (
         *_RESENT,
         _FILE_ARRIVES,
-        Move(_FULL_FILE, "This is a second file, so it replies “Got the file” and discards it, essay and all."),
-        Move(_FULL_RECEIPT, "That’s the reply it was waiting for, so it wipes its disk."),
+        Move(
+            _FULL_FILE,
+            "This is a second file, so the new server replies “Got the file” and discards it, essay and all.",
+        ),
+        Move(_FULL_RECEIPT, "The old server was waiting for that reply, so it wipes its disk."),
     ),
     cause="The new server said “Got the file”, and threw it away.",
     why=(
-        "The late save created a second version of the file, which the new server discarded as a duplicate. "
-        "Discarding is safe only if every file that the old server sends is the same."
+        "The essay travels in a second file, which the new server discards because it already has the blank one. "
+        "The old server hears “Got the file”, and wipes the only copy."
     ),
     last_word="I delivered everything, in order. I feel I’ve hardly earned this.",
 )
 _REORDERED = _Attack(
     (
         *_RESENT,
-        Move(_FULL_FILE, "The newer file overtakes the blank one. The server installs it and replies."),
-        Move(_FULL_RECEIPT, "Its latest version has arrived, so it wipes its disk."),
+        Move(_FULL_FILE, "The newer file overtakes the blank one. The new server installs it and replies."),
+        Move(_FULL_RECEIPT, "The newer file has arrived, so the old server wipes its disk."),
         Move(_BLANK_FILE, "The blank file differs from what is on disk, so it overwrites Ann’s essay."),
     ),
     cause="The older file arrived last, and replaced the essay.",
@@ -196,16 +201,21 @@ _DUPLICATED = _Attack(
     ),
     cause="A duplicate of the blank file has overwritten the essay.",
     why=(
-        "The old server did nothing wrong. But Ann then saved on the new server, so a late duplicate of the blank file "
-        "differed from the disk and looked like an update."
+        "A duplicate of the blank file can arrive after Ann has saved on the new server. "
+        "It differs from her essay, so the new server mistakes it for an update, and overwrites the essay."
     ),
     last_word="You liked that file so much, I delivered it twice.",
 )
 _FOILED = _Attack(
-    (*_REDIRECTED, Move(_BLANK_FILE, "One last try: a duplicate of the blank file. The server discards it.")),
+    (
+        *_REDIRECTED,
+        Move(
+            _BLANK_FILE, "One last try: a duplicate of the blank file. The new server discards it, and keeps the essay."
+        ),
+    ),
     why=(
-        "With saves refused, the file can’t change, so a second file must be a duplicate. Discarding it makes the "
-        "transfer idempotent: repeating it changes nothing. The price: Ann can’t save while the file is in flight."
+        "Because the old server refuses saves, every file that it sends is the same, so the new server can safely keep "
+        "the first. Ann then saves on the new server, where no late duplicate can overwrite her essay."
     ),
     last_word="Turn the customer away and bin the post. I’ve been doing that for years.",
 )
@@ -240,45 +250,36 @@ def _draft(late_save: str, second_file: str) -> Draft:
 BLUEPRINTS = {
     "a file moves": Blueprint(
         goal="Move the file without ever losing a saved essay.",
-        premise="The old server now keeps its copy, and resends it until it hears “Got the file”.",
+        premise=(
+            "The old server resends the file until it hears “Got the file”, and then wipes its disk. "
+            "Envelopes can be delayed, duplicated or lost."
+        ),
         decisions=(
             Decision(
                 "late_save",
-                "What if Ann saves while the file is in flight?",
+                "What does the old server do?",
                 (
-                    Option(
-                        "resend",
-                        "Accept it, and resend the file",
-                        "The old server saves her essay, and sends the whole file again.",
-                        "page",
-                    ),
-                    Option(
-                        "refuse",
-                        "Refuse the save",
-                        "The old server turns her away, and she has to try the new one.",
-                        "lock",
-                    ),
-                    Option(
-                        "forward",
-                        "Accept it, and forward the save",
-                        "The old server saves her essay, and passes it on to the new one.",
-                        "send",
-                    ),
+                    Option("resend", "Accept it, and resend the file", "The second file holds Ann’s essay.", "page"),
+                    Option("refuse", "Refuse the save", "Ann has to try the new server instead.", "lock"),
+                    Option("forward", "Accept it, and forward the save", "Her essay follows the blank file.", "send"),
+                ),
+                (
+                    Panel("@s1 package", "11:58. The old server sends Ann’s file, still blank."),
+                    Panel("ann/happy memo", "11:59. Ann types word 3,000, and presses Save."),
+                    Panel("envelope @s1", "Her save reaches the old server in mid-move."),
                 ),
             ),
             Decision(
                 "second_file",
-                "What if the new server receives a second file?",
+                "What does the new server do?",
                 (
-                    Option(
-                        "discard", "Keep the first file", "It discards the second, but replies “Got the file”.", "thumb"
-                    ),
-                    Option(
-                        "install",
-                        "Install any file that differs",
-                        "It overwrites its own copy, so that it never misses an update.",
-                        "disk",
-                    ),
+                    Option("discard", "Keep the first file", "Discard the second, but reply “Got the file”.", "parcel"),
+                    Option("install", "Install any file that differs", "That way, no update is ever missed.", "disk"),
+                ),
+                (
+                    Panel("package @s2", "The new server installs Ann’s file, and takes saves."),
+                    Panel("ann/happy zzz", "Ann sees “Saved”, and goes to bed."),
+                    Panel("snail package", "3 a.m. Another file crawls in from the old server."),
                 ),
             ),
         ),

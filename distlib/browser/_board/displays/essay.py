@@ -79,7 +79,7 @@ class Essay(Story):
     top: Sequence[str] = ("client", "directory")
     names: ClassVar = {"client": "Ann", "directory": "Technician", "s1": "Old server", "s2": "New server"}
     symbols: ClassVar = {"directory": "person"}
-    timers: ClassVar = {"again": "Ask where it went", "move": "Move the file"}
+    timers: ClassVar = {"again": "Ask the technician", "move": "Move the file"}
     normal_moves: Sequence[str] = (
         "deliver client>s1 Write(word x)",
         "deliver s1>client Answer(text (client, x))",
@@ -178,31 +178,31 @@ class Essay(Story):
         node: Any = step.after.nodes[step.name]
         match step.subject:
             case sharding.Write() | sharding.Read() if step.is_ignored:
-                return "It isn’t in charge of the file, so it ignores the save, and promises Ann nothing."
+                return "This server isn’t in charge of the file, so it ignores the save, and promises Ann nothing."
             case sharding.Give() | sharding.Drop() if step.is_ignored:
-                return "It no longer has the file."
+                return "The old server no longer has the file."
             case _ if step.is_ignored:
-                return "This message tells it nothing new."
+                return "This message brings no news."
             case sharding.Write():
-                return "With the essay on its disk, it tells Ann that her work is safe."
+                return "With the essay on its disk, the server tells Ann that her work is safe."
             case sharding.Read():
-                return "It looks on its disk and tells Ann what it finds."
+                return "The server looks on its disk and tells Ann what it finds."
             case sharding.Answer() if has_heard(step.before):
                 return "Ann has already seen “Saved”, so this is old news."
             case sharding.Answer():
                 return "Her screen says “Saved”, so she throws away her notes and goes to bed."
             case sharding.Give() if node.copy.state == sharding.NONE:
-                return "It sends the file to the new server, and erases its own disk."
+                return "The old server sends the file, and erases its own disk."
             case sharding.Give():
-                return "It sends the file, and keeps a frozen copy that accepts no more changes."
+                return "The old server sends the file, and keeps a frozen copy that accepts no more changes."
             case sharding.Take() if step.before.saved[step.name]:
-                return "It already has the file, so it keeps its own version and repeats “Got the file”."
+                return "The new server already has the file, so it only repeats “Got the file”."
             case sharding.Take():
-                return "With the file on its disk, it is in charge from now on."
+                return "With the file on its disk, the new server is in charge from now on."
             case sharding.Taken():
                 return "The move is complete, so the old server is told to delete its copy."
             case sharding.Drop():
-                return "It wipes its disk, so everything now depends on the new server."
+                return "The old server wipes its disk, so everything now depends on the new one."
             case sharding.Where() if not node.moved:
                 return "There’s been no word from the new server, so the answer is the old address."
             case sharding.Where():
@@ -218,7 +218,7 @@ class Essay(Story):
             case "move":
                 return "The order to send the file is on its way to the old server."
             case "again":
-                return "Ann has had no answer, so she asks which server has her file."
+                return "Ann has had no answer, so she asks which server to use."
         return ""
 
     def stake(self, world: World) -> Stake:
@@ -272,6 +272,7 @@ class _EagerMove(TrustedSave):
     plays_on = True
     story = (
         "Ann is saving her essay. Tonight, a technician is moving her file to a new server. "
+        "If Ann gets no reply, she asks the technician which server to use. "
         "Ann sees “Saved” only after a server has written her essay to its disk."
     )
     opening = "Ann has pressed Save. Tap her envelope to deliver it."
