@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+from itertools import combinations
+
+import pytest
+
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
 from tests.browser.moves import guarantees_broken, note_and_win
@@ -11,6 +15,7 @@ ASK = ("timer client", "deliver client>directory")
 MOVE = ("deliver s1>s2", "deliver s2>directory")
 NEW_ADDRESS, OLD_ADDRESS = (f"deliver directory>client At(server {server})" for server in ("s2", "s1"))
 SAVE, DELETE = "deliver client>s1 Write", "deliver directory>s1 Drop"
+EDITS = ("an old bore", "truly", "sort of", "a real genius")
 
 
 def test_a_save_breaks_the_first_guarantee_only_once_the_fish_have_moved_in():
@@ -30,16 +35,19 @@ def test_reordered_directions_break_only_the_second_guarantee():
     assert guarantees_broken(NAME, *ASK, *MOVE, *ASK, NEW_ADDRESS, OLD_ADDRESS) == {1}
 
 
-def test_a_server_that_never_freezes_loses_only_a_save_between_the_check_and_the_wipe():
-    board = CHANGES[NAME][1].board(games.arguments(NAME))
-    check, saved = "deliver directory>s1 AnyChanges", "deliver s1>client"
-    no_changes = "deliver s1>directory"
-    assert note_and_win(board, *MOVE, check, no_changes, SAVE, saved, DELETE)[1]
-    assert not note_and_win(board, *MOVE, SAVE, saved, check, *MOVE, DELETE)[1]
-    assert not note_and_win(board, *MOVE, check, no_changes, DELETE, SAVE)[1]
+def count_after(*phrases):
+    """Deliver the edits with these phrases and then the word count, and return the note and the win."""
+    edits = [f"deliver s1>s2 Edit(phrase {phrase}" for phrase in phrases]
+    return note_and_win(CHANGES[NAME][1].board(games.arguments(NAME)), *edits, "timer s2", "deliver s2>s1")
 
 
-def test_a_save_while_the_file_is_in_flight_starts_no_loop_if_the_server_never_freezes():
-    note, won = note_and_win(CHANGES[NAME][1].board(games.arguments(NAME)), SAVE)
-    assert "no loop" in note
+@pytest.mark.parametrize("phrases", [(), *combinations(EDITS, 3)])
+def test_the_word_count_catches_one_missing_edit_or_all_four(phrases):
+    note, won = count_after(*phrases)
+    assert "keeps its copy" in note
     assert not won
+
+
+def test_the_word_count_misses_two_edits_that_cancel_out():
+    assert count_after("truly", "sort of")[1]
+    assert not count_after(*EDITS)[1]

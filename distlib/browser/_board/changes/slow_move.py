@@ -1,20 +1,24 @@
-"""Two shortcuts in the careful move, both of which spare Ann from retrying her save."""
+"""Two shortcuts in the careful move, both of which forward Ann's saves so that she needn't retry."""
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.essay import NO_RETRIES, TrustingClient, runs
-from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.essay import disks_with_essay, old_copy_state, sharding
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.essay import SERVERS, Essay, disks_with_essay, sharding
 from distlib.browser._board.displays.slow_move import CarefulMove
-from distlib.node import Message, Save, Send, World
-from distlib.runtimes.trace import Kind
+from distlib.browser._board.displays.story import Story
+from distlib.node import Message, Node, Save, Send, SetTimer, World
 
 _HOPS_IN_A_LOOP = 3  # there, back and there again
+_PHRASES = ("My tutor is", "sort of", "truly", "an old bore", "a real genius")
+"""Every phrase that Ann's essay can contain, in reading order."""
+_DRAFT, _FINAL = ("My tutor is", "sort of", "an old bore"), ("My tutor is", "truly", "a real genius")
+_REPORT = SetTimer("report", (10.0, 10.0))
 
 
 # The changed protocols ------------------------------------------------------------------------------------------------
@@ -41,43 +45,53 @@ class ForwardingServer(sharding.Server):  # type: ignore[misc]
 
 
 @dataclass(frozen=True)
-class AnyChanges(Message):
-    """Directory to old server: a request to pass on any writes that came after the chunk was sent."""
+class Edit(Message):
+    """Old server to new server: a forwarded write, which adds a phrase to the essay or cuts one."""
+
+    phrase: str
+    is_cut: bool = False
 
 
 @dataclass(frozen=True)
-class Changes(Message):
-    """Old server to new server: the chunk's contents, including those writes."""
+class WordCount(Message):
+    """New server to old server: the length of its copy."""
 
-    text: Any
+    words: int
+
+
+def _word_count(text: Sequence[str]) -> int:
+    return sum(len(phrase.split()) for phrase in text)
 
 
 @dataclass(frozen=True)
-class CaughtUp(Message):
-    """Either server to directory: the new server isn't missing any writes."""
+class _CountingServer(Node[Any, Any]):
+    """A server that applies forwarded edits, and deletes its copy once the other server's copy is just as long."""
+
+    text: tuple[str, ...]
+
+    def on_start(self, saved: Any) -> Any:
+        return (self if saved is None else replace(self, text=saved)), ()
+
+    def on_edit(self, server: str, phrase: str, is_cut: bool) -> Any:
+        kept = {*self.text} - {phrase} if is_cut else {*self.text, phrase}
+        text = tuple(sorted(kept, key=_PHRASES.index))
+        return replace(self, text=text), (Save(text), _REPORT)
+
+    def on_timer(self, report: str) -> Any:
+        return self, (Send("s1", WordCount(_word_count(self.text))),)
+
+    def on_word_count(self, server: str, words: int) -> Any:
+        return (replace(self, text=()), (Save(()),)) if words == _word_count(self.text) else (self, ())
 
 
-class _CatchingUpServer(sharding.Server):  # type: ignore[misc]
-    """A server that keeps accepting writes after it has sent the chunk, and passes them on when it is asked to."""
-
-    def on_give(self, directory: str, move: int, target: str) -> Any:
-        return self, (Send(target, sharding.Take(move, self.copy.text)),)
-
-    def on_any_changes(self, directory: str) -> Any:
-        return self, (Send("s2", Changes(self.copy.text)) if self.copy.text else Send(directory, CaughtUp()),)
-
-    def on_changes(self, server: str, text: Any) -> Any:
-        return self.save(self.copy._replace(text=text), Send("directory", CaughtUp()))
+def _text(world: World, name: str) -> tuple[str, ...]:
+    server: Any = world.nodes[name]
+    return tuple(server.text)
 
 
-class _CheckingDirectory(sharding.Directory):  # type: ignore[misc]
-    """A directory that orders the old copy's deletion only once the new server has caught up."""
-
-    def on_taken(self, server: str, move: int) -> Any:
-        return self, (Send("s1", AnyChanges()),)
-
-    def on_caught_up(self, server: str) -> Any:
-        return replace(self, moved=1), (Save(1), Send("s1", sharding.Drop(1)))
+def _final_version_is_kept(world: World) -> bool:
+    """One of the servers has the essay as Ann last saved it."""
+    return any(_text(world, name) == _FINAL for name in SERVERS)
 
 
 def no_forwarding_loop(world: World) -> bool:
@@ -89,11 +103,20 @@ def _hops(world: World) -> int:
     return max((message.hops for *_, message in world.in_flight if isinstance(message, Forward)), default=0)
 
 
-def _with_the_file_in_flight() -> dict[str, Any]:
-    """Return a game in which the blank chunk and the client's write are both in flight."""
-    nodes = runs.chunk(server=_CatchingUpServer) | {"directory": _CheckingDirectory(), "client": TrustingClient()}
-    start = {"directory": (nodes["directory"], ()), "s1": nodes["s1"].on_give("directory", 1, "s2")}
-    return {"nodes": nodes, "start": start, "messages": "multiset", "timers": 0}
+def _with_four_edits_in_flight() -> dict[str, Any]:
+    """Return a game in which the new server has the draft, and the old server has forwarded the edits to it."""
+    old, new = _CountingServer(_FINAL), _CountingServer(_DRAFT)
+    edits = (Edit("an old bore", is_cut=True), Edit("truly"), Edit("sort of", is_cut=True), Edit("a real genius"))
+    return {
+        "nodes": {"s1": old, "s2": new},
+        "start": {
+            "s1": (old, (Save(_FINAL), *(Send("s2", edit) for edit in edits))),
+            "s2": (new, (Save(_DRAFT), _REPORT)),
+        },
+        "messages": "multiset",
+        "timers": 2,  # enough to see the check work once, and then to fool it
+        "always": {"nothing lost": _final_version_is_kept},
+    }
 
 
 # Their displays -------------------------------------------------------------------------------------------------------
@@ -141,67 +164,56 @@ class _Looping(Forwarded):
         return super().explain(step)
 
 
-class _LeftBehind(CarefulMove):
-    goal = "Get Ann’s “Saved” essay thrown in the bin."
-    cause = "The only copy of the essay was on the old disk."
-    can_ann_retry = False
+class _Counted(Story):
+    """Shows both copies of the essay, word for word."""
 
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        return ""
-
-    def figure(self, name: str, world: World) -> str:
-        return "“Shh!”" if name == "directory" else super().figure(name, world)
+    goal = "Make Ann hand in the wrong words."
+    top = ("s1",)
+    without_plug = SERVERS
+    names = Essay.names
+    timers: ClassVar = {_REPORT.name: "Send word count"}
 
     def status(self, name: str, world: World) -> Label:
-        if name == "directory" and not world.saved[name]:
-            return Label("moving the file")
-        if name == "s1" and old_copy_state(world) == sharding.SERVES:
-            return Label("still takes saves", "good")
-        return Label("has the file", "good") if name == "s2" and world.saved[name] else super().status(name, world)
+        words = _word_count(_text(world, name))
+        return Label(f"{words} words" if words else "now a fish tank")
 
-    def message_from(self, source: str, message: Any) -> Label:
-        labels = {
-            AnyChanges: Label("Any changes?", symbol="question"),
-            Changes: Label("Ann’s essay", "good", symbol="page"),
-            CaughtUp: Label("No changes" if source == "s1" else "Got the essay", symbol="thumb"),
-            sharding.Drop: Label("Wipe your disk", symbol="ban"),
-        }
-        return labels.get(type(message)) or self.message(message)
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        phrases = [Entry(phrase, shade=_PHRASES.index(phrase)) for phrase in _text(world, name)]
+        return phrases or [Entry("A guppy", shade=1, symbol="fish")]
 
-    def outlook(self, world: World) -> tuple[str, str]:
-        holders = disks_with_essay(world)
-        if "s2" in holders:
-            return "It worked: the essay is safe on the new disk.", "good"
-        return "Only the old disk has the essay." if holders else "Ann hasn’t seen “Saved” yet.", "wait"
+    def disk(self, name: str, saved: Any) -> str:
+        return f"“{' '.join(saved)}”" if saved else ""
 
-    def explain(self, step: Happening) -> str:
-        match step.subject:
-            case _ if step.kind is Kind.LOSE:
-                return ""
-            case sharding.Write() if not disks_with_essay(step.after):
-                return "The old server has been wiped, so it ignores the save, and promises Ann nothing."
-            case sharding.Write() if not step.before.saved["s2"]:
-                return "The old server isn’t frozen, so it saves the essay. Nothing is forwarded, so there’s no loop."
-            case sharding.Write():
-                return "The old server saves the essay, and tells Ann that her work is safe."
-            case sharding.Take():
-                return "The new server installs the blank file, and tells the librarian."
-            case sharding.Taken():
-                return "Before wiping the old server, the librarian asks it whether the file has changed."
-            case AnyChanges() if disks_with_essay(step.before):
-                return "Yes, Ann has saved her essay! The old server passes it on to the new one."
-            case AnyChanges():
-                return "The file is still blank, so the old server has nothing to pass on."
-            case Changes():
-                return "The new server writes the essay into the file, and tells the librarian."
-            case CaughtUp():
-                return "Satisfied that nothing is missing, the librarian orders the wipe."
-            case sharding.Drop() if disks_with_essay(step.before) == ("s1",):
-                return "The old server wipes its disk, including the essay that the new server doesn’t have."
-        return super().explain(step)
+    def beside_log(self, name: str, saved: Any) -> str | None:
+        return ""
+
+    def message(self, message: Any) -> Label:
+        if isinstance(message, WordCount):
+            return Label(f"I have {message.words} words")
+        return Label(f"{'Cut' if message.is_cut else 'Add'} “{message.phrase}”")
+
+    def stake(self, world: World) -> Stake:
+        if self.harm(world):
+            return Stake(f"Ann hands in “{' '.join(_text(world, 's2'))}”.", "bad")
+        if _text(world, "s2") == _FINAL:
+            return Stake("It worked: the new copy has all four edits.")
+        return Stake("The new copy is handed in once the old one is wiped.", "wait")
 
     def harm(self, world: World) -> str:
-        return "Left behind in the move" if super().harm(world) else ""
+        return "" if _final_version_is_kept(world) else "Right length, wrong essay"
+
+    def explain(self, step: Happening) -> str:
+        own = _word_count(_text(step.before, "s1"))
+        match step.subject:
+            case Edit():
+                return f"The new copy now reads “{' '.join(_text(step.after, 's2'))}”."
+            case WordCount() if not own:
+                return "Guppies can’t count."
+            case WordCount(words=words) if words != own:
+                return f"The old server has {own} words, not {words}. An edit must be missing, so it keeps its copy."
+            case WordCount():
+                return "The counts match! The old server wipes its disk, and the new copy goes to the tutor."
+        return "The new server counts the words in its copy, and tells the old server."
 
 
 # The changes ----------------------------------------------------------------------------------------------------------
@@ -229,19 +241,19 @@ _SHORTCUTS = (
         },
     ),
     Change(
-        title="Never freeze",
-        boast="No freeze, no loop. And I always check under the bed before I move out.",
-        last_word="There were no changes. I have that in writing.",
+        title="Count the words",
+        boast="No more bouncing. And hold back any edit you like: I count every word.",
+        last_word="Seven words out, seven in. I don’t read them, I’m not nosy.",
         star=0,
-        rule="The old server never freezes. The librarian wipes it only after checking for changes.",
-        so_far="The blank file has just left the old server, and Ann has pressed Save.",
+        rule="To catch missing edits, the old server wipes its disk only when both copies have the same word count.",
+        so_far="Ann made four edits after her rude draft had moved. The old server saved and forwarded them.",
         why=(
-            "You slipped the save in between the check and the wipe, so it was never passed on. "
-            "That’s called a race condition. A final check is safe only if the server is frozen first."
+            "The count was taken without two edits, but one cut three words and the other added three, so it matched. "
+            "Real systems compare a checksum, a number worked out from every letter."
         ),
-        hint="The old server answers “Any changes?” truthfully. How long does its answer stay true?",
-        display=_LeftBehind(),
-        arguments=_with_the_file_in_flight(),
+        hint="One missing edit changes the count. What about two?",
+        display=_Counted(),
+        arguments=_with_four_edits_in_flight(),
     ),
 )
 

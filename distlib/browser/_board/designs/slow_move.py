@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from distlib.browser._board.changes.essay import TrustingClient, runs
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.changes.slow_move import Forward, Forwarded, ForwardingServer, no_forwarding_loop
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Label
 from distlib.browser._board.displays.essay import disks_with_essay, sharding
 from distlib.node import Send, World
@@ -108,16 +108,16 @@ _LEFT_BEHIND = _Attack(
         Move("deliver directory>s1 Drop", "The old server wipes its disk, and the only copy of the essay with it."),
     ),
     why=(
-        "The forwarded copy was lost, so only the old disk had the essay when that disk was wiped. "
-        "Ann had already seen “Saved”, so she never retried."
+        "If the forwarded copy is lost, only the old disk has the essay, and that disk gets wiped. "
+        "Ann has already seen “Saved”, so she never retries."
     ),
-    last_word="I learned that one from you.",
+    last_word="I did forward it. I never said it would arrive.",
 )
 _EMPTY_PROMISE = _Attack(
     (Move(_SAVE, "The old server forwards the save, and tells Ann “Saved”."), _IS_LOST, Move("deliver s1>client")),
     why=(
-        "The forwarded save was lost before any disk had the essay. "
-        "The old server had already told Ann “Saved”, so she never retried."
+        "If the forwarded save is lost, no disk has the essay. "
+        "The old server has already told Ann “Saved”, so she never retries."
     ),
     last_word="“Saved”, “posted”… they’re very similar words.",
 )
@@ -127,7 +127,7 @@ _LOOP = _Attack(
         Move(_FORWARDED, "The engineer delays the file, so the new server sends the save back."),
         Move("deliver s2>s1", "The old server is still frozen, so it forwards the save again."),
     ),
-    why="That’s the forwarding loop from round 2. Until the file arrives, neither server will keep the save.",
+    why="Until the file arrives, neither server will keep the save, so it bounces between them, as in round 2.",
     last_word="I could watch this all day. In fact, I intend to.",
 )
 _OVERWRITTEN = _Attack(
@@ -137,7 +137,7 @@ _OVERWRITTEN = _Attack(
         Move("deliver s2>client"),
         Move(_FILE, "Here is the file at last! The new server installs it, blank, right over Ann’s essay."),
     ),
-    why="Ann’s save arrived before her blank file, so the new server wrote the blank file over her essay.",
+    why="The new server saves the essay, and then installs the late blank file right over it.",
     last_word="I didn’t lose a single envelope. I just took my time with one.",
 )
 _FOILED = _Attack(
@@ -150,8 +150,8 @@ _FOILED = _Attack(
         Move("deliver directory>s1 Drop", "The old server wipes its disk, which held only a blank page."),
     ),
     why=(
-        "The old server forwards, the new one queues, and “Saved” waits until the essay is on the disk that will keep "
-        "it. Ann still waits while the file moves, but no server turns her away. If a save is lost, she retries."
+        "The new server holds the save until the file arrives, so nothing bounces or gets overwritten. "
+        "Ann sees “Saved” only once the new disk has her essay, so if an envelope is lost, she retries."
     ),
     last_word="She thinks the Wi-Fi was slow for a moment. All that work, and no credit.",
 )
@@ -181,27 +181,37 @@ def _draft(late: str, early: str) -> Draft:
 
 BLUEPRINTS = {
     "a file moves slowly": Blueprint(
-        goal="Save Ann’s essay mid-move, with no loss and no loop.",
-        premise="The blank file has just left the old server when Ann’s save arrives.",
+        goal="Keep a “Saved” essay safe, and stop saves from bouncing.",
+        premise="The engineer can delay, duplicate or lose any envelope. Ann retries until she sees “Saved”.",
         decisions=(
             Decision(
                 "late",
-                "What does the old server do with the save?",
+                "What does the old server do?",
                 (
-                    Option(
-                        "accept", "Save it, and forward a copy", "Ann sees “Saved” once the old disk has it.", "disk"
-                    ),
+                    Option("accept", "Save it, and forward a copy", "Ann sees “Saved” from the old server.", "disk"),
                     Option("promise", "Forward it, and say “Saved”", "Ann doesn’t have to wait for a disk.", "bolt"),
                     Option("forward", "Forward it, and say nothing", "Ann waits to hear from the new server.", "send"),
+                ),
+                (
+                    Panel("@s1 package", "8:58. The old server sends Ann’s file, still blank."),
+                    Panel("@s1 tropical-fish", "Once it arrives, the old disk is wiped for the fish."),
+                    Panel("ann/worried envelope", "8:59. Ann’s save reaches the old server."),
                 ),
             ),
             Decision(
                 "early",
-                "What if the save reaches the new server before the file?",
+                "What does the new server do?",
                 (
                     Option("return", "Send an early save back", "The old server still has a copy of the file.", "undo"),
-                    Option("queue", "Hold an early save", "The new server waits for the blank file.", "pause"),
-                    Option("save", "Write an early save to disk", "The new server installs the file later.", "page"),
+                    Option("queue", "Hold an early save", "Ann waits until the blank file has arrived.", "pause"),
+                    Option(
+                        "save", "Write an early save to disk", "Say “Saved” now, and install the file later.", "page"
+                    ),
+                ),
+                (
+                    Panel("snail package", "The blank file is taking the scenic route."),
+                    Panel("envelope @s2", "Ann’s forwarded save reaches the new server first."),
+                    Panel("ann/worried alarm-clock", "Thirty seconds to nine. Ann bites her nails."),
                 ),
             ),
         ),
