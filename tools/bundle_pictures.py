@@ -26,7 +26,7 @@ EMOJI = {
     "bed": "bed",
     "bench": "chair",
     "bike": "bicycle",
-    "blank": "page-facing-up",
+    "blank": "blank-page",
     "bolt": "face-with-symbols-on-mouth",
     "check": "check-mark-button",
     "chilli": "hot-pepper",
@@ -71,6 +71,7 @@ EMOJI = {
     "trapeze": "person-cartwheeling",
 }
 """The picture for each icon in `distlib/browser/static/board/dom.js` that a puzzle shows among a card's entries."""
+_BLANK_PAGE = '<path d="M6 3h13l7 7v19H6zM19 3v7h7" fill="#fff" stroke="#b4acbc" stroke-linejoin="round"/>'
 
 
 def _horse_halves(horse: str) -> dict[str, str]:
@@ -123,7 +124,7 @@ def fetch_pictures(sheet: Path) -> None:
         (archive,) = archives.values()
         emoji = json.loads(_npm.read(archive, "icons.json"))["icons"]
     drawings = {name: each["body"] for name, each in emoji.items()}
-    drawings |= _horse_halves(drawings["horse"]) | {"pennies": _heap(drawings["coin"])}
+    drawings |= _horse_halves(drawings["horse"]) | {"pennies": _heap(drawings["coin"]), "blank-page": _BLANK_PAGE}
     folder = sheet.with_name("pictures")
     folder.mkdir(exist_ok=True)
     for name in {*EMOJI.values(), *_in_cartoons()}:

@@ -51,11 +51,11 @@ CARTOONS = {
     "Sent to the wrong door": "memo door alarm-clock",
     "The essay survives": "memo graduation-cap hundred-points",
     "Round and round it goes": "memo carousel-horse dizzy",
-    "Left behind in the move": "memo wastebasket delivery-truck",
+    "Right length, wrong essay": "abacus memo teacher",
     "Saved in mid-move": "delivery-truck memo hundred-points",
     "The guppy ate my homework": "memo tropical-fish graduation-cap",
     "Ann hands in the rude draft": "memo face-with-symbols-on-mouth teacher",
-    "One essay, two opinions": "hundred-points balance-scale page-facing-up",
+    "One essay, two opinions": "hundred-points balance-scale face-with-symbols-on-mouth",
     # The liar
     "One coin, spent twice": "bicycle coin pizza",
     "No coin is spent twice": "ballot-box-with-ballot coin shield",

@@ -93,7 +93,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Pizza for two": [("Bob", "Same restaurant! Now for the bill.")],
     "Alice pays twice": [("Alice", "I like Bob, but not twice as much.")],
     "Round and round it goes": [("Ann", "My essay has travelled more than I have.")],
-    "Left behind in the move": [("Ann", "You packed the blank page and binned the essay?")],
+    "Right length, wrong essay": [("Ann", "“Truly”? It was politer before I edited it!")],
     "Saved in mid-move": [("Ann", "That took a second longer than usual. Is something wrong?")],
     "It arrived before it left": [("Auditor", "I don’t have a form for time travel.")],
     "Stranded on the Ferris wheel": [
