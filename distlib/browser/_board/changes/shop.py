@@ -92,6 +92,10 @@ def _paid_in_full(world: World) -> bool:
     return bool(_PRICES.get(_shipped(world), 0) <= shop.paid)
 
 
+def _swaps(count: int) -> str:
+    return "1 swap" if count == 1 else f"{count} swaps"
+
+
 def _picture(text: str, item: str) -> Entry:
     return Entry(text, shade=2, symbol="bike") if item == "bike" else Entry(text, shade=3, symbol="cup")
 
@@ -117,7 +121,9 @@ class _Swapping(Story):
             return Label("out riding", "good") if _shipped(world) == "bike" else Label("wants a bike", "wait")
         if _shipped(world):
             return Label("has shipped", "good")
-        return Label(f"{node.swaps} of {node.expected} swaps", "wait") if node.expected else Label("packing")
+        if node.expected:
+            return Label(f"counted {node.swaps} of {_swaps(node.expected)}", "wait")
+        return Label(f"counted {_swaps(node.swaps)}")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
@@ -130,7 +136,7 @@ class _Swapping(Story):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, Ship):
-            return Label("Ship #1", "good", symbol="parcel")
+            return Label("Ship", "good", f"after {_swaps(message.swaps)}", "parcel")
         return Label(f"Pack a {message.item}", symbol="bike" if message.item == "bike" else "cup")
 
     def pauses(self, step: Happening) -> bool:
@@ -151,7 +157,7 @@ class _Swapping(Story):
             case Ship() if _shipped(step.after):
                 return f"No swaps are missing, so out goes the {node.item}."
             case Ship() if step.kind is Kind.DELIVER:
-                return "The message says how many swaps Mia made, and the parcel waits until all of them arrive."
+                return f"Mia made {_swaps(node.expected)}, but the warehouse has counted {node.swaps}, so it waits."
             case "swap" if node.swaps == _MOST_SWAPS:
                 return "The assistant sighs, and says that this is Mia’s last swap."
             case "swap":
@@ -308,9 +314,9 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "a shop and its warehouse": (
         Change(
             title="Sell coffee too",
-            boast="No more crashes. And lose what you like: my warehouse counts its messages.",
+            boast="No more crashes. And lose what you like: my warehouse counts the swaps.",
             last_word="We got her whole order. Just not in that order.",
-            rule="The shop tells the warehouse about every swap, and nothing ships until they have all arrived.",
+            rule="The shop reports every swap. The warehouse counts them, so it never ships with one missing.",
             so_far="The shop now sells coffee and bikes. It lets Mia swap one for the other until she pays.",
             hint="Mia must pay for a coffee, but she can swap more than once. Which swap does the warehouse obey?",
             why=(

@@ -8,7 +8,7 @@ from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.shop import BikeShop, outbox, with_phone
 from distlib.node import Save, Send, World
@@ -146,8 +146,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _MIA_WAITS,
         ),
         "why": (
-            "The crash came between the two writes, so the payment was on disk but the reminder wasn’t. After the "
-            "restart, the order looked finished."
+            "A crash between the two writes leaves a payment with no reminder. Mia’s order then looks finished, so "
+            "her bike is never sent."
         ),
         "last_word": "You needed a reminder to write the reminder.",
     },
@@ -158,8 +158,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_SHIP, "Out goes the bike. Mia sees no reason to retry."),
         ),
         "why": (
-            "The crash came between the two writes, so the reminder was on disk but the payment wasn’t. After the "
-            "restart, the shop shipped an order that nobody had paid for."
+            "A crash between the two writes leaves a reminder with no payment. The shop then ships a bike that Mia "
+            "hasn’t paid for."
         ),
         "last_word": "Free bikes! Even my shop never did that.",
     },
@@ -170,8 +170,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _MIA_WAITS,
         ),
         "why": (
-            "The shop deleted its reminder while “Ship #1” was still in flight. The network then lost that message, "
-            "the only record that Mia was owed a bike."
+            "If the network loses “Ship #1” after the reminder is deleted, nothing tells the shop to resend it, so "
+            "Mia’s bike never comes."
         ),
         "last_word": "You trusted the network. I’m touched.",
     },
@@ -184,8 +184,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _MIA_WAITS,
         ),
         "why": (
-            "The warehouse replied while the order was only in its memory, and the crash erased it. The shop "
-            "believed the reply and deleted the reminder, so neither disk said that Mia was owed a bike."
+            "The warehouse can say “Got #1” and then crash before saving the order. The shop deletes its reminder, "
+            "so neither machine remembers Mia’s bike."
         ),
         "last_word": "It said it got the order. It never said it would keep it.",
     },
@@ -200,8 +200,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_CONFIRMED, "“Confirmed” arrives. Mia is out riding her bike."),
         ),
         "why": (
-            "Save the reminder with the payment, so that no crash can separate them. Keep it until the job is done, "
-            "so that no lost message matters. This is called a transactional outbox."
+            "One write saves the payment and the reminder, so no crash can separate them. The shop then resends until "
+            "the bike has shipped, so no lost message matters. This is called a transactional outbox."
         ),
         "last_word": "Her money, her order and her bike. Three out of three!",
     },
@@ -225,37 +225,34 @@ def _draft(save: str, delete: str) -> Draft:
 BLUEPRINTS = {
     "a shop and its warehouse": Blueprint(
         goal="Ship every confirmed order, and give away no bikes.",
-        premise=(
-            "Crashes are back, but retries are now safe. "
-            "Give the shop a reminder: a note on disk to keep resending “Ship #1”."
-        ),
+        premise="Either machine may crash, and messages may be lost. Retries are now safe.",
         decisions=(
             Decision(
                 "save",
-                "When does the shop save the reminder?",
+                "How should the shop save them?",
                 (
                     Option("before", "Reminder, then payment", "No paid order is ever without a reminder.", "page"),
-                    Option("together", "Save both in one write", "The reminder is stored with the payment.", "disk"),
+                    Option("together", "Save both in one write", "The reminder is stored with the $200.", "disk"),
                     Option("after", "Payment, then reminder", "No unpaid order ever gets a reminder.", "shop"),
+                ),
+                (
+                    Panel("mia/happy bicycle", "Mia orders a $200 bike."),
+                    Panel("dollar-banknote memo", "The shop must save her payment, and a reminder to ship."),
+                    Panel("engineer/smug electric-plug", "The engineer is standing very close to the plug."),
                 ),
             ),
             Decision(
                 "delete",
-                "When does the shop delete the reminder?",
+                "When should the shop delete the reminder?",
                 (
                     Option("sent", "Delete it after sending", "The shop sends “Ship #1” just once.", "send"),
-                    Option(
-                        "received",
-                        "Delete it on “Got #1”",
-                        "The warehouse replies before saving the order.",
-                        "check",
-                    ),
-                    Option(
-                        "shipped",
-                        "Delete it on “Shipped #1”",
-                        "The warehouse replies after saving and shipping.",
-                        "parcel",
-                    ),
+                    Option("received", "Delete it on “Got #1”", "The shop waits for the quick reply.", "bolt"),
+                    Option("shipped", "Delete it on “Shipped #1”", "The shop waits for the slow reply.", "parcel"),
+                ),
+                (
+                    Panel("@shop memo", "While it has the reminder, the shop resends “Ship #1”."),
+                    Panel("@warehouse speech-balloon", "The warehouse says “Got #1” before saving anything."),
+                    Panel("delivery-truck mia/happy", "Later it saves, ships, and says “Shipped #1”."),
                 ),
             ),
         ),

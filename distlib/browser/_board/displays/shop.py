@@ -113,16 +113,16 @@ class BikeShop(Story):
     )
     guarantees = (
         Guarantee(
-            "The shop never forgets to tell the warehouse.",
+            "The shop never skips step 2.",
             lambda step: _has_skipped(step.after) and not _has_skipped(step.before),
             hint="The shop works through a to-do list. What if it crashes halfway, and then gets the order again?",
             headline="Paid for, never sent",
             why=(
-                "You crashed the shop between charging Mia and telling the warehouse. When she retried, it saw "
-                "“#1 paid” and assumed that the whole job was done. This is called the dual-write problem."
+                "You crashed the shop after it charged Mia. When her retry arrived, the shop saw “#1 paid”, decided "
+                "that the job was done, and skipped telling the warehouse. This is the dual-write problem."
             ),
             last_word="We remembered to take her money. I always put the important step first.",
-            on_loss="Losing a message doesn’t count: the shop did remember to send it.",
+            on_loss="You’ll fix lost messages in the final round. First, make the shop skip step 2.",
         ),
         Guarantee(
             "Mia never gets a bike without paying.",
@@ -227,7 +227,7 @@ class BikeShop(Story):
         orders, parcels = outbox.saved(step.before)
         match step.subject:
             case outbox.Order() if orders and not _is_on_its_way(step.before):
-                return "Its disk says “#1 paid”, so this isn’t a new order. It cheerfully confirms."
+                return "The shop sees “#1 paid”, decides that the job is done, and skips straight to step 3."
             case outbox.Order() if orders:
                 return "It finds “#1 paid” on its disk, so it confirms again without charging Mia twice."
             case outbox.Order():
@@ -245,22 +245,22 @@ class BikeShop(Story):
             case outbox.Delivered():
                 return "The shop wasn’t waiting for this receipt, so nothing changes."
             case "again" if step.name == "customer" and orders:
-                return "Her phone says “Failed” and sends order #1 again, although she has been charged."
+                return "Mia’s phone says “Failed” and sends order #1 again, although she has been charged."
             case "again" if step.name == "customer":
-                return "No reply has come, so her phone says “Failed” and sends order #1 again."
+                return "No reply has come, so Mia’s phone says “Failed” and sends order #1 again."
         if step.kind is not Kind.START:
             return ""
         if step.name == "customer":
             return "Her phone doesn’t remember any confirmation, so it sends order #1 again."
         if step.name == "warehouse" and parcels:
-            return "It’s back, with its memory wiped. Would another “Ship #1” fool it now?"
+            return "The warehouse’s memory is wiped. Would another “Ship #1” fool it now?"
         if step.name == "warehouse":
-            return "It has shipped nothing so far."
+            return "The warehouse has shipped nothing so far."
         if not orders:
-            return "Its disk is empty, so it hasn’t charged Mia."
+            return "The shop’s disk is empty, so it hasn’t charged Mia."
         if _is_on_its_way(step.before):
-            return "It finds “#1 paid” on its disk, so it won’t charge Mia again."
-        return "Its to-do list is gone, but its disk still says “#1 paid”. Mia is waiting for a reply."
+            return "The shop finds “#1 paid” on its disk, so it won’t charge Mia again."
+        return "The shop’s to-do list is gone, but its disk still says “#1 paid”. Mia is waiting for a reply."
 
     def stake(self, world: World) -> Stake:
         """Return a single line, because the cards already show the money and the bikes."""
