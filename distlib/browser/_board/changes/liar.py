@@ -104,7 +104,7 @@ class _Framing(Liar):
             return Label("rides off" if self.harm(world) else "that’s you")
         if name not in cat.voters:
             return Label("innocent", "bad")
-        return Label("now wants a bike" if name == "b" else "wants a bike")
+        return Label("wants a bike")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         (cat,) = world.of(_Teller)
@@ -272,7 +272,7 @@ class _TwoPolls(Liar):
             return f"{VOTERS[step.name]} laughs, and signs a “No”."
         if isinstance(step.subject, _Poll):
             if not step.is_ignored:
-                return "He starts a new count, and asks Ann and Cat about the jet."
+                return "Bob starts a new count, and asks Ann and Cat about the jet."
             if before.item == "jet":
                 return "Bob is already holding a poll on the jet."
             return "Bob runs one poll at a time, so he throws the request away. Ask again once he has bought the pizza."
@@ -308,13 +308,13 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "a majority with a liar": (
         Change(
             title="Ban two-faced voters",
-            rule="Cat counts the votes, and bans anyone who votes two ways. A majority of the rest wins.",
+            rule="Anyone who votes two ways must be lying, so Cat bans them. A majority of the rest wins.",
             hint="The pony will never get a second vote. When is one vote a majority? What gets a voter banned?",
             why=(
                 "You made Ann and Bob look two-faced, so Cat banned them, leaving you as the majority. A ban is "
                 "safe only if each vote proves who sent it. That’s authentication."
             ),
-            so_far="Bob is sick of pizza. Cat can’t see who posts a vote, but a forged “Pony” would look fishy.",
+            so_far="A fourth friend, Cat, now counts the votes. She believes whatever name is written on a vote.",
             boast="One count, and cheats get banned. Honest voters have nothing to fear.",
             last_word="On the bright side, it was unanimous.",
             star=2,

@@ -8,7 +8,7 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.liar import Sender
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Label, Stake
 from distlib.browser._board.displays.liar import BALLOTS, ITEMS, VOTERS, Liar, RememberingVoter, purchases
 from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, all_decided
@@ -131,16 +131,16 @@ _MAL_FOR_BIKE, _MAL_FOR_PIZZA = "deliver liar>a Vote(value x", "deliver liar>b V
 _CAT_IS_LATE = "Ann and Cat vote “Bike”, and Bob votes “Pizza”. The engineer is delaying Cat’s vote to Bob."
 _TRICKS = {
     "postmark": "Mal put this old vote in a new envelope with today’s date, so it counts.",
-    "serial": "This vote never arrived last week, so its number looks new, and it counts.",
+    "serial": "This vote never arrived last week, so it hasn’t been seen before, and it counts.",
 }
 _FLAWS = {
     "postmark": (
-        "Mal put {vote} in a new envelope with today’s date. The signature covered the vote but not the envelope, and "
-        "a liar can change anything that isn’t signed."
+        "Mal can put {vote} in a new envelope with today’s date. Her signature doesn’t cover the envelope, and a liar "
+        "can change anything that isn’t signed."
     ),
     "serial": (
-        "{vote} never reached Bob last week, so its number looked new when Mal sent it today. Numbers stop a vote "
-        "from counting twice, but they don’t say which poll it belongs to."
+        "Mal kept {vote} from Bob last week, so Bob has never seen it, and counts it today. Refusing repeats doesn’t "
+        "tell you which week a vote belongs to."
     ),
 }
 _GLOATS = {
@@ -169,8 +169,8 @@ def _draft(election: str, check: str) -> Draft:
                 Move(_MAL_FOR_PIZZA, "That really is Mal’s vote too, so Bob buys the pizza."),
             ),
             why=(
-                "Every vote was real, and signatures can’t stop Mal from voting both ways. Your two majorities "
-                "shared only one voter, and he was the liar. They need to share an honest voter too."
+                "Mal can sign “Bike” for Ann and “Pizza” for Bob, which gives each of them two votes. The two "
+                "majorities share only the liar, and they need to share an honest voter."
             ),
             last_word="I learnt that one from you, in round 1.",
             **protocol,
@@ -192,7 +192,7 @@ def _draft(election: str, check: str) -> Draft:
                 Move("deliver b>a", "That vote is Bob’s, and he still wants pizza."),
                 Move("deliver a>b", "Every vote is in, and three to one isn’t enough."),
             ),
-            why="Three voters wanted the bike, and Bob alone blocked them. If all must agree, everyone has a veto.",
+            why="If all four must agree, everyone has a veto. Bob alone can block a bike that the other three want.",
             last_word="I didn’t touch a thing. You’ve sabotaged it better than I could.",
             **protocol,
         )
@@ -214,8 +214,8 @@ def _draft(election: str, check: str) -> Draft:
             ),
         ),
         why=(
-            "Sign the date too, and a vote can’t be replayed in another poll. With three votes out of four, a "
-            "winner needs two of the three honest friends, so there can’t be two winners. That’s a Byzantine quorum."
+            "Three votes out of four must include two of the three honest friends, so the bike and the pizza can’t "
+            "both win. That’s a Byzantine quorum. Mal can’t fill the gap with an old vote, because its date is signed."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design.",
         **protocol,
@@ -225,24 +225,34 @@ def _draft(election: str, check: str) -> Draft:
 BLUEPRINTS = {
     "a majority with a liar": Blueprint(
         goal="Never spend a coin twice, and don’t let one voter block all the others.",
-        premise="Each week brings a new coin and a new poll. Votes are signed, and can be late. Mal collects old ones.",
+        premise="Each week brings a new coin and a new poll. Votes are signed, but can be late.",
         decisions=(
             Decision(
                 "election",
                 "How many votes does it take to win?",
                 (
-                    Option("two of three", "Two votes out of three", "Ann, Bob and Mal vote. A majority wins.", "hub"),
+                    Option("two of three", "Two votes out of three", "Only Ann, Bob and Mal vote.", "hub"),
                     Option("three of four", "Three votes out of four", "Cat votes too. One may disagree.", "person"),
                     Option("all four", "All four votes", "Cat votes too. Everyone must agree.", "lock"),
+                ),
+                (
+                    Panel("ann/happy bob/suspicious", "Ann votes “Bike”, Bob “Pizza”. Each keeps a count."),
+                    Panel("mal/smug envelope", "Mal tells each of them what they want to hear."),
+                    Panel("cat/happy ballot-box-with-ballot", "Cat, who never lies, offers to vote too."),
                 ),
             ),
             Decision(
                 "check",
-                "How do you stop Mal from reusing old votes?",
+                "How should Bob spot an old vote?",
                 (
-                    Option("serial", "Number every vote", "The number is signed. Refuse any repeats.", "ticket"),
-                    Option("week", "Date every vote", "The date is signed. Refuse old votes.", "page"),
-                    Option("postmark", "Date every envelope", "Only the vote is signed. Refuse old envelopes.", "send"),
+                    Option("serial", "Refuse votes seen before", "Bob keeps every vote that he has counted.", "ticket"),
+                    Option("week", "Check the date on the vote", "Cat signs the date along with “Pizza”.", "page"),
+                    Option("postmark", "Check the envelope’s date", "Every envelope is dated when it’s sent.", "send"),
+                ),
+                (
+                    Panel("cat/happy pizza", "Last week, Cat signed a vote for pizza."),
+                    Panel("mal/smug envelope", "Mal pocketed it on its way to Bob."),
+                    Panel("envelope bob/happy", "Today Cat wants a bike. Mal posts her old vote to Bob."),
                 ),
             ),
         ),
