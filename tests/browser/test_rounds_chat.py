@@ -48,3 +48,14 @@ def test_bob_is_burnt_only_if_both_texts_are_number_one_as_the_explanation_says(
         return not (bob.is_eating and ann.topping == "Chilli!") or bob.awaited == 1
 
     assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments, "always": {"why": is_explained}}).violations
+
+
+def test_only_a_duplicate_of_bobs_reply_fools_anns_count():
+    board = CHANGES[NAME][0].board(games.arguments(NAME))
+    sushi, reply = "deliver cat>ann", "deliver bob>ann _CountedAck"
+    old_trick = (sushi, "deliver cat>bob", "deliver ann>bob", reply)
+    assert not note_and_win(board, *old_trick)[1]
+    note, won = note_and_win(board, *old_trick, sushi)
+    assert "separately" in note
+    assert not won
+    assert note_and_win(board, *old_trick, reply)[1]["harm"] == "One text, counted twice"

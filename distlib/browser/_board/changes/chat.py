@@ -10,6 +10,7 @@ from distlib.browser._board.changes.chilli import NUMBERING
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.chat import WithoutCat, dinner_of
 from distlib.consistency.broadcast.ordering import Ack, LamportMember
+from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
 from distlib.node import Effects, Message, Send, Step, World
 
@@ -19,18 +20,6 @@ class Friend(LamportMember):
 
     def to_others(self, message: Message) -> Effects:
         return tuple(Send(other, message) for other in self.others if other != "cat")
-
-
-def _once_both_have_sushi(member: type[Friend]) -> dict[str, Any]:
-    """Return the arguments for a game that starts with Bob's post and both replies to Cat's post in flight."""
-    nodes: dict[str, Any] = group(member, RACE)
-    cat, _ = nodes["cat"].on_start(None)
-    start = {"cat": (cat, ())}
-    for name in cat.others:
-        friend, posts = nodes[name].on_start(None)
-        friend, replies = friend.on_message("cat", cat.held[0])
-        start[name] = friend, (*posts, *replies)
-    return {"nodes": nodes, "start": start}
 
 
 @dataclass(frozen=True)
@@ -44,16 +33,16 @@ class _CountedAck(Ack):
 class _CountingFriend(Friend):
     """A member that ignores an acknowledgement unless it has received as many messages as the sender has sent."""
 
-    senders: tuple[str, ...] = ()  # the sender of each message received
+    senders: tuple[str, ...] = ()  # the sender of each message counted
 
     def to_others(self, message: Message) -> Effects:
         texts = len(self.held) + 1  # it has sent or acknowledged each post that it holds
         return super().to_others(_CountedAck(message.time, texts) if isinstance(message, Ack) else message)
 
     def on_message(self, source: str, message: Any) -> Step[Self]:
-        if self.delivered:
+        if self.delivered or (message in self.held if isinstance(message, Post) else source in self.heard):
             return self, ()
-        node = replace(self, senders=(*self.senders, source))
+        node = replace(self, senders=tuple(sorted((*self.senders, source))))
         if isinstance(message, _CountedAck) and node.senders.count(source) < message.texts:
             return node, ()
         return super(_CountingFriend, node).on_message(source, message)
@@ -83,10 +72,13 @@ class _Counting(WithoutCat):
 
     def explain(self, step: Happening) -> str:
         old, new = step.before.nodes[step.name], step.after.nodes[step.name]
-        if _is_one_short(new):
+        if step.is_ignored and not dinner_of(old) and step.source == "cat":
+            return f"{step.name.title()} counts each friend’s texts separately, and isn’t waiting for any from Cat."
+        if _is_one_short(new) and not _is_one_short(old):
             return "Your old trick fails. Bob has sent two texts, so Ann waits until she has counted two."
-        if _is_one_short(old) and dinner_of(new) == "Sushi":
-            return "One, two! Ann is sure that nothing is missing, and leaves for sushi."
+        if _is_one_short(old) and not _is_one_short(new) and isinstance(step.subject, Ack):
+            plan = "leaves for sushi" if dinner_of(new) else "stops waiting for Bob"
+            return f"One, two! Ann is sure that nothing is missing, and {plan}."
         return super().explain(step)
 
     def stake(self, world: World) -> Stake:
@@ -102,7 +94,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "everyone has acknowledged": (
         Change(
             title="Count the texts",
-            rule="“Got it” now says how many texts its sender has sent, and friends wait for that many.",
+            rule="“Got it” now says how many texts its sender has sent, so friends can wait for all of them.",
             hint="Ann counts Bob’s texts, but doesn’t compare them. What could you resend?",
             needs_resend=True,
             why=(
@@ -113,8 +105,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="I said two texts. I should have said two different texts.",
             star=2,
             display=_Counting(),
-            arguments={**_once_both_have_sushi(_CountingFriend), "messages": "set"},
-            so_far="Ann and Bob have both answered “Sushi” with “Got it”. Bob has sent two texts, including “Pizza”.",
+            arguments={"nodes": group(_CountingFriend, RACE), "messages": "set"},
+            so_far="Once again, Bob has texted “Pizza”, and Cat has texted “Sushi”.",
         ),
         NUMBERING,
     )

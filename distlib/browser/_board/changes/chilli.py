@@ -97,7 +97,7 @@ class _Chilli(Story):
     scenery = "restaurants"
     names: ClassVar = {"ann": "Ann", "bob": "Bob"}
     symbols: ClassVar = dict.fromkeys(names, "person")
-    timers: ClassVar = {_RESTART: "Restart phone", _RETRACT: f"Text “{_MILD}”", _NAG: f"Text “{_HURRY}”"}
+    timers: ClassVar = {_RESTART: "Install update", _RETRACT: f"Text “{_MILD}”", _NAG: f"Text “{_HURRY}”"}
 
     def status(self, name: str, world: World) -> Label:
         ann, bob = _friends(world)
@@ -119,7 +119,7 @@ class _Chilli(Story):
             return [Entry("Nice and mild", shade=2, symbol="pizza")]
         if bob.awaited:
             return [Entry(f"Eats when he sees “Got #{bob.awaited}”", is_firm=False, symbol="phone")]
-        return [Entry("Regrets the chilli", is_firm=False, symbol="phone")]
+        return [Entry(f"Won’t eat until Ann gets “{_MILD}”", is_firm=False, symbol="phone")]
 
     def message(self, message: Any) -> Label:
         if isinstance(message, _Got):
@@ -170,8 +170,8 @@ def _explain_bob(step: Happening) -> str:
         return f"Nagging gets a number too, so this text is #{old.next_number}."
     if step.subject == _RESTART:
         if old.awaited:
-            return f"The phone starts again from #1, but “{_MILD}” has already gone out as #{old.awaited}."
-        return "Bob turns his phone off and on again. Its next text will be #1."
+            return f"Bob’s phone restarts and forgets its count, but “{_MILD}” has already gone out as #{old.awaited}."
+        return "Bob’s phone restarts, with 12 new emoji and no memory of its count."
     if old.is_eating:
         return "His mouth is full."
     if not new.is_eating:
@@ -183,15 +183,15 @@ def _explain_bob(step: Happening) -> str:
 
 NUMBERING = Change(
     title="Number the texts",
-    rule="Each text now gets a number: #1, #2 and so on. Ann reads each number once, in order.",
-    so_far="Bob regrets asking Ann for chilli on his pizza. He’ll eat once she acknowledges “No chilli”.",
+    rule="Ann reads numbered texts once each, in order. Bob eats when she acknowledges “No chilli”.",
+    so_far="Next week it’s pizza, and Cat is away. Bob has texted Ann to add chilli, and regrets it.",
     hint="Bob trusts the number on Ann’s reply. Could two of his texts get the same number?",
     why=(
-        "You restarted Bob’s phone, so “Chilli!” and “No chilli” were both #1. Ann’s “Got #1” meant “Chilli!”, but Bob "
-        "took it for “No chilli”. These numbers, called sequence numbers, must survive a restart."
+        "The update restarted Bob’s phone, so “Chilli!” and “No chilli” were both #1. Ann’s “Got #1” meant "
+        "“Chilli!”, but Bob took it for “No chilli”. These sequence numbers must survive a restart."
     ),
     boast="Nothing jumps the queue, and nothing counts twice. You’re out of tricks.",
-    last_word="But turning it off and on again is supposed to fix things.",
+    last_word="The update did say “minor bug fixes”.",
     star=0,
     display=_Chilli(),
     arguments={"nodes": {"ann": _Ann(), "bob": _Bob()}, "messages": "set", "always": {"no chilli": _eats_no_chilli}},

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.chat import Friend
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.chat import WithoutCat, dinner_of
 from distlib.consistency.broadcast.runs import RACE, group
@@ -177,11 +177,21 @@ class _Phone(_NumberingFriend):
         return (self, ()) if self.is_asking else super().read_on()
 
 
+def _have_met(world: World) -> bool:
+    """Return whether Ann and Bob are both at the pizzeria."""
+    return all(dinner_of(world.nodes[name]) == "Pizza" for name in ("ann", "bob"))
+
+
 class _Designs(_Numbers):
     """Shows any of the designs."""
 
     headline = "Ann eats alone"
-    triumph = "Pizza for two"
+    triumph = "Same texts, same table"
+
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        if name == "cat" and _have_met(world):
+            return [Entry("They’ll save her a slice", shade=1, symbol="pizza")]
+        return super().entries(name, world)
 
     def status(self, name: str, world: World) -> Label:
         if name == "bob" and getattr(world.nodes[name], "is_asking", False):
@@ -210,7 +220,7 @@ class _Designs(_Numbers):
             is_reused = ann.last_read["bob"] == 1
             fault = "Bob’s “Pizza” and “Got it” were both #1." if is_reused else "Ann skipped #1, which was “Pizza”."
             return stake._replace(note=fault)
-        if all(dinner_of(world.nodes[name]) == "Pizza" for name in ("ann", "bob")):
+        if _have_met(world):
             return stake._replace(note="Ann and Bob are at the same table.")
         return stake
 
@@ -230,7 +240,10 @@ _STORIES: dict[str, dict[str, Any]] = {
             Move(_BOB_REPLIES, "Bob answers “Sushi” with a second #1, and leaves for pizza."),
             Move(_REPLY.format(1), "Ann sees nothing missing, and leaves for sushi."),
         ),
-        "why": "Ann knows what has arrived, but not what is still in flight. Her answer made Bob reuse #1.",
+        "why": (
+            "Ann can’t know about “#1 Pizza” while it’s still in flight. Her answer makes Bob reuse #1, so she never "
+            "notices that a text is missing."
+        ),
         "last_word": "Ann told the truth. I merely chose when to ask her.",
     },
     "backup": {
@@ -239,7 +252,10 @@ _STORIES: dict[str, dict[str, Any]] = {
             Move(_BOB_REPLIES, "Bob answers “Sushi” with a second #1, and leaves for pizza."),
             Move(_REPLY.format(1), "Ann sees nothing missing, and leaves for sushi."),
         ),
-        "why": "The phone restarted between a text and the next backup. It forgot that text, so Bob reused #1.",
+        "why": (
+            "Bob’s phone can restart after sending “#1 Pizza” but before the next backup. It then reuses #1, so Ann "
+            "never notices that a text is missing."
+        ),
         "last_word": "A whole second between backups? I needed only half.",
     },
     "history": {
@@ -253,8 +269,8 @@ _STORIES: dict[str, dict[str, Any]] = {
             Move(_PIZZA, "Here’s #1 at last. Ann reads both texts in order, and joins Bob."),
         ),
         "why": (
-            "Never reuse a sequence number, and never skip one: ask until the missing text is resent. Then each "
-            "friend’s texts are read in the order they were sent: first in, first out (FIFO)."
+            "The outbox survives a restart, so Bob never reuses a number, and Ann can spot any gap. Because she waits "
+            "for the missing text, she reads his texts in the order he sent them: first in, first out (FIFO)."
         ),
         "last_word": "Counting to two. I was about to suggest that myself.",
     },
@@ -264,7 +280,7 @@ _STORIES: dict[str, dict[str, Any]] = {
             Move(_REPLY.format(2), "“Got it” overtakes “Pizza”, so Ann puts it on hold."),
             Move("timer ann", "The engineer delays “Pizza” for six minutes. Ann gives up on it, and leaves for sushi."),
         ),
-        "why": "Ann knew that a text was missing, but not what it said. A delay can outlast any timeout.",
+        "why": "A delay can outlast any timeout. If Ann skips “#1 Pizza”, she goes for sushi without Bob.",
         "last_word": "Make it ten minutes if you like. I’m free all evening.",
     },
 }
@@ -286,23 +302,33 @@ def _draft(resume: str, gap: str) -> Draft:
 BLUEPRINTS = {
     "everyone has acknowledged": Blueprint(
         goal="Get Ann and Bob to the same restaurant.",
-        premise="Back to pizza or sushi, with numbered texts. Texts may be late or lost, and Bob’s phone may restart.",
+        premise="Pizza or sushi again, with numbered texts. Texts may be late or lost, and Bob’s phone may restart.",
         decisions=(
             Decision(
                 "resume",
-                "Bob’s phone restarts. How does it find its next number?",
+                "How should the phone find its next number?",
                 (
                     Option("ask", "Ask Ann’s phone", "Carry on from the last number that she has read.", "person"),
                     Option("history", "Look in the outbox", "Each text is saved there, and then sent.", "phone"),
-                    Option("backup", "Restore a backup", "The counter is backed up every second.", "disk"),
+                    Option("backup", "Restore a backup", "The count is backed up every second.", "disk"),
+                ),
+                (
+                    Panel("bob/happy pizza", "Bob texts “#1 Pizza”."),
+                    Panel("envelope snail", "The text sets off towards Ann, in no hurry."),
+                    Panel("bob/shocked mobile-phone", "Half a second later, his phone restarts and loses count."),
                 ),
             ),
             Decision(
                 "gap",
-                "Ann has Bob’s #2. What should she do about the missing #1?",
+                "What should Ann do about #1?",
                 (
-                    Option("timeout", "Skip it after five minutes", "One slow text shouldn’t ruin dinner.", "timer"),
-                    Option("wait", "Keep asking for it", "However hungry she gets, Ann waits until it comes.", "pause"),
+                    Option("timeout", "Skip #1 after five minutes", "One slow text shouldn’t ruin dinner.", "timer"),
+                    Option("wait", "Keep asking for #1", "Ann waits, however hungry she gets.", "pause"),
+                ),
+                (
+                    Panel("cat/happy sushi", "Cat texts “Sushi”, and then her phone dies."),
+                    Panel("ann/suspicious mobile-phone", "At 7:00, Ann gets Bob’s “#2 Got it”, but no #1."),
+                    Panel("ann/worried sushi", "At 7:05, there’s still no #1. Her stomach growls."),
                 ),
             ),
         ),
