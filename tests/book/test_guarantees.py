@@ -120,7 +120,7 @@ def test_an_undo_before_the_bet_brings_back_the_first_guarantee_instead_of_givin
     lose_the_order(board)
     press(board, "undo")
     expect(board.locator(".db-verdict")).to_have_count(0)
-    expect(board.locator(".db-wording")).to_have_text("The shop never forgets to tell the warehouse.")
+    expect(board.locator(".db-wording")).to_have_text("The shop never skips step 2.")
     press(board, "deliver customer")
     expect(board.locator("[data-do=bet]")).to_be_visible()
 
@@ -139,7 +139,7 @@ def test_a_guarantee_cannot_be_broken_before_the_engineer_has_made_it(page):
     board = open_puzzle(page, SHOP)
     deliver_after_failing(board)
     board.locator("[aria-busy=false]").wait_for()
-    expect(board.locator(".db-wording")).to_have_text("The shop never forgets to tell the warehouse.")
+    expect(board.locator(".db-wording")).to_have_text("The shop never skips step 2.")
     assert not board.locator(".db-verdict").count()
 
 
@@ -246,7 +246,7 @@ def test_no_empty_box_is_left_where_the_stake_was_once_the_last_guarantee_holds(
 def test_a_dead_end_after_a_loss_explains_why_the_loss_was_not_a_win(page):
     board = open_puzzle(page, SHOP)
     press(board, "deliver customer", "all", "lose shop>warehouse")
-    expect(board.locator(".db-remark")).to_contain_text("the shop did remember to send it")
+    expect(board.locator(".db-remark")).to_contain_text("make the shop skip step 2")
 
 
 def test_the_guarantee_stays_in_sight_throughout_a_normal_run(page):

@@ -95,7 +95,7 @@ CARTOONS = {
     "Back under a false name": "headstone disguised-face snapshot",
     # The restaurant
     "Ann eats alone": "chair fork-and-knife-with-plate chair",
-    "Pizza for two": "ann/happy clinking-glasses bob/happy",
+    "Same texts, same table": "ann/happy clinking-glasses bob/happy",
     "Two tables for one": "pizza broken-heart sushi",
     "One text, counted twice": "speech-balloon parrot speech-balloon",
     "Bob breathes fire": "hot-pepper fire fire-extinguisher",

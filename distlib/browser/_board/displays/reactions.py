@@ -90,7 +90,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Ann", "Yes, all three plates are for me. It’s a long story."),
         ("Ann", "I’m never joining a group chat again."),
     ],
-    "Pizza for two": [("Bob", "Same restaurant! Now for the bill.")],
+    "Same texts, same table": [("Bob", "It worked! Let’s get Cat a slice, and a charger.")],
     "Alice pays twice": [("Alice", "I like Bob, but not twice as much.")],
     "Round and round it goes": [("Ann", "My essay has travelled more than I have.")],
     "Right length, wrong essay": [("Ann", "“Truly”? It was politer before I edited it!")],
