@@ -68,10 +68,10 @@ class _Reader(Node[Any, Any]):
         return _Reader("served"), tuple(Send(lender, Release(thing)) for lender, thing in THINGS.items())
 
 
-def has_no_deadlock(world: World) -> bool:
-    """The readers don't each hold one lock while queuing for the other."""
-    is_each_holding = all(node_of(name, world).holds for name in FANS)
-    return not (is_each_holding and all(len(node_of(name, world).queue) == len(FANS) for name in THINGS))
+def _can_finish(world: World) -> bool:
+    """The locks aren't first granted to different readers, which would make a deadlock certain."""
+    holders = {holder for name in THINGS for holder in node_of(name, world).queue[:1]}
+    return _is_posted(world) or len(holders) < len(FANS)
 
 
 def _is_posted(world: World) -> bool:
@@ -100,8 +100,8 @@ class Borrowing(Scores):
         if name in THINGS and not node.queue:
             return [Entry(f"The only {THINGS[name]}", shade=2, symbol=THINGS[name])]
         if name in THINGS:
-            text = f"{FANS[node.queue[1]]} is next" if node.queue[1:] else "No queue"
-            return [Entry(text, shade=2, symbol="bench")]
+            text = f"{FANS[node.queue[1]]} is next" if node.queue[1:] else f"Waiting for {FANS[node.queue[0]]}"
+            return [Entry(text, shade=2, symbol="bench" if node.queue[1:] else "pause")]
         if node.holds:
             text = "Up the ladder" if node.holds == "ladder" else "Clutching the phone"
         else:
@@ -142,29 +142,29 @@ class Borrowing(Scores):
             return "Neither fan has both things yet."
         if phone == ladder:
             return f"Both things go to {FANS[phone[0]]}."
-        return f"{FANS[phone[0]]} gets the phone and {FANS[ladder[0]]} the ladder, so neither can finish."
+        return f"{FANS[phone[0]]} gets the phone and {FANS[ladder[0]]} the ladder."
 
     def harm(self, world: World) -> str:
-        return "" if has_no_deadlock(world) else "Stuck up a ladder"
+        return "Stuck up a ladder" if all(node_of(name, world).holds for name in FANS) else ""
 
 
 LADDER = Change(
-    title="Share the equipment",
-    boast="I’ve banned lost messages and going home. What else could possibly go wrong?",
+    title="Lose nothing",
+    boast="No more lost messages, and no going home. Now the phone has to come back!",
     last_word="Nothing was lost, and nobody left. In fact, nobody will ever leave.",
-    rule="To fetch and post the score, a fan borrows a phone and a ladder, then returns both.",
-    so_far="The scoreboard lends the phone, and the reporter lends the ladder. Both fans have asked for both things.",
+    rule="The new scoreboard is high up, so a fan needs a ladder too. Phone and ladder go back together.",
+    so_far="The reporter lends out the only ladder. Ann and Bob have each asked for the phone and the ladder.",
     hint="A fan who gets both things will finish. When does a fan with only one give it back?",
     why=(
-        "You gave one fan the phone and the other the ladder. Each acts as a lock, and neither fan will let go "
-        "of one before getting the other. This is called a deadlock."
+        "You gave one fan the phone and the other the ladder. Both things are locks, and neither comes back, "
+        "because each fan is waiting for the other to finish. This is called a deadlock."
     ),
     star=1,
     display=Borrowing(),
     arguments={
         "nodes": {"r1": _Reader(), "r2": _Reader(), "cache": Lender(), "database": Lender()},
         "messages": "multiset",
-        "always": {"no deadlock": has_no_deadlock},
+        "always": {"no deadlock": _can_finish},
         "eventually_possible": {},
     },
 )

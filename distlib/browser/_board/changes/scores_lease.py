@@ -12,10 +12,11 @@ from distlib.browser._board.changes.scores_hold import ERROR, ON_HOLD
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores import Leased
 from distlib.browser._board.displays.scores_nodes import runs, site
-from distlib.browser._board.displays.scores_story import FANS, Scores, scoreboard
+from distlib.browser._board.displays.scores_story import FANS, Scores, node_of, scoreboard
 from distlib.node import CancelTimer, Message, Node, Send, World
 
 OLD, NEW = "1–1", "2–1"
+_CHEER = Entry(f"{NEW}! Hooray!", shade=1, symbol="heart")
 _LAST_LEASE = 3
 """Bounds the search. From this number on, a lease never expires, so it goes only to Bob, who can ask for it again."""
 
@@ -78,6 +79,13 @@ class Reader(runs.PatientReader):  # type: ignore[misc]
             return self.on_timer("again")
         fill = (Send("cache", Fill(PAGE, message.lease, message.score)),) if isinstance(message, Row) else ()
         return self if message.score == ERROR else replace(self, state="served", score=message.score), fill
+
+
+class _Spectator(Reader):
+    """A reader that never asks for the page."""
+
+    def on_start(self, saved: Any) -> Any:
+        return self, ()
 
 
 @dataclass(frozen=True)
@@ -218,20 +226,16 @@ class Live(Scores):
                 return "It erases the old score, so that didn’t stick."
             case _Goal():
                 return f"Ann may have fetched the old score, so the scoreboard cancels lease {old.lease}."
-            case Fill(score=score) if score == NEW and old.pages == OLD:
-                return f"Refused! The old {OLD} has used up {fan}’s lease."
             case Fill() if step.is_ignored:
                 return f"{fan} doesn’t hold the lease, so the scoreboard refuses the score."
             case Fill(lease=lease) if lease != old.lease:
-                return f"It’s from lease {lease}, but the name is right, so up it goes. That uses up lease {old.lease}."
+                return f"That post is from lease {lease}, but {fan} does hold a lease, so up it goes."
             case Fill():
                 return f"{fan} holds the lease, so the scoreboard posts {new.pages}."
             case site.Get() if new.lease > old.lease:
                 return f"It has no score, so it sends {fan} a new lease: number {new.lease}."
             case site.Get() if old.pages:
                 return f"It answers with the score that it has posted: {old.pages}."
-            case _Grant() if not is_fresh(step.before):
-                return f"{fan} doesn’t know that this lease is used up, and calls the reporter."
             case site.Wait():
                 return f"{fan} sighs, and asks again."
             case site.Fetch():
@@ -246,29 +250,24 @@ class Live(Scores):
 
 
 class _Stale(Live):
-    """Shows a game without Bob, which ends once the old score has kept the new one out."""
+    """Shows a game in which Bob only watches, and which ends as soon as the old score is up for good."""
 
     goal = "Get the old score stuck on the scoreboard."
 
     def status(self, name: str, world: World) -> Label:
-        if name == "r1" and self.harm(world):
-            return Label("lease used up", "bad")
+        if name == "r2":
+            return Label("missed the goal", "bad") if self.harm(world) else Label("just watching")
         return Label("furious", "bad") if name == "database" and self.harm(world) else super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == "database" and self.harm(world):
             return [Entry(f"“It’s {NEW}, you useless plank!”", shade=4, symbol="bolt")]
-        if name == "r1" and self.harm(world):
-            return [Entry(f"Her {NEW} was refused", symbol="ban")]
+        if name == "r2" and (score := node_of("cache", world).pages):
+            return [Entry(f"{OLD}. Yawn.", shade=1, symbol="bench") if score == OLD else _CHEER]
         return super().entries(name, world)
 
-    def stake(self, world: World) -> Stake:
-        if self.harm(world):
-            return super().stake(world)
-        return Stake(self.outlook(world) if is_fresh(world) else f"{OLD} is up. Can Ann still correct it?", "wait")
-
     def harm(self, world: World) -> str:
-        return "" if is_fresh(world) or world.in_flight else f"Stuck at {OLD}"
+        return "" if is_fresh(world) else f"Stuck at {OLD}"
 
 
 def after_a_goal(ann: Any, bob: Any, cache: Cache, database: Any) -> dict[str, Any]:
@@ -285,24 +284,23 @@ def after_a_goal(ann: Any, bob: Any, cache: Cache, database: Any) -> dict[str, A
 
 
 def _with_names() -> dict[str, Any]:
-    """Return the `after_a_goal` game without Bob. Leases never expire, so the player has one button fewer."""
-    arguments = after_a_goal(Reader(), Reader(), Cache("name"), _Database())
-    del arguments["nodes"]["r2"]
-    return {**arguments, "messages": "multiset"}
+    """Return the `after_a_goal` game in which Bob only watches, so that a lease has no need to expire."""
+    arguments = after_a_goal(Reader(), _Spectator(), Cache("name"), _Database())
+    return {**arguments, "messages": "multiset", "eventually_possible": {}}
 
 
 _SHORTCUTS = (
     ON_HOLD,
     Change(
-        title="Just check the name",
-        boast="No more hold music! And a goal wipes the scoreboard and cancels the lease.",
+        title="Keep up with the goals",
+        boast="No more hold music, and no old scores. Nothing gets past my scoreboard!",
         last_word="Right fan, wrong lease. I never forget a face, only a number.",
-        rule="The scoreboard grants leases only when blank. Each allows one post, checked by the sender’s name.",
-        so_far=f"Bob is off making tea. Ann heard {OLD} under lease 1, and sent it in. Then somebody scored!",
+        rule="“Goal!” wipes the scoreboard and cancels the lease. Only a fan who holds a lease may post.",
+        so_far=f"Ann has sent in {OLD}. Then somebody scored! Bob is only watching, so there’s no clock this time.",
         hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
         why=(
-            f"Ann’s name was on lease 2, so the scoreboard took her stale {OLD} from lease 1. That used up lease 2, "
-            f"and her {NEW} was refused. The scoreboard is no longer blank, so nobody gets a lease to fix it."
+            f"Ann’s {OLD} came from lease 1, but she held lease 2 by then, and the scoreboard checked only her name. "
+            "It’s no longer blank, so nobody gets a lease to correct it. An outdated value like this is called stale."
         ),
         star=1,
         display=_Stale(),

@@ -1,201 +1,212 @@
-"""The hotfixes for the cache whose lock never expires."""
+"""A hotfix for the cache whose lock never expires: it checks that the holder is alive, and replaces a silent one."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.scores import PAGE
 from distlib.browser._board.changes.scores_ladder import LADDER
-from distlib.browser._board.display import Entry, Happening, Label
-from distlib.browser._board.displays.scores_nodes import runs, site
-from distlib.browser._board.displays.scores_story import CHAIR, Scores, node_of
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.displays.scores_nodes import site
+from distlib.browser._board.displays.scores_story import CHAIR, FANS, SCORE, Scores, holder_of, node_of
 from distlib.node import CancelTimer, Message, Node, Send, World
 from distlib.runtimes.trace import Kind
 
-_QUERY = Send("database", site.Fetch(PAGE))
+_CHECK = site.timer("check", 1.0)
 
 
 @dataclass(frozen=True)
-class Receipt(Message):
-    """An acknowledgement."""
+class _Ping(Message):
+    """The cache's check on the lock's holder."""
 
 
 @dataclass(frozen=True)
-class Database(Node[Any, Any]):
-    """A database that answers every query immediately, after acknowledging it."""
+class _Heartbeat(Message):
+    """A reader's reply to a check."""
+
+
+@dataclass(frozen=True)
+class _Reader(Node[Any, Any]):
+    """A reader that sends one query when it gets the lock, and answers checks until the result arrives."""
+
+    may_leave: bool = False
+    state: str = "waiting"  # then "calling" and "served", or "gone"
+
+    def on_start(self, saved: Any) -> Any:
+        return self, (site.timer("patience", 1.0),) if self.may_leave else ()
+
+    def on_timer(self, name: Hashable) -> Any:
+        return replace(self, state="gone"), ()
+
+    def on_message(self, source: str, message: Any) -> Any:
+        match message:
+            case site.Miss() if self.state != "gone":
+                return replace(self, state="calling"), (Send("database", site.Fetch(PAGE)),)
+            case _Ping() if self.state == "calling":
+                return self, (Send(source, _Heartbeat()),)
+            case site.Row() if self.state == "calling":
+                return replace(self, state="served"), (Send("cache", site.Fill(PAGE)), CancelTimer("patience"))
+        return self, ()
+
+
+@dataclass(frozen=True)
+class _Database(Node[Any, Any]):
+    """A database that answers immediately."""
 
     running: ClassVar = ()
 
     def on_start(self, saved: Any) -> Any:
         return self, ()
 
-    def on_fetch(self, cache: str, page: str) -> Any:
-        return self, (Send(cache, Receipt()), Send(cache, site.Row(page)))
+    def on_fetch(self, reader: str, page: str) -> Any:
+        return self, (Send(reader, site.Row(page)),)
 
 
 @dataclass(frozen=True)
-class Cache(site.Cache):  # type: ignore[misc]
-    """A cache that fetches the score itself, and retries an unacknowledged query."""
+class _Cache(Node[Any, Any]):
+    """A cache that passes its lock to the other reader if the holder doesn't answer a check."""
 
-    pages: frozenset[str] = frozenset()
-    holder: str = ""  # "cache" while it is fetching
-    is_acknowledged: bool = False
+    holder: str = "r1"
+    check: str = ""  # then "sent" and "answered"
+    pages: str = ""
 
-    def on_get(self, reader: str, page: str) -> Any:
-        if self.pages:
-            return self, (Send(reader, site.Hit()),)
-        query = () if self.holder else self.query()
-        return replace(self, holder="cache"), (Send(reader, site.Wait()), *query)
+    def on_start(self, saved: Any) -> Any:
+        return self, (Send(self.holder, site.Miss()), _CHECK)
 
-    def on_timer(self, resend: str) -> Any:
-        return self, self.query()
+    def on_timer(self, name: Hashable) -> Any:
+        if self.check == "sent":
+            return _Cache(holder=_other(self.holder)).on_start(None)
+        return replace(self, check="sent"), (Send(self.holder, _Ping()), _CHECK)
 
-    def on_receipt(self, database: str) -> Any:
-        return replace(self, is_acknowledged=True), (CancelTimer("resend"),)
-
-    def on_row(self, database: str, page: str) -> Any:
-        return replace(self, pages=frozenset({page}), holder=""), (CancelTimer("resend"),)
-
-    def query(self) -> tuple[Any, ...]:
-        """Return the effects that query the database."""
-        return _QUERY, site.timer("resend", 1.0)
+    def on_message(self, source: str, message: Any) -> Any:
+        if isinstance(message, site.Fill):
+            return _Cache(holder="", pages=SCORE), (CancelTimer("check"),)
+        return replace(self, check="answered") if source == self.holder else self, ()
 
 
-def _can_be_filled(world: World) -> bool:
-    """An empty cache is still resending its query, or that query or its answer is in flight."""
-    nodes: Any = world.nodes
-    has_stopped = nodes["cache"].holder and nodes["cache"].is_acknowledged
-    is_in_flight = any(isinstance(message, site.Fetch | site.Row) for *_, message in world.in_flight)
-    return not has_stopped or is_in_flight
+def _other(reader: str) -> str:
+    return "r2" if reader == "r1" else "r1"
 
 
-_TWO_LOSSES: dict[str, Any] = {
-    "messages": "multiset",
-    "losses": 2,
-    "timers": {"cache": 2, "r2": 0},
-    "eventually_possible": {},
-    "always": {"the cache can be filled": _can_be_filled},
-}
-"""Rules that let two messages be lost permanently. Retries are limited, so the dead end is stated as an invariant."""
+def _trusts_no_stuck_holder(world: World) -> bool:
+    """The cache never leaves its lock with a reader that is waiting for a result that can no longer arrive."""
+    cache = node_of("cache", world)
+    is_trusted = cache.check == "answered" and node_of(cache.holder, world).state == "calling"
+    return not is_trusted or any(not isinstance(message, _Ping | _Heartbeat) for *_, message in world.in_flight)
 
 
-class Fetching(Scores):
-    """Shows a cache that can fetch the score itself."""
-
-    timers: ClassVar = {**Scores.timers, "resend": "Call again"}
-
-    def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
-        if name == "cache" and not node.pages:
-            return Label("has the phone")
-        if name == "r2" and node.state == "waiting" and not self.harm(world):
-            return Label("waiting", "wait")
-        return super().status(name, world)
-
-    def message(self, message: Any) -> Label:
-        if isinstance(message, site.Fetch):
-            return Label("Who’s winning?", symbol="question")
-        return Label("Got it", symbol="check") if isinstance(message, Receipt) else super().message(message)
-
-    def outlook(self, world: World) -> str:
-        cache: Any = world.nodes["cache"]
-        return "Bob is waiting for the score." if not cache.pages else super().outlook(world)
-
-    def explain(self, step: Happening) -> str:
-        node: Any = step.before.nodes[step.name]
-        match step.subject:
-            case site.Get() if not node.pages:
-                return (
-                    "It has no score yet, so it says “Wait”."
-                    if node.holder
-                    else "It says “Wait”, and calls the reporter."
-                )
-            case site.Fetch():
-                return "The reporter picks up, and sends the answer."
-            case site.Row() if not node.pages:
-                return "It posts the score."
-            case site.Row():
-                return "It already has the score."
-        return super().explain(step)
-
-
-class _Retrying(Fetching):
-    """Shows a cache that retries its query until the database acknowledges it."""
+class _Checking(Scores):
+    """Shows a scoreboard that checks on the fan who has the phone."""
 
     goal = "Keep the scoreboard blank forever."
-    when_stuck = "The scoreboard is waiting for an answer that will never come."
+    permit = "phone"
+    timers: ClassVar = {"patience": "Go home", "check": "Check on the fan"}
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        if timer != "check":
+            return self.timer(name, timer)
+        return f"{'Give up' if node_of(name, world).check == 'sent' else 'Check'} on {holder_of(world)}"
 
     def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
+        node = node_of(name, world)
         if name == "cache" and node.holder:
-            text = "heard “Got it”" if node.is_acknowledged else "keeps calling"
-            return Label("waits forever", "bad") if self.harm(world) else Label(text)
-        return Label("job done", "good") if name == "database" and self.harm(world) else super().status(name, world)
+            return Label(f"phone lent to {holder_of(world)}")
+        if name in FANS and self.harm(world):
+            return Label("still here" if node_of("cache", world).holder == name else "still waiting", "bad")
+        if name in FANS and node.state in {"waiting", "calling"}:
+            return Label("has a phone" if node.state == "calling" else "has no phone", "wait")
+        return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if not self.harm(world):
+        node, is_stuck = node_of(name, world), bool(self.harm(world))
+        if name == "cache" and node.check:
+            text = f"{holder_of(world)} is fine!" if node.check == "answered" else "No reply yet"
+            return [Entry(text, shade=2, symbol="heart" if node.check == "answered" else "question")]
+        if name not in FANS:
             return super().entries(name, world)
-        return {
-            "r2": [CHAIR],
-            "cache": [Entry("“Any minute now!”", shade=2, symbol="pause")],
-            "database": [Entry("Gone for pizza", shade=3, symbol="pizza")],
-        }[name]
+        if is_stuck and node_of("cache", world).holder != name and node.state != "gone":
+            return [CHAIR]
+        text, symbol = {
+            "waiting": ("Who’s winning?", "question"),
+            "calling": ("Listening to silence" if is_stuck else "Calling the reporter", "phone"),
+            "served": (f"{SCORE}! Hooray!", "heart"),
+            "gone": ("Gone home to bed", "bed"),
+        }[node.state]
+        return [Entry(text, shade=[*FANS].index(name), symbol=symbol)]
 
-    def outlook(self, world: World) -> str:
-        cache: Any = world.nodes["cache"]
-        return "The scoreboard has the score. Undo, or start over." if cache.pages else super().outlook(world)
+    def message(self, message: Any) -> Label:
+        labels = {
+            site.Miss: Label("The phone", symbol="phone"),
+            site.Fetch: Label("Who’s winning?", symbol="question"),
+            _Ping: Label("Still there?", symbol="question"),
+            _Heartbeat: Label("Still here!", "good", symbol="heart"),
+        }
+        return labels.get(type(message)) or super().message(message)
 
     def explain(self, step: Happening) -> str:
+        node, holder = node_of(step.name, step.before), holder_of(step.before)
+        fan = FANS.get(step.name) or FANS.get(step.source or "")
+        if step.kind is Kind.LOSE:
+            is_noticed = holder and not isinstance(step.subject, site.Fetch | site.Row)
+            return f"The scoreboard can still check on {holder}." if is_noticed else ""
         match step.subject:
-            case _ if step.kind is Kind.LOSE and node_of("cache", step.before).pages:
-                return "The score is already up."
-            case site.Row() if step.kind is Kind.LOSE:
-                return "The reporter has no idea that the answer is gone."
-            case site.Fetch() | Receipt() if step.kind is Kind.LOSE:
-                has_stopped = node_of("cache", step.after).is_acknowledged
-                return "" if has_stopped else "No harm done: the scoreboard will call again."
+            case "patience":
+                return "Ann goes home. This time, the scoreboard can find out."
+            case "check" if node.check == "sent":
+                return f"{holder} hasn’t replied, so the scoreboard sends {holder_of(step.after)} a spare phone."
+            case "check":
+                return f"The scoreboard wants a sign of life from {holder}."
+            case site.Miss() | site.Row() | _Ping() if node.state == "gone":
+                return "Ann is fast asleep, so nothing happens."
+            case site.Miss():
+                return f"{fan} calls the reporter."
+            case _Ping() if node.state == "calling":
+                return f"{fan} is on the phone, and says so."
+            case _Ping():
+                return f"{fan} isn’t on the phone, and doesn’t reply."
+            case _Heartbeat():
+                return f"What a relief! {fan} may keep the phone." if fan == holder else "That reply comes too late."
             case site.Fetch():
-                return "The reporter says “Got it”, and then sends the answer."
-            case Receipt():
-                return "The call got through, so the scoreboard needn’t make another."
-            case "resend":
-                return "The scoreboard hasn’t heard “Got it”, so it calls again."
+                return "The reporter picks up, and sends the answer."
+            case site.Fill() if not node.pages:
+                return "Up goes the score, for everybody to see."
         return super().explain(step)
 
+    def stake(self, world: World) -> Stake:
+        if self.harm(world):
+            return Stake(self.when_stuck, "bad")
+        if node_of("cache", world).pages:
+            return Stake("The score is up. Undo, or start over.")
+        return Stake(f"It’s {holder_of(world)}’s job to fetch the score.", "wait")
+
     def harm(self, world: World) -> str:
-        return "" if _can_be_filled(world) else "Got it. Lost it."
+        return "" if _trusts_no_stuck_holder(world) else "Alive, but useless"
 
 
-def _with_retries() -> dict[str, Any]:
-    """Return a game in which Bob has been told to wait, and the cache has just sent its query."""
-    nodes = {"r2": runs.StubbornReader(), "cache": Cache(), "database": Database()}
-    start = {
-        "r2": runs.StubbornReader(state="waiting").on_wait("cache"),
-        "cache": Cache(holder="cache").on_timer("resend"),
-    }
-    return {"nodes": nodes, "start": start, **_TWO_LOSSES}
-
-
-_PATCHES = (
-    Change(
-        title="Retry lost calls",
-        boast="Who needs Ann? The scoreboard calls the reporter itself. Go on, lose the call.",
-        last_word="I insured the outward journey. Nobody mentioned a return.",
-        star=0,
-        rule="The reporter confirms every call. If a call seems to be lost, the scoreboard redials.",
-        so_far="The scoreboard has called the reporter. You may lose up to two messages.",
-        hint="When does the scoreboard stop calling? What is it still missing at that point?",
-        why=(
-            "You let “Got it” through and lost the answer, so the scoreboard stopped calling too soon. “Got it” is "
-            "an acknowledgement: it proves that the question arrived, but not that the answer will."
-        ),
-        display=_Retrying(),
-        arguments=_with_retries(),
+CHECKS = Change(
+    title="Check for signs of life",
+    boast="Go on, lose the phone. Send Ann home. This time I’ll notice!",
+    last_word="I asked “Still there?” Perhaps I should have asked “Getting anywhere?”",
+    star=0,
+    rule="The scoreboard checks on the phone’s holder. If there’s no reply, the other fan gets a spare.",
+    so_far="The scoreboard is lending Ann the phone, and Bob is next. You may lose one message.",
+    hint="A silent fan gets replaced. Could Ann keep replying, and yet never hear the score?",
+    why=(
+        "You lost a call or its answer, but let “Still here!” through, so a stuck fan keeps the phone forever. Such a "
+        "reply is called a heartbeat. It proves that the sender is alive, but not that any work is getting done."
     ),
-    LADDER,
+    display=_Checking(),
+    arguments={
+        "nodes": {"r1": _Reader(may_leave=True), "r2": _Reader(), "cache": _Cache(), "database": _Database()},
+        "messages": "multiset",
+        "losses": 1,
+        "timers": {"cache": 4, "r1": 1},
+        "always": {"no stuck holder is trusted": _trusts_no_stuck_holder},
+        "eventually_possible": {},
+    },
 )
 
-CHANGES: dict[str, tuple[Change, ...]] = {"a page for two": _PATCHES}
+CHANGES: dict[str, tuple[Change, ...]] = {"a page for two": (CHECKS, LADDER)}

@@ -10,7 +10,7 @@ from distlib.browser._board.changes.scores import PAGE
 from distlib.browser._board.changes.scores_hold import ERROR, HOLD_SCORE
 from distlib.browser._board.changes.scores_lease import NEW, OLD, Cache, Fill, Live, Reader, Row, after_a_goal
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Label, Stake
 from distlib.browser._board.displays.scores_nodes import runs, site
 from distlib.browser._board.displays.scores_story import FANS, Scores, is_fetching, node_of
@@ -106,7 +106,8 @@ class _Designed(Live):
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == "cache" and not _caches_no_error(world):
             return HOLD_SCORE
-        if name in FANS and any(target == name and _is_error(message) for _, target, message in world.in_flight):
+        has_been_held = any(target == name and _is_error(message) for _, target, message in world.in_flight)
+        if name in FANS and has_been_held and node_of(name, world).state == "waiting":
             return [Entry("On hold", shade=[*FANS].index(name), symbol="pause")]
         return super().entries(name, world)
 
@@ -156,8 +157,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "so_far": f"Ann fetched {OLD} under lease 1, and the engineer is holding it back. Then somebody scored!",
         "script": (_GOAL, Move("deliver r1>cache Fill", f"Nobody has posted a higher score, so up goes Ann’s {OLD}.")),
         "why": (
-            f"Nobody had posted {NEW} yet, so Ann’s {OLD} looked fine to the scoreboard. You can’t tell that a score "
-            "is stale just by looking at it."
+            f"Ann’s old {OLD} arrived after the goal, but before any {NEW}, so it looked fine and went up. You can’t "
+            "tell that a score is stale just by looking at it."
         ),
         "last_word": "The best score so far! It was also the only one.",
     },
@@ -171,8 +172,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             *_BOB_POSTS_NONSENSE,
         ),
         "why": (
-            "Bob’s call arrived first, so he was put on hold, just as in round 2. He had the current lease, so the "
-            "scoreboard accepted his nonsense."
+            f"Bob’s call can arrive before Ann’s older one. He then hears “{ERROR}” and posts it, and the "
+            "scoreboard accepts it because he has the current lease."
         ),
         "last_word": "I learned that one from you.",
     },
@@ -186,8 +187,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             *_BOB_POSTS_NONSENSE,
         ),
         "why": (
-            "Bob’s call arrived second, so he was put on hold. He had the current lease, so the scoreboard accepted "
-            "his nonsense. The network decides which call arrives first."
+            f"Bob’s call can arrive after Ann’s older one. He then hears “{ERROR}” and posts it, and the "
+            "scoreboard accepts it because he has the current lease."
         ),
         "last_word": "You swapped the rule, so I swapped the calls.",
     },
@@ -203,10 +204,12 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("timer database", "Nobody has interrupted Bob’s call."),
             Move("deliver database>r2", f"{NEW}! Bob has the right score."),
             Move("deliver r2>cache Fill", f"Lease 3 is the current lease, so up goes {NEW}."),
+            Move("deliver r1>cache Get", "Ann’s request arrives again, and this time there’s a score."),
+            Move("deliver cache>r1 _Hit", f"{NEW}! Ann can stop humming."),
         ),
         "why": (
-            f"Only the older lease’s holder hears “{ERROR}”, and the scoreboard refuses that fan’s post. The stale "
-            f"{OLD} is refused for its old number too. A number that shuts out earlier holders is called a "
+            f"Only an older lease ever hears “{ERROR}”, and the scoreboard refuses posts from older leases, so "
+            "neither nonsense nor an old score gets in. A number that shuts out earlier holders is called a "
             "fencing token."
         ),
         "last_word": "Checking tickets at the door. At a football ground! Who’d have thought?",
@@ -224,28 +227,33 @@ def _draft(drops: str, checks: str) -> Draft:
 BLUEPRINTS = {
     "a page for two, for a while": Blueprint(
         goal="Get Bob the score. Don’t let nonsense or an old score stick.",
-        premise=(
-            "To prevent stampedes, round 2’s hold music is back, and fans still post whatever they hear. Every call "
-            "and post carries its lease’s number."
-        ),
+        premise="The hold music is back, and fans still post whatever they hear. Any message can be late or lost.",
         decisions=(
             Decision(
                 "drops",
-                "Two calls overlap. Which one hears “Please hold”?",
+                "Who hears “Please hold”?",
                 (
-                    Option("first", "The first call goes on hold", "The reporter takes the later call.", "phone"),
-                    Option("older", "The older lease goes on hold", "The newer lease gets the score.", "timer"),
-                    Option("second", "The second call goes on hold", "A late call can’t interrupt anybody.", "pause"),
+                    Option("first", "The first call goes on hold", "A new call takes over the line.", "phone"),
+                    Option("second", "The second call goes on hold", "Nobody gets interrupted.", "pause"),
+                    Option("older", "The older lease goes on hold", "Lease 2 gives way to lease 3.", "timer"),
+                ),
+                (
+                    Panel("ann/worried stopwatch", "Ann dials with lease 2. Then her ten seconds run out."),
+                    Panel("bob/happy mobile-phone", "Bob gets lease 3, and dials too."),
+                    Panel("telephone violin", "Two calls, one reporter. Somebody gets the violins."),
                 ),
             ),
             Decision(
                 "checks",
                 "How does the scoreboard check a post?",
                 (
-                    Option(
-                        "score", "Check the score", f"It refuses nonsense, and won’t replace {NEW} with {OLD}.", "star"
-                    ),
-                    Option("number", "Check the lease’s number", "It refuses any post from an older lease.", "ticket"),
+                    Option("number", "Check the lease’s number", "Refuse all but the current lease.", "ticket"),
+                    Option("score", "Check the score", "Refuse nonsense, or fewer goals than the last post.", "star"),
+                ),
+                (
+                    Panel("ann/calm envelope", f"Ann sends in {OLD} under lease 1."),
+                    Panel("soccer-ball goal-net", "Goal! The scoreboard goes blank, and cancels lease 1."),
+                    Panel("@cache envelope", "A post arrives, with a score and a lease number."),
                 ),
             ),
         ),

@@ -7,17 +7,9 @@ from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
 from distlib.browser._board.changes.scores import PAGE
-from distlib.browser._board.changes.scores_ladder import (
-    THINGS,
-    Acquire,
-    Borrowing,
-    Grant,
-    Lender,
-    Release,
-    has_no_deadlock,
-)
+from distlib.browser._board.changes.scores_ladder import THINGS, Acquire, Borrowing, Grant, Lender, Release
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option
+from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores_nodes import site
 from distlib.browser._board.displays.scores_story import FANS, SCORE, Scores, node_of
@@ -93,6 +85,12 @@ class _Server(Lender):
         return replace(node, caller="", finished=self.finished | {source}) if is_release else node, effects
 
 
+def _has_no_deadlock(world: World) -> bool:
+    """The readers don't each hold one lock while queuing for the other."""
+    is_each_holding = all(node_of(name, world).holds for name in FANS)
+    return not (is_each_holding and all(len(node_of(name, world).queue) == len(FANS) for name in THINGS))
+
+
 def _calls_can_be_answered(world: World) -> bool:
     """A reader that is calling will retry, or its query is still in flight or being answered."""
     has_stopped = any(node_of(name, world).state == "calling" and node_of(name, world).redials == 0 for name in FANS)
@@ -101,7 +99,7 @@ def _calls_can_be_answered(world: World) -> bool:
 
 
 _ALL_FAULTS: dict[str, Any] = {
-    "always": {"no deadlock": has_no_deadlock},
+    "always": {"no deadlock": _has_no_deadlock},
     "eventually_possible": {"nobody waits": lambda world: all(node_of(name, world).state == "served" for name in FANS)},
 }
 """The claims that a design must meet on the first round's network."""
@@ -176,7 +174,10 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("timer r2 come", "Ten! Bob asks for both things."),
             *map(Move, ("deliver r2>database", "deliver database>r2", "deliver r2>cache", "deliver r1>database")),
         ),
-        "why": "Ann’s request for the ladder took longer than her head start. A delay only makes a deadlock rarer.",
+        "why": (
+            "A request can take longer than any head start. Ann’s request for the ladder did, so she got the phone, "
+            "Bob got the ladder, and they deadlocked."
+        ),
         "last_word": "Ten seconds? I can sit on an envelope for eleven.",
     },
     "opposite": {
@@ -186,14 +187,14 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             *map(Move, ("deliver r2>database", "deliver cache>r1", "deliver database>r2")),
             *map(Move, ("deliver r1>database", "deliver r2>cache")),
         ),
-        "why": "Each fan got one thing immediately, and then queued for the thing that the other held. Deadlock again!",
+        "why": "Ann got the phone and Bob got the ladder. Each then waited for the other’s, which is a deadlock.",
         "last_word": "I didn’t even have to delay anything.",
     },
     "repeat": {
         "so_far": _CALLING,
         "script": (*_BOB_CALLS[:-1], Move("deliver database>r2", "Bob dials."), Move(_LOSE, "Nothing rings.")),
-        "why": "The reporter would have repeated any answer, but never heard the question. The only call was lost.",
-        "last_word": "You guarded the way back, so I waited on the way there.",
+        "why": "Bob’s only call was lost, so the reporter had no answer to repeat. Bob keeps the phone forever.",
+        "last_word": "Your reporter can’t answer a phone that never rings.",
     },
     "thrice": {
         "so_far": _CALLING,
@@ -205,7 +206,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_REDIAL, "Third time lucky?"),
             Move(_LOSE, "No."),
         ),
-        "why": "All three calls were lost. Bob then stopped calling, and nothing ever made him start again.",
+        "why": "The network can lose three calls in a row. Bob then stops dialling, and keeps the phone forever.",
         "last_word": "Thank you for telling me the number. I can count to three.",
     },
     "retry": {
@@ -223,8 +224,9 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver cache>r1", "Ann gets her turn. Nobody is locked out."),
         ),
         "why": (
-            "If everybody takes the locks in the same order, no two can end up waiting for each other. That’s called "
-            "a global lock order. And a caller who retries until the answer arrives can survive any lost call."
+            "Only the phone’s holder asks for the ladder, so the ladder is never with a rival. The holder redials "
+            "until an answer arrives, so the phone always comes back. Take locks in one order, and retry until "
+            "you’re done."
         ),
         "last_word": "Form a queue, and keep asking. My five-year-old does half of that.",
     },
@@ -251,30 +253,35 @@ def _draft(order: str, calling: str) -> Draft:
 
 BLUEPRINTS = {
     "a page for two": Blueprint(
-        goal="Get Bob the score, with no deadlock.",
-        premise=(
-            "Each fan borrows the phone and the ladder, then calls. Nobody leaves, but calls and answers get lost. "
-            "Time limits won’t work: you can’t take back a ladder with a fan on it."
-        ),
+        goal="Make sure the phone always comes back.",
+        premise="Round 2’s check takes care of fans who go home. These two stay, but messages can be slow or lost.",
         decisions=(
             Decision(
                 "order",
-                "How do the fans borrow the two things?",
+                "Who asks for what first?",
                 (
-                    Option(
-                        "opposite", "Ann starts with the phone, Bob the ladder", "Neither queues at first.", "ladder"
-                    ),
+                    Option("opposite", "Ann starts with the phone, Bob the ladder", "Nobody has to queue.", "ladder"),
                     Option("same", "Both start with the phone", "One queues while the ladder stands idle.", "phone"),
-                    Option("head start", "Ann gets a head start", "She asks for both ten seconds before Bob.", "timer"),
+                    Option("head start", "Ann gets a head start", "She asks for both, ten seconds early.", "timer"),
+                ),
+                (
+                    Panel("ann/shocked bob/shocked", "A roar from the stadium! Who scored?"),
+                    Panel("mobile-phone ladder", "Each fan needs the only phone and the only ladder."),
+                    Panel("envelope snail", "Their requests may take a second, or a minute."),
                 ),
             ),
             Decision(
                 "calling",
-                "How does the score reach the caller?",
+                "What breaks the silence?",
                 (
-                    Option("repeat", "The reporter repeats the answer", "The one who knows keeps talking.", "check"),
-                    Option("thrice", "The fan tries three calls", "Any more would be rude.", "ban"),
-                    Option("retry", "The fan keeps calling", "The fan redials every ten seconds.", "phone"),
+                    Option("repeat", "The reporter repeats every answer", "Bob needs to dial only once.", "person"),
+                    Option("retry", "Bob redials every ten seconds", "He stops when he hears the score.", "phone"),
+                    Option("thrice", "Bob dials three times", "Any more would pester the reporter.", "ban"),
+                ),
+                (
+                    Panel("bob/happy mobile-phone", "Bob climbs the ladder and dials the reporter."),
+                    Panel("bob/worried stopwatch", "Ten seconds pass. Not a sound."),
+                    Panel("ann/suspicious ladder", "Ann, who is next, starts shaking the ladder."),
                 ),
             ),
         ),

@@ -91,15 +91,13 @@ class Locked(Scores):
     plays_on = True
     story = (
         f"{_SETTING} To spare the reporter a flood of calls, there is only one phone, which the scoreboard lends out. "
-        "The fan with the only phone fetches the score."
+        "The first fan to ask borrows the only phone, and returns it with the score."
     )
-    prelude = ("timer r1 come", "deliver r1>cache")
-    opening = (
-        "The blank scoreboard is lending Ann its only phone, so that she can call the reporter and post the score."
-    )
+    prelude = ("timer r1 come",)
+    opening = "Ann has asked for the score, but the scoreboard is blank. A fan will have to phone the reporter."
     stand_ins = WITH_LOCK
     permit = "phone"
-    timers: ClassVar = {**Scores.timers, "patience": "Stop waiting"}
+    timers: ClassVar = {**Scores.timers, "patience": "Go home"}
     experiments = (
         Experiment(
             "Join the queue",
@@ -120,14 +118,14 @@ class Locked(Scores):
             lambda step: isinstance(step.subject, site.Fill) and has_ann_walked_off(step.before),
         ),
     )
-    hint = "If you lose one of Bob’s messages, he asks again. Who is he relying on?"
+    hint = "Losing Bob’s request won’t help, because he asks again. What must come back before he gets an answer?"
     on_loss = "The score is up, so Bob can keep asking until a reply gets through."
     why = (
-        "You stopped Ann, and the scoreboard won’t lend Bob the phone until she brings the score. The phone "
-        "is a lock: only its holder may act. If a lock has no time limit, everybody can be left waiting forever."
+        "The phone was lent out and never came back, so the scoreboard tells Bob to wait forever. The phone is a "
+        "lock: only its holder may act. A holder who never finishes blocks everybody."
     )
-    boast = "Lose Bob’s messages if you like. He’ll just ask again."
-    last_word = "I made Bob unstoppable. Nobody told me that you’d go after Ann."
+    boast = "Lose Bob’s requests if you like. He’ll just ask again."
+    last_word = "I thought hard about lending the phone. Less so about getting it back."
 
     def outlook(self, world: World) -> str:
         if not holder_of(world):
@@ -171,6 +169,8 @@ class Locked(Scores):
                 return "Bob waits. The match ends. The season ends. Bob waits."
             case site.Wait() if _is_waiting_for_ann(step.name, step.after):
                 return "However often he asks, he must wait for Ann. He pulls up a chair."
+            case site.Wait() if step.name == "r2" and holder_of(step.before) == "Bob" and self.harm(step.after):
+                return "Bob must wait until the phone comes back from Bob."
             case site.Fetch() if _has_ann_hung_up(step.after):
                 return "The reporter picks up, but Ann has already hung up."
             case site.Fetch() if _starts_query(step):
@@ -182,15 +182,16 @@ class Locked(Scores):
         return super().explain(step)
 
     def is_conceded(self, world: World) -> bool:
-        # Ann never retries, so the board declares the win as soon as any message that she depends on is lost.
+        # A holder's retry only gets “Wait”, so losing any message that the holder depends on is a win.
         return bool(self.harm(world))
 
     def is_last_copy(self, message: Any) -> bool:
         return isinstance(message, site.Miss | site.Fetch | site.Row | site.Fill)
 
     def harm(self, world: World) -> str:
-        is_on_the_phone = is_fetching("r1", world) and node_of("database", world).running
-        is_stuck = holder_of(world) == "Ann" and not is_on_the_phone
+        holder = node_of("cache", world).holder
+        is_on_the_phone = holder and is_fetching(holder, world) and node_of("database", world).running
+        is_stuck = holder and not is_on_the_phone and node_of("r2", world).state != "served"
         return "Bob is locked out" if is_stuck and "Bob" in told(world, site.Wait) else ""
 
     def brings_bad_news(self, target: str, message: Any) -> bool:

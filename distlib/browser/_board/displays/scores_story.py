@@ -83,7 +83,7 @@ class Scores(Story):
     normal_timers = (("r1", "come"), ("database", "slice"), ("r2", "come"))
     permit = "lease"
     """What the cache gives to the fan who may fetch the score."""
-    when_stuck = "The scoreboard will wait for Ann forever."
+    when_stuck = "The phone is never coming back."
     stand_ins: ClassVar[Mapping[type, Any]] = {}
     """Maps each chapter class to its version with ghost fields."""
 
@@ -206,7 +206,7 @@ class Scores(Story):
             case site.Fill():
                 return f"It shows the score and takes back the {self.permit}. Any fan who asks will get an answer."
             case "come" if fan == "Bob":
-                return "The tea can wait. There’s a match on!"
+                return "Bob’s tea can wait. There’s a match on!"
             case "come" | "again":
                 return f"{fan} is hoping for good news."
             case "slice" if node.running:
