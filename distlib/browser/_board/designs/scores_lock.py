@@ -220,6 +220,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_REDIAL, "Ten seconds pass without an answer, so Bob calls again."),
             Move("deliver r2>database Fetch", "The reporter picks up, and sends the answer."),
             Move("deliver database>r2 Row", f"Bob chalks up {SCORE}, and sends everything back."),
+            Move("deliver r2>database Release", "The ladder is back."),
             Move("deliver r2>cache Release", "The phone is back, so it goes to Ann."),
             Move("deliver cache>r1", "Ann gets her turn. Nobody is locked out."),
         ),
