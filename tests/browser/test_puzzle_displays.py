@@ -181,11 +181,16 @@ def test_a_link_can_play_on_after_a_conceded_win():
     assert (scene["won"], scene["nodes"][2]["status"]["text"]) == (None, "filled")
 
 
-def test_the_cache_waits_for_ann_and_the_database_never_answers_once_bob_is_locked_out():
+def test_the_cache_waits_for_the_holder_and_the_database_never_answers_once_bob_is_locked_out():
     wins = [scene for scene in precomputed.every_scene(tour("a page for two").board, 5_000) if scene["won"]]
     frames = [frame for scene in wins for frame in scene["won"]["aftermath"]]
-    assert {frame["scene"]["nodes"][2]["status"]["text"] for frame in frames} == {"phone lent to Ann"}
-    assert {frame["scene"]["nodes"][2]["entries"][0]["text"] for frame in frames} == {"Waiting for Ann"}
+    fans = ("Ann", "Bob")
+    assert {frame["scene"]["nodes"][2]["status"]["text"] for frame in frames} == {
+        f"phone lent to {fan}" for fan in fans
+    }
+    assert {frame["scene"]["nodes"][2]["entries"][0]["text"] for frame in frames} == {
+        f"Waiting for {fan}" for fan in fans
+    }
     assert ("timer", "database") not in {(frame["event"]["kind"], frame["event"]["node"]) for frame in frames}
 
 

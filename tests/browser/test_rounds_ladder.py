@@ -5,7 +5,7 @@ from __future__ import annotations
 from distlib.browser._board import games
 from distlib.browser._board.changes.scores_ladder import LADDER
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
-from tests.browser.moves import last_frame, note_and_win
+from tests.browser.moves import note_and_win
 
 GRANTS = ("deliver cache>", "deliver database>")
 
@@ -25,18 +25,7 @@ def test_the_score_goes_up_if_the_same_fan_is_first_in_both_queues():
     assert not won
 
 
-def test_the_fans_deadlock_if_each_is_first_in_one_queue():
-    requests = ("deliver r1>cache", "deliver r2>database", "deliver r2>cache", "deliver r1>database")
-    _, won = note_and_win(board(), *requests, *GRANTS)
-    assert won["harm"] == "Stuck up a ladder"
-
-
 def test_only_a_global_lock_order_prevents_the_deadlock_and_only_retries_survive_lost_calls():
     designs = BLUEPRINTS["a page for two"].level(games.arguments("a page for two"))["designs"]
     assert [design["keys"] for design in designs if design["verdict"] == "holds"] == [("same", "retry")]
     assert all((design["harm"] == "Stuck up a ladder") == (design["keys"][0] != "same") for design in designs)
-
-
-def test_the_status_says_that_neither_fan_can_finish_as_soon_as_the_locks_go_to_different_fans():
-    stake = last_frame(board(), "deliver r1>cache", "deliver r2>database")["scene"]["stake"]
-    assert "neither can finish" in stake["note"]

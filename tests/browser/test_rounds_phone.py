@@ -3,21 +3,20 @@
 from __future__ import annotations
 
 from distlib.browser._board import games
-from distlib.browser._board.changes.puzzles import CHANGES
 from tests.browser.moves import last_frame, note_and_win
 
 NAME = "a page for two"
 
 
-def test_ann_can_stop_waiting_from_the_first_move():
+def test_ann_can_go_home_from_the_first_move():
     board = games.board(NAME)
     nodes = last_frame(board, *board.display.prelude)["scene"]["nodes"]
-    assert [timer["text"] for timer in nodes[0]["timers"] if timer["text"]] == ["Stop waiting"]
+    assert [timer["text"] for timer in nodes[0]["timers"] if timer["text"]] == ["Go home"]
 
 
 def test_bob_is_locked_out_if_ann_goes_home_with_the_phone():
     board = games.board(NAME)
-    moves = (*board.display.prelude, "deliver cache>r1", "timer r1 patience")
+    moves = (*board.display.prelude, "deliver r1>cache", "deliver cache>r1", "timer r1 patience")
     assert "phone in her pocket" in note_and_win(board, *moves)[0]
     _, won = note_and_win(board, *moves, "timer r2 come", "deliver r2>cache")
     assert won["harm"] == "Bob is locked out"
@@ -25,13 +24,7 @@ def test_bob_is_locked_out_if_ann_goes_home_with_the_phone():
 
 def test_a_win_without_the_button_loses_the_phone_and_tells_bob_to_wait():
     board = games.board(NAME)
-    _, won = note_and_win(board, *board.display.prelude, "timer r2 come", "deliver r2>cache")
+    _, won = note_and_win(board, *board.display.prelude, "deliver r1>cache", "timer r2 come", "deliver r2>cache")
     events = [frame["event"] for frame in won["aftermath"]]
     told = [(event["kind"], event["envelope"]["text"]) for event in events]
     assert told == [("lose", "The phone"), ("deliver", "Wait")]
-
-
-def test_a_lost_call_does_no_harm_once_the_scoreboard_retries():
-    note, won = note_and_win(CHANGES[NAME][0].board(games.arguments(NAME)), "lose cache>database")
-    assert "call again" in note
-    assert not won

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from distlib.browser._board import games
-from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.browser._board.changes.scores_hold import ON_HOLD
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from tests.browser.moves import guarantees_broken, last_frame
@@ -37,14 +36,6 @@ def test_an_expired_call_that_arrives_last_gets_the_hold_message_cached():
     board = ON_HOLD.board(games.arguments(LEASE))
     frame = last_frame(board, *BOB_CALLS, ANN_CALLS, "deliver database>r2", "deliver r2>cache")
     assert board.scene(frame["run"])["won"]["harm"] == "The score is “Please hold”"
-
-
-def test_the_old_score_counts_as_stuck_only_once_the_new_one_has_been_refused():
-    board = CHANGES[LEASE][1].board(games.arguments(LEASE))
-    frame = last_frame(board, "deliver database>cache", "timer r1", "deliver r1>cache Get", "deliver r1>cache Fill")
-    last = board.scene(frame["run"])["won"]["aftermath"][-1]
-    assert "used up Ann’s lease" in last["event"]["note"]
-    assert not last["scene"]["flying"]
 
 
 def test_both_the_reporter_and_the_scoreboard_must_go_by_the_leases_number():

@@ -75,7 +75,7 @@ CARTOONS = {
     "The goal that never was": "soccer-ball goal-net red-question-mark",
     "Bob gets to cheer": "soccer-ball trophy party-popper",
     "Stuck up a ladder": "mobile-phone ladder spider-web",
-    "Got it. Lost it.": "thumbs-up wastebasket soccer-ball",
+    "Alive, but useless": "thumbs-up mobile-phone spider-web",
     "Bob queues behind Bob": "bob/suspicious hourglass-not-done bob/happy",
     "Pestering pays": "mobile-phone trophy soccer-ball",
     "The phone never rings": "spider-web telephone zzz",

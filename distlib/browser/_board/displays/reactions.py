@@ -113,7 +113,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "The goal that never was": [("Bob", "Still 1–1. Why is the whole street singing?")],
     "Bob gets to cheer": [("Bob", "Goal! And only slightly after the neighbours.")],
     "Stuck up a ladder": [("Reporter", "“You first.” “No, you first.” That was three seasons ago.")],
-    "Got it. Lost it.": [("Bob", "Never mind the score. Who won the league?")],
+    "Alive, but useless": [("Bob", "Three seasons without a score, but everybody is in excellent health.")],
     "Two holidays, one Alice": [
         ("Alice", "Lovely. I’ll send myself a postcard."),
         ("Alice", "I did ask for extra legroom, but this is silly."),

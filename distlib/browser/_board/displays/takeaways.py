@@ -54,10 +54,10 @@ TAKEAWAYS = {
         "so that a late message can’t bring it back.",
     ),
     "a page for two": Takeaway(
-        "Cache stampedes",
-        "When a popular page drops out of a cache, thousands of readers may rush to the database together. Letting one "
-        "reader fetch it protects the database, but everybody else then depends on that reader. Either give its lock "
-        "an expiry time or have the cache fetch the page itself. With several locks, always take them in one order.",
+        "Locks",
+        "When a popular page drops out of a cache, a lock lets one reader fetch it while the others wait. They all "
+        "depend on getting that lock back. ZooKeeper frees a lock when its holder’s heartbeats stop, but a live "
+        "holder must still retry lost requests, and take its locks in the same order as everybody else.",
     ),
     "a page for two, for a while": Takeaway(
         "Leases",
