@@ -193,8 +193,8 @@ class _LateWrite(Tickets):
         *_routine("bob"),
         "deliver bob>disk Write",
     )
-    prelude = ("deliver ann>lock",)
-    opening = "The booth is lending Ann key 1. If she’s slow, it can expire her key, so that Bob gets a turn."
+    prelude = _routine("ann")
+    opening = "Ann borrowed key 1, read 0 and sent “Set to 1”. If that takes too long, the booth can expire her key."
     experiments = (
         Experiment(
             "Yesterday’s key",
