@@ -201,7 +201,7 @@ _FOILED = _Attack(
         "The guard signs the crown in at 12:01. At noon the Palace had no crown, so the report says “Not here”.",
     ),
     why=(
-        "The later time falls after any report already sent, so the move can’t make that report false. A ready guard "
+        "The later time comes after any report already sent, so the move can’t contradict that report. A ready guard "
         "waits to learn that time, so both reports describe the same moment. That’s called a snapshot read."
     ),
     last_word="One crown, no arrests, and nobody had to fib. I’m almost disappointed.",

@@ -101,7 +101,7 @@ _RETRACTED: dict[str, Any] = {
     ),
     "why": (
         "Cat sent “No” and left, but her earlier yes arrived first. Head office said “Go”, and Dan rode off with no "
-        "gold. Sending a message doesn’t mean that anybody has heard it."
+        "gold. Sending a message doesn’t mean that it has arrived."
     ),
     "last_word": "It was a very polite “No”. I’ll deliver it on Tuesday.",
 }

@@ -138,8 +138,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_DECOY_ARRIVES, "The $5 overtakes the $20. Ann tallies it as received, and stops waiting."),
         ),
         "why": (
-            "Bob’s stamped $5 overtook his $20. Ann took it for the one payment that he had reported, and announced "
-            "the total $20 short."
+            "Bob’s stamped $5 overtook his $20. Ann mistook it for the one payment he had reported, so her total "
+            "came out $20 short."
         ),
         "last_word": "She ordered one envelope, and I delivered one envelope.",
     },
@@ -153,8 +153,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver b>a Payment", "The unstamped $20 arrives at last. The tally matches, and the total is $300."),
         ),
         "why": (
-            "Stamped money has been counted already, so a friend counts before taking it. Unstamped money in the mail "
-            "is in nobody’s count, so Ann waits for all of it. That way, every dollar is counted exactly once."
+            "Stamped money has been counted already, so the recipient counts before taking it. Unstamped money in the "
+            "mail is in nobody’s count, so Ann waits for all of it. That way, every dollar is counted exactly once."
         ),
         "last_word": "My tallies and my stamp. All you did was make them work.",
     },
@@ -191,8 +191,8 @@ _FINISH = Decision(
     "When can Ann safely announce the total?",
     (
         Option("counted", "Wait only for the counts", "Once all three friends have counted.", "person"),
-        Option("unstamped", "Also wait for unstamped money", "After three counts and 1 unstamped payment.", "lens"),
-        Option("any", "Also wait for any money", "After three counts and 1 payment, stamped or not.", "send"),
+        Option("unstamped", "Also wait for unstamped money", "After three counts and one unstamped payment.", "lens"),
+        Option("any", "Also wait for any money", "After three counts and one payment, stamped or not.", "send"),
     ),
     (
         Panel("dollar-banknote snail", "Bob mails Ann $20. It takes the scenic route."),

@@ -164,7 +164,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "The engineer delayed order #1 until the manager had thrown his note away. A longer wait wouldn’t help, "
-            "because this network can outwait any deadline."
+            "because a delay can outlast any timeout."
         ),
         "last_word": "You waited a day. I waited a day and a minute.",
     },
@@ -177,7 +177,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "A written note survives a crash, and because he never throws it away, it stops every copy of order #1, "
-            "however late. Such a note is called a tombstone. Keep it for as long as the order could still arrive."
+            "however late. This note is called a tombstone. Keep it for as long as the order could still arrive."
         ),
         "last_word": "A record of an order that never happened? More paperwork! I love it.",
     },

@@ -266,7 +266,7 @@ BLUEPRINTS = {
                 (
                     Panel("@s1 package", "11:58. The old server sends Ann’s file, still blank."),
                     Panel("ann/happy memo", "11:59. Ann types word 3,000, and presses Save."),
-                    Panel("envelope @s1", "Her save reaches the old server in mid-move."),
+                    Panel("envelope @s1", "Her save reaches the old server mid-move."),
                 ),
             ),
             Decision(
@@ -277,7 +277,7 @@ BLUEPRINTS = {
                     Option("install", "Install any file that differs", "That way, no update is ever missed.", "disk"),
                 ),
                 (
-                    Panel("package @s2", "The new server installs Ann’s file, and takes saves."),
+                    Panel("package @s2", "The new server installs Ann’s file and accepts saves."),
                     Panel("ann/happy zzz", "Ann sees “Saved”, and goes to bed."),
                     Panel("snail package", "3 a.m. Another file crawls in from the old server."),
                 ),

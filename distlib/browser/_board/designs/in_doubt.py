@@ -183,13 +183,13 @@ BLUEPRINTS = {
                 "What does Bob do now?",
                 (
                     Option("wait", "After “I do”, Bob just waits", "However long the registrar takes.", "question"),
-                    Option("withdraw", "After “I do”, Bob takes it back", "He posts “I don’t”, and is single.", "send"),
+                    Option("withdraw", "After “I do”, Bob takes it back", "He posts “I don’t” and walks away.", "send"),
                     Option("silence", "After “I do”, Bob sets a deadline", "He calls it off after a year.", "timer"),
                 ),
                 (
                     Panel("ann/happy bob/happy", "This time, both have posted “I do”."),
                     Panel("registrar/calm zzz", "A month passes without a word from the registrar."),
-                    Panel("bob/worried envelope", "Ann writes “No reply yet”. Bob has had none either."),
+                    Panel("bob/worried envelope", "Ann writes “No reply yet”. Bob hasn’t had one either."),
                 ),
             ),
         ),

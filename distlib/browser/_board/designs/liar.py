@@ -139,8 +139,8 @@ _FLAWS = {
         "can change anything that isn’t signed."
     ),
     "serial": (
-        "Mal kept {vote} from Bob last week, so Bob has never seen it, and counts it today. Refusing repeats doesn’t "
-        "tell you which week a vote belongs to."
+        "Mal kept {vote} from Bob last week, so Bob has never seen it, and counts it today. Rejecting duplicates "
+        "doesn’t tell you which week a vote belongs to."
     ),
 }
 _GLOATS = {
@@ -170,7 +170,7 @@ def _draft(election: str, check: str) -> Draft:
             ),
             why=(
                 "Mal can sign “Bike” for Ann and “Pizza” for Bob, which gives each of them two votes. The two "
-                "majorities share only the liar, and they need to share an honest voter."
+                "majorities overlap only in the liar, but they must share an honest voter."
             ),
             last_word="I learnt that one from you, in round 1.",
             **protocol,
@@ -236,7 +236,7 @@ BLUEPRINTS = {
                     Option("all four", "All four votes", "Cat votes too. Everyone must agree.", "lock"),
                 ),
                 (
-                    Panel("ann/happy bob/suspicious", "Ann votes “Bike”, Bob “Pizza”. Each keeps a count."),
+                    Panel("ann/happy bob/suspicious", "Ann votes “Bike”, Bob “Pizza”. Both count the votes."),
                     Panel("mal/smug envelope", "Mal tells each of them what they want to hear."),
                     Panel("cat/happy ballot-box-with-ballot", "Cat, who never lies, offers to vote too."),
                 ),

@@ -46,7 +46,7 @@ class _Phone(Node[Message, None]):
     """A phone that has taken two photos, and may delete them in either order.
 
     Its `record` is the key of the chosen option: it keeps the "unacknowledged" tombstones, the "newest" tombstone, or
-    only a "count" of the photos that it has had.
+    only a "count" of the photos it has seen.
     """
 
     record: str
@@ -133,7 +133,7 @@ class _Numbers(Photo):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "a" and node.record == "count":
-            return Label(f"has had #1 to #{node.count}", "good")
+            return Label(f"has seen #1 to #{node.count}", "good")
         return Label(f"blocks {_listed(node.tombstones)}", "good") if node.tombstones else Label("no tombstone")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
@@ -185,7 +185,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "script": (
             Move(_DUPLICATE, "The laptop already has a #1, so it saves the duplicate as #3."),
             Move(f"timer a {_PARTY}", "Ann deletes #1."),
-            Move("timer b gossip", "The laptop sends every photo that it has."),
+            Move("timer b gossip", "The laptop sends all its photos."),
             Move("deliver b>a Copy(number 3", "The phone has never heard of #3. Welcome, total stranger!"),
         ),
         "why": (
@@ -227,11 +227,11 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_DUPLICATE, "The duplicate is still #1, which the laptop already has."),
             _HELD,
             *_DELETED,
-            Move(f"timer a {_THUMB}", "Ann deletes #2 as well. The phone remembers only that it has had #1 to #2."),
-            Move(_OLD_SYNC, "The old sync arrives. The phone has had #1 before, so it turns the photo away."),
+            Move(f"timer a {_THUMB}", "Ann deletes #2 as well. The phone remembers only that it has seen #1 and #2."),
+            Move(_OLD_SYNC, "The old sync arrives. The phone has seen #1 before, so it turns the photo away."),
         ),
         "why": (
-            "Copies keep their number, and the phone has had every number up to its count. If one of those is missing, "
+            "Copies keep their numbers, and the phone has seen every photo up to its count. If one is missing, "
             "Ann must have deleted it. That count, called a high-water mark, replaces every tombstone."
         ),
         "last_word": "Beaten by the number 2. It doesn’t even take twelve bytes.",
@@ -263,7 +263,7 @@ BLUEPRINTS = {
                 "What does the laptop do with it?",
                 (
                     Option("renumber", "Save the second #1 as #3", "Never throw away a customer’s photo.", "photo"),
-                    Option("drop", "Ignore the second #1", "Trust the number, without a look at the photo.", "ban"),
+                    Option("drop", "Ignore the second #1", "Trust the number, without looking at the photo.", "ban"),
                 ),
                 (
                     Panel("ann/silly snapshot", "Ann takes #1 (a lampshade) and #2 (her thumb)."),

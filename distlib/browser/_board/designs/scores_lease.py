@@ -157,8 +157,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "so_far": f"Ann fetched {OLD} under lease 1, and the engineer is holding it back. Then somebody scored!",
         "script": (_GOAL, Move("deliver r1>cache Fill", f"Nobody has posted a higher score, so up goes Ann’s {OLD}.")),
         "why": (
-            f"Ann’s old {OLD} arrived after the goal, but before any {NEW}, so it looked fine and went up. You can’t "
-            "tell that a score is stale just by looking at it."
+            f"Ann’s old {OLD} arrived after the goal, but before any {NEW}, so it looked fine and was posted. You "
+            "can’t tell that a score is stale just by looking at it."
         ),
         "last_word": "The best score so far! It was also the only one.",
     },
@@ -248,7 +248,7 @@ BLUEPRINTS = {
                 "How does the scoreboard check a post?",
                 (
                     Option("number", "Check the lease’s number", "Refuse all but the current lease.", "ticket"),
-                    Option("score", "Check the score", "Refuse nonsense, or fewer goals than the last post.", "star"),
+                    Option("score", "Check the score", "Refuse nonsense, or a score that has gone down.", "star"),
                 ),
                 (
                     Panel("ann/calm envelope", f"Ann sends in {OLD} under lease 1."),

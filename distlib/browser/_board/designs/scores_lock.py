@@ -175,7 +175,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             *map(Move, ("deliver r2>database", "deliver database>r2", "deliver r2>cache", "deliver r1>database")),
         ),
         "why": (
-            "A request can take longer than any head start. Ann’s request for the ladder did, so she got the phone, "
+            "A request can take longer than any head start. Ann’s ladder request was slow, so she got the phone, "
             "Bob got the ladder, and they deadlocked."
         ),
         "last_word": "Ten seconds? I can sit on an envelope for eleven.",
@@ -187,7 +187,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             *map(Move, ("deliver r2>database", "deliver cache>r1", "deliver database>r2")),
             *map(Move, ("deliver r1>database", "deliver r2>cache")),
         ),
-        "why": "Ann got the phone and Bob got the ladder. Each then waited for the other’s, which is a deadlock.",
+        "why": "Ann got the phone and Bob got the ladder. Each then waited for the other, which is a deadlock.",
         "last_word": "I didn’t even have to delay anything.",
     },
     "repeat": {
@@ -225,7 +225,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver cache>r1", "Ann gets her turn. Nobody is locked out."),
         ),
         "why": (
-            "Only the phone’s holder asks for the ladder, so the ladder is never with a rival. The holder redials "
+            "Only the phone’s holder asks for the ladder, so the two fans can’t deadlock. The holder redials "
             "until an answer arrives, so the phone always comes back. Take locks in one order, and retry until "
             "you’re done."
         ),

@@ -142,7 +142,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "A crash can come after Bob’s slip has left, but before the promise is saved. The box office then forgets "
-            "to keep Ann out, and sells the seat to both fans."
+            "to refuse Ann, and sells the seat to both fans."
         ),
         "last_word": "You left me one millisecond. I didn’t need all of it.",
     },
@@ -173,7 +173,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "A booking can take longer than any wait, so each fan’s new slip can still cancel the other’s, forever. "
-            "Waiting, which is called backoff, only makes livelock less likely."
+            "Waiting to retry, called backoff, only makes livelock less likely."
         ),
         "last_word": "You can wait a second. I can wait two.",
     },
@@ -182,7 +182,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_REQUEST, "It saves the promise, and the engineer pulls the plug before the slip leaves.", 1),
             Move("start a1", "The box office finds the promise on its disk, and sends Bob his slip."),
             Move(_ANNS_BOOKING, "Ann’s old slip is refused. She isn’t the leader, so she doesn’t ask for another."),
-            Move(_SLIP, "Bob sends his booking. However long it takes, his slip is good while he leads."),
+            Move(_SLIP, "Bob sends his booking. However long it takes, his slip stays valid while he’s leader."),
             Move(_BOBS_BOOKING, "Slip 2 is still the newest, so Bob gets the seat that he was promised."),
         ),
         "why": (

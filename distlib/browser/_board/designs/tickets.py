@@ -158,14 +158,14 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
     if fence == "write":
         return {
             **_lost_update(_SO_FAR, "Bob hasn’t set the tally yet, so Ann’s write gets in."),
-            "why": "Ann’s late write can land after Bob reads 0 but before he sets the tally, so he erases Rex unseen.",
+            "why": "Ann’s late write can land after Bob reads 0 but before he sets the tally, so his write erases Rex.",
             "last_word": "That was my design from round 1. I’m touched.",
         }
     if fence == "expiry":
         return {
             **_lost_update(
                 f"{_SO_FAR} The booth’s warning is delayed.",
-                "The tally hasn’t had the warning, so Ann’s write gets in.",
+                "The warning hasn’t reached the tally, so Ann’s write gets in.",
             ),
             "why": (
                 "The booth’s warning is a message too, so it can be late. Until it arrives, Ann’s write can still "

@@ -102,7 +102,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "While Rusty is waiting for news, the mayor may already have shouted “Go!” If Rusty takes a pizza order "
-            "in the meantime, it has promised to do two jobs."
+            "in the meantime, it has committed to two jobs."
         ),
         "last_word": "I delayed one little question, and I got lunch out of it.",
     },
