@@ -197,7 +197,7 @@ def _is_crossed_out(world: World) -> bool:
 _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the tellers first",
-        rule="A teller who gets “Stand by” assumes that “Go” is coming, and at noon starts work without it.",
+        rule="A teller who gets “Stand by” starts work at noon, assuming that “Go” is on its way.",
         so_far="Both have said yes. Before “Go”, head office now sends “Stand by”, and waits for two OKs.",
         why=(
             "Only one teller got “Stand by” in time, so at noon one started work and the other went to lunch. This "

@@ -142,7 +142,7 @@ class _Tallied(Friends):
             case snapshot.Money(amount=amount) if node.recorded is None:
                 return f"{friend} will count this ${amount}, and report one payment received."
             case snapshot.Money(amount=amount):
-                return f"{friend} has already reported, so this ${amount} isn’t counted or reported."
+                return f"{friend} has already reported, so this ${amount} is left out."
             case (_, amount) if node.recorded is None:
                 return f"{friend} won’t count this ${amount}, but will report one payment sent."
         return f"{friend} has already counted this ${step.subject[1]}, and it’s too late to report it as sent."

@@ -183,7 +183,7 @@ def _explain_bob(step: Happening) -> str:
 
 NUMBERING = Change(
     title="Number the texts",
-    rule="Ann reads numbered texts once each, in order. Bob eats when she acknowledges “No chilli”.",
+    rule="Ann reads each numbered text once, in order. Bob eats when she acknowledges “No chilli”.",
     so_far="Next week it’s pizza, and Cat is away. Bob has texted Ann to add chilli, and regrets it.",
     hint="Bob trusts the number on Ann’s reply. Could two of his texts get the same number?",
     why=(

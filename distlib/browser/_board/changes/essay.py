@@ -139,9 +139,7 @@ class _RudeDraft(TrustedSave):
             case sharding.Give() if step.is_ignored:
                 return "The old server has already sent the file."
             case sharding.Give():
-                return (
-                    "The old server sends the file. It keeps a copy in case the file is lost, but refuses more saves."
-                )
+                return "The old server sends the file and keeps a backup, but refuses any more saves."
             case sharding.Take() if not getattr(step.before.saved["s2"], "move", 0):
                 return "The new server installs the file, takes charge of it and replies “Got the file”."
             case sharding.Taken() if not step.is_ignored:

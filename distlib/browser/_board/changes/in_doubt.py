@@ -238,7 +238,7 @@ _EVERYBODY_IN_DOUBT = (
     Change(
         title="Make it official",
         rule="Only the registrar can cancel. On hearing “It’s off”, Ann marries Dan, while Bob asks to try again.",
-        so_far="The registrar has cancelled wedding 1, because Ann never got her “Do you?” You can’t lose messages.",
+        so_far="The registrar has cancelled wedding 1, because “Do you?” never reached Ann. You can’t lose messages.",
         why=(
             "You delayed the “It’s off” from wedding 1 until Ann had said “I do” to wedding 2. The letter didn’t say "
             "which wedding it meant, so she married Dan too. That’s why every attempt needs its own transaction ID."

@@ -87,7 +87,7 @@ class Tombstone(Message):
 
 @dataclass(frozen=True)
 class _Folder(Node[Message, None]):
-    """A device that keeps its tombstones forever, and refuses any file that one of them names."""
+    """A device that keeps its tombstones forever, and refuses any file whose name is on one."""
 
     files: tuple[str, ...] = ()
     tombstones: frozenset[str] = frozenset()
@@ -233,7 +233,7 @@ class _FileNames(Photo):
             case Tombstone() if new.files:
                 return f"The laptop deletes {_ORIGINAL}. Nobody said anything about {_RENAMED}."
             case Tombstone():
-                return f"The laptop now has no {_ORIGINAL}, and will block that name forever."
+                return f"The laptop is rid of {_ORIGINAL}, and will block that name forever."
             case File(name) if name in old.tombstones:
                 return f"That name is on the tombstone, so the {self.device(step)} turns the photo away."
         if step.name == "a":

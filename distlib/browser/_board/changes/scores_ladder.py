@@ -69,7 +69,7 @@ class _Reader(Node[Any, Any]):
 
 
 def _can_finish(world: World) -> bool:
-    """The locks aren't first granted to different readers, which would make a deadlock certain."""
+    """Check that the two locks haven't gone to different readers, which would guarantee a deadlock."""
     holders = {holder for name in THINGS for holder in node_of(name, world).queue[:1]}
     return _is_posted(world) or len(holders) < len(FANS)
 
@@ -156,7 +156,7 @@ LADDER = Change(
     so_far="The reporter lends out the only ladder. Ann and Bob have each asked for the phone and the ladder.",
     hint="A fan who gets both things will finish. When does a fan with only one give it back?",
     why=(
-        "You gave one fan the phone and the other the ladder. Both things are locks, and neither comes back, "
+        "You gave one fan the phone and the other the ladder. Both are locks, and neither is released, "
         "because each fan is waiting for the other to finish. This is called a deadlock."
     ),
     star=1,

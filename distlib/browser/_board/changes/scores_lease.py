@@ -284,7 +284,7 @@ def after_a_goal(ann: Any, bob: Any, cache: Cache, database: Any) -> dict[str, A
 
 
 def _with_names() -> dict[str, Any]:
-    """Return the `after_a_goal` game in which Bob only watches, so that a lease has no need to expire."""
+    """Return the `after_a_goal` game in which Bob only watches, so that leases needn't expire."""
     arguments = after_a_goal(Reader(), _Spectator(), Cache("name"), _Database())
     return {**arguments, "messages": "multiset", "eventually_possible": {}}
 
@@ -296,11 +296,11 @@ _SHORTCUTS = (
         boast="No more hold music, and no old scores. Nothing gets past my scoreboard!",
         last_word="Right fan, wrong lease. I never forget a face, only a number.",
         rule="“Goal!” wipes the scoreboard and cancels the lease. Only a fan who holds a lease may post.",
-        so_far=f"Ann has sent in {OLD}. Then somebody scored! Bob is only watching, so there’s no clock this time.",
+        so_far=f"Ann has sent in {OLD}. Then somebody scored! Bob is only watching, so leases don’t time out.",
         hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
         why=(
             f"Ann’s {OLD} came from lease 1, but she held lease 2 by then, and the scoreboard checked only her name. "
-            "It’s no longer blank, so nobody gets a lease to correct it. An outdated value like this is called stale."
+            "With a score up, nobody gets a lease to correct it. An outdated value like this is called stale."
         ),
         star=1,
         display=_Stale(),

@@ -197,7 +197,7 @@ class _Counted(Story):
             return Stake(f"Ann hands in “{' '.join(_text(world, 's2'))}”.", "bad")
         if _text(world, "s2") == _FINAL:
             return Stake("It worked: the new copy has all four edits.")
-        return Stake("The new copy is handed in once the old one is wiped.", "wait")
+        return Stake("Ann hands in the new copy once the old one is wiped.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if _final_version_is_kept(world) else "Right length, wrong essay"
@@ -248,7 +248,7 @@ _SHORTCUTS = (
         rule="To catch missing edits, the old server wipes its disk only when both copies have the same word count.",
         so_far="Ann made four edits after her rude draft had moved. The old server saved and forwarded them.",
         why=(
-            "The count was taken without two edits, but one cut three words and the other added three, so it matched. "
+            "Two edits were missing, but one cut three words and the other added three, so the counts matched. "
             "Real systems compare a checksum, a number worked out from every letter."
         ),
         hint="One missing edit changes the count. What about two?",

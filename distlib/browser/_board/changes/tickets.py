@@ -216,7 +216,7 @@ class _Adding(Tickets):
             case office.Write(token=token) if token < counter.written:
                 return f"Key {counter.written} has been used, so the older key {token} is shut out."
             case office.Write(token=token) if token > counter.written and counter.count:
-                return f"Key {token} is new, so the tally assumes the rider is too."
+                return f"Key {token} is new, so the tally assumes it’s a new rider."
             case office.Write(token=token) if token > counter.written:
                 return "Rex is counted, but Ann won’t know that until the reply arrives."
         return super().explain(step)

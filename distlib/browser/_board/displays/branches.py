@@ -317,7 +317,7 @@ class _Savings(_Markers):
             hint="Could Cat receive $20 that Bob has already counted?",
             headline="Ann orders a pony",
             why=(
-                "Bob counted the $20 before he mailed it, and Cat added it again. She had a clue: Bob’s letter "
+                "Bob counted the $20 before he mailed it, and Cat counted it again. She had a clue: Bob’s letter "
                 "arrived before the money did."
             ),
             last_word="Think of it as a very tall puppy.",
@@ -331,7 +331,7 @@ class _Savings(_Markers):
     )
     hint = "Can the $20 overtake Bob’s letter, or the other way round?"
     why = (
-        "Bob writes to Cat as he counts, and his mail stays in order. If the $20 beats Bob’s letter, he didn’t count "
+        "Bob writes to Cat as he counts, and his mail stays in order. If the $20 arrives first, he didn’t count "
         "it; otherwise he did. His letter is called a marker, and the total a snapshot."
     )
     triumph = "They get the puppy"

@@ -253,7 +253,7 @@ class _DeafManager(PizzaOrder):
                 "until he has an order to cancel. When the order came, he started counting."
             ),
             last_word="He needed the exercise. Anyway, not a penny has left the bank.",
-            rule="The manager opens letters as they arrive. An order starts him counting, and “Cancel” stops him.",
+            rule="The manager opens letters as they arrive. An order makes him count money; “Cancel” stops him.",
             on_loss="A lost “Cancel” doesn’t count. He must get it first, and then start work.",
         ),
         Guarantee(

@@ -182,7 +182,7 @@ class Essay(Story):
             case sharding.Give() | sharding.Drop() if step.is_ignored:
                 return "The old server no longer has the file."
             case _ if step.is_ignored:
-                return "This message brings no news."
+                return "This message changes nothing."
             case sharding.Write():
                 return "With the essay on its disk, the server tells Ann that her work is safe."
             case sharding.Read():

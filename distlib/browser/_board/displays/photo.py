@@ -140,7 +140,7 @@ class Photo(Story):
         new: Any = step.after.nodes[step.name]
         match step.subject:
             case "update" if new.data.value:
-                return "Ann thinks it’s a good idea at the time. So far, only the phone has the photo."
+                return "It seemed like a good idea at the time. So far, only the phone has the photo."
             case "update":
                 return "The phone swaps the photo for a tombstone: “Ann deleted this. Don’t let it back in.”"
             case "gossip" if old.data != new.data:

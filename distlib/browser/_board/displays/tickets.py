@@ -348,7 +348,7 @@ def _explain_desk(step: Happening) -> str:
         case office.Granted():
             return f"{clerk} starts by reading the tally."
         case office.Count(count=value):
-            return f"{clerk} won’t look again, and is ready to add {RIDERS[step.name]} to that {value}."
+            return f"{clerk} has read {value}, and will add {RIDERS[step.name]} without checking again."
         case office.Written():
             return f"{clerk} has finished, and hands back the key."
         case office.Refused():

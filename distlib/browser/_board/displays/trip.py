@@ -272,7 +272,7 @@ def _explain_company(step: Happening, before: str, after: str) -> str:
         case tpc.Prepare() if after == tpc.COMMITTED:
             return "It has already booked this trip, so it repeats its yes."
         case tpc.Prepare() if before:
-            return "The booking is still on hold here, so it repeats its earlier yes."
+            return "It still has the booking on hold, so it repeats its earlier yes."
         case tpc.Prepare():
             return "It holds a seat and says yes." if is_airline else "It holds a room and says yes."
         case tpc.Decision() if before == after:
