@@ -95,18 +95,16 @@ def test_the_attack_plays_to_its_verdict_unattended(page):
     expect(board.locator(".db-verdict")).to_have_text("$40 vanished")
 
 
-def test_after_a_failure_the_blueprint_keeps_the_choices_and_a_hint_names_a_wrong_one(page):
+@pytest.mark.parametrize(("keys", "wrong"), [(("after", "abort"), 0), (("before", "commit"), 1)])
+def test_after_a_failure_the_blueprint_keeps_the_choices_and_reopens_a_wrong_one(page, keys, wrong):
     board = covers_blueprint(page)
-    ship(board, ("before", "commit"))
+    ship(board, keys)
     board.get_by_role("button", name="Skip to the verdict").click()
     board.get_by_role("button", name="Revise your design").click()
-    expect(board.locator(".db-folded")).to_contain_text("Save, then announce")
-    expect(board.locator(".db-option[aria-pressed=true]")).to_contain_text("If unsure, commit")
-    board.locator(".db-folded").click()
+    expect(board.locator(".db-query")).to_contain_text(BLUEPRINTS["cover-hasty"].decisions[wrong].question)
+    expect(board.locator(f"[data-do='option {wrong} {keys[wrong]}']")).to_have_attribute("aria-pressed", "true")
+    expect(board.locator(".db-folded")).to_contain_text("Change")
     expect(board.locator(".db-version")).to_contain_text("$40 vanished")
-    board.get_by_role("button", name="Hint").click()
-    expect(board.locator(".db-note")).to_contain_text(BLUEPRINTS["cover-hasty"].decisions[1].question)
-    expect(board.locator(".db-query")).to_contain_text(BLUEPRINTS["cover-hasty"].decisions[1].question)
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])
@@ -145,6 +143,7 @@ def test_only_after_a_win_does_the_blueprint_say_why_the_other_answers_fail(page
     ship(board, ("before", "abort"))
     board.get_by_role("button", name="Skip to the verdict").click()
     board.get_by_role("button", name="Why not the other answers?").click()
+    board.get_by_role("button", name="If unsure, abort Compare").click()
     expect(rejected).to_contain_text(f"$40 vanished {why}")
     board.get_by_role("button", name="Round 3: stress test").click()
     expect(board.locator(".db-title")).to_have_text("The stress test")

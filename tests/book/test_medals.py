@@ -24,7 +24,7 @@ def test_medals_are_hidden_until_the_puzzle_is_solved_but_can_be_earned_before(p
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-page-for-two]")
     board.scroll_into_view_if_needed()
-    press(board, "lose cache>r1", "timer r1 patience", "timer r2 come", "deliver r2>cache")
+    press(board, "deliver r1>cache", "lose cache>r1", "timer r1 patience", "timer r2 come", "deliver r2>cache")
     board.locator("[data-do=finale]").wait_for()
     assert not board.locator(".db-medal, .db-result, [data-do=hunt]").count()
     press(board, "finale", "hunt")

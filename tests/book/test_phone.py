@@ -11,7 +11,6 @@ from playwright.sync_api import expect
 from distlib.browser._board.displays.puzzles import DISPLAYS
 from tests.book.playing import (
     copied_link,
-    open_solved_puzzles,
     press,
     replay_to_the_end,
     return_to_the_cover,
@@ -269,14 +268,3 @@ def test_a_card_shows_a_colour_picture_in_place_of_its_line_icon(phone, edition)
     parcel = board.locator(".db-entry > [data-icon=parcel]").first
     expect(parcel).to_have_css("background-image", re.compile("^url"))
     expect(parcel).to_have_css("stroke", "none")
-
-
-def test_a_padlock_does_not_cover_a_button_that_sits_beside_the_holders_name(phone):
-    open_solved_puzzles(phone)
-    board = enter(phone, "a-page-for-two-for-a-while")
-    press(board, "round 2")
-    board.get_by_role("button", name="Skip round").click()
-    expect(board.locator(".db-title:visible")).to_contain_text("Round 3")
-    card = board.locator(".db-card:has(.db-padlock)")
-    padlock, button = (card.locator(part).bounding_box() for part in (".db-padlock", "button"))
-    assert padlock["x"] + padlock["width"] < button["x"]

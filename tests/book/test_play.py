@@ -23,6 +23,7 @@ from tests.book.playing import (
     board_of,
     break_the_false_guarantees,
     copied_link,
+    open_solved_puzzles,
     press,
     replay_to_the_end,
     return_to_the_cover,
@@ -105,12 +106,21 @@ def test_the_player_delivers_the_last_envelope_before_a_puzzle_counts_as_solved(
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-page-for-two]")
     board.scroll_into_view_if_needed()
-    press(board, "lose cache>r1", "timer r1 patience", "timer r2 come", "deliver r2>cache")
+    press(board, "deliver r1>cache", "lose cache>r1", "timer r1 patience", "timer r2 come", "deliver r2>cache")
     board.locator("[data-do=finale]").wait_for()
     assert not page.locator(".solved").count()
     press(board, "finale")
     expect(board.locator(".db-verdict")).to_have_text("Bob is locked out")
     assert page.locator(".solved").count() == 1
+
+
+def test_the_player_can_skip_the_deliveries_that_remain_after_a_win(page: Page) -> None:
+    open_solved_puzzles(page)
+    board = board_of(page, "an audit without locks")
+    press(board, "round 2", "skip round")
+    expect(board.locator(".db-title")).to_contain_text("Round 3")
+    press(board, "timer x pass", "timer x pass", "timer x send", "deliver x>y", "timer y pass", "skip finale")
+    expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 2 of 3")
 
 
 def test_the_player_makes_every_delivery_that_leads_from_a_win_to_its_harm(page: Page) -> None:
@@ -425,7 +435,7 @@ def test_a_lull_mentions_resending_even_if_a_card_has_a_button(page):
     page.goto("/book/puzzles.html")
     board = board_of(page, "one yes")
     press(board, "deliver coordinator>p1 Prepare", "lose p1>coordinator", "lose coordinator>p2")
-    expect(board.locator(".db-quiet")).to_contain_text("the buttons on the cards, or resend an earlier message")
+    expect(board.locator(".db-quiet")).to_contain_text("the buttons on the cards, or duplicate a message with Resend")
 
 
 def test_the_covers_coordinator_is_not_called_committed_before_it_has_saved(page):

@@ -2,7 +2,7 @@
  * checker has judged every combination in advance (distlib/browser/_board/designs/), and attack.js shows the result. */
 "use strict";
 (() => {
-  const { el, icon, button, say, text, fill, least } = dsBoard;
+  const { el, icon, button, text, fill, least } = dsBoard;
   const DARES = ["beforeDesign", "beforeAnotherDesign", "beforeYetAnotherDesign"];
 
   const drawFate = ({ verdict, harm }) => el("span.pill", { "data-tone": verdict === "holds" ? "good" : "bad" }, harm);
@@ -59,14 +59,12 @@
       this.root.querySelector(`[data-do="${action}"]`).focus({ preventScroll: true });
     }
 
-    /* Name a decision in which the latest design differs from the nearest one that holds. */
-    hint() {
-      const { decisions, designs } = this.blueprint;
-      const mistakes = ({ keys }) => decisions.filter((_, place) => keys[place] !== this.shipped.at(-1).keys[place]);
-      const nearest = least(designs.filter(({ verdict }) => verdict === "holds"), (design) => mistakes(design).length);
-      const [mistake] = mistakes(nearest);
-      this.open = decisions.indexOf(mistake);
-      this.respond("hint", say("rethink", mistake));
+    /* Return to the blueprint. After a failure, open a decision in which the design differs from the nearest one that holds. */
+    revise() {
+      const mistakes = ({ keys }) => [...keys.keys()].filter((place) => keys[place] !== this.keys[place]);
+      const nearest = least(this.blueprint.designs.filter(({ verdict }) => verdict === "holds"), (design) => mistakes(design).length);
+      this.open = mistakes(nearest)[0] ?? 0;
+      this.show();
     }
 
     /* Show the options of a decision. */
@@ -87,7 +85,7 @@
       if (!this.shipped.includes(design)) this.shipped.push(design);
       const story = this.chosen.map(({ title }) => title).join(" · ");
       const level = { ...design, story, title: text("yourDesign", { version }), scenery: rounds.game.level.scenery, isChange: true };
-      const revise = { label: text("revise"), go: () => this.show() };
+      const revise = { label: text("revise"), go: () => this.revise() };
       return dsBoard.attack(rounds.mount(el("")), level, { revise, onward: rounds.sequel });
     }
 
@@ -138,14 +136,13 @@
       fill(this.decisions, blueprint.decisions.map((decision, place) => (place === this.open ? this.drawOpen(decision, place) : this.drawClosed(decision, place))));
       const fate = this.shipped.includes(design) && drawFate(design);
       const { label, go } = design && design === this.winner ? rounds.sequel : { label: text(fate ? "shipAgain" : "ship"), go: () => this.ship() };
-      const ship = button("ship", go, { look: "ship", symbol: "next", isOff: !design }, label);
+      const ship = button("ship", go, { look: fate && design !== this.winner ? "ship.rerun" : "ship", symbol: "next", isOff: !design }, label);
       fill(this.footer, el("span.version", {}, el("span.caption", {}, text("version", { version })), fate), ship);
       const report = hasFailed && [el("b", {}, text("versionFailed", { version: this.shipped.length })), " ", latest.why];
       fill(this.note, this.message ? el(".remark", {}, this.message) : report && el(".said", {}, report));
       fill(this.opponent, dsBoard.drawEngineer(this.engineer));
       const exit = (action, link) => link && button(action, link.go, {}, link.label);
-      const hint = hasFailed && button("hint", () => this.hint(), { symbol: "hint" }, text("hint"));
-      fill(this.tools, rounds.backButton(), hint || exit("aside", aside), exit("onward", onward));
+      fill(this.tools, rounds.backButton(), exit("aside", aside), exit("onward", onward));
     }
   };
 })();

@@ -53,6 +53,9 @@
     ];
   };
 
+  /* Return whether any card offers an action, apart from its plug. */
+  const hasActions = (game) => game.run.now.scene.nodes.some((node) => cardButtons(game, node).flat().some((one) => one?.matches?.(".db-timer")));
+
   const envelope = (game, message) => {
     const { run, view } = game;
     const { id } = message;
@@ -62,7 +65,9 @@
     const isTargetUp = run.now.scene.nodes.find((node) => node.id === message.to).isUp;
     const attributes = { type: "button", "data-do": `deliver ${id}`, "aria-label": text("deliver", about), "aria-disabled": isOff ? true : null };
     const looks = { look: "lose", symbol: "cross", label: text("lose", about) };
-    const isCoached = run.isAtStart && !isOff && run.now.flying[0].id === id && !game.options.par && (run.now.flying.length === 1 || !game.experiments.list.length);
+    // In a puzzle that opens with a choice, the coach would seem to recommend a move.
+    const isOnlyMove = () => run.now.flying.length === 1 && !hasActions(game);
+    const isCoached = run.isAtStart && !isOff && run.now.flying[0].id === id && !game.options.par && (!game.experiments.list.length || isOnlyMove());
     const [oldest, ...later] = run.picture.flying.filter(({ from, to }) => from === message.from && to === message.to);
     const canBeOvertaken = !run.isOrdered && !message.offer && oldest.id === id && later.some((other) => other.id !== id);
     const isInLine = isOff && !run.isMidway && run.isOrdered && oldest.id !== id;
@@ -240,9 +245,9 @@
     const mayLose = hasMail && (run.keepsMessages || has("lose"));
     const mayDeliver = hasMail && soFar(level); // otherwise the prompt says how
     const mayCrash = has("crash") && run.now.scene.crashes !== null;
-    const hasButtons = hasMail && run.now.scene.nodes.some((node) => cardButtons(game, node).flat().some((one) => one?.matches?.(".db-timer")));
+    const hasButtons = hasMail && hasActions(game);
     const sentence = (word) => el("span", {}, text(word));
-    const items = [mayLose && item("cross", "keyLose"), mayCrash && item("plug", "keyCrash"), level.needsResend ? sentence("keyResend") : hasButtons && sentence("keyButtons")];
+    const items = [mayLose && item("cross", "keyLose"), mayCrash && item("plug", "keyCrash"), hasButtons && sentence("keyButtons")];
     return el(".key", {}, mayDeliver && sentence("begin"), items);
   };
 
@@ -260,7 +265,7 @@
     if (crashed) return el(".facts.quiet", {}, say("quietWhileDown", { node: crashed.name }));
     const mayResend = run.resendable().some(({ id }) => run.move(`deliver ${id}`)?.outcomes.length);
     const hasButtons = nodes.some((node) => cardButtons(game, node).flat().some(Boolean));
-    const mayHelp = !game.options.isPuzzle || hasLostMail(run) || game.advice?.resent; // most puzzles are won without resending
+    const mayHelp = !game.options.isPuzzle || game.level.needsResend || hasLostMail(run) || game.advice?.resent; // most puzzles are won without resending
     if (hasButtons) return el(".facts.quiet", {}, say(mayResend && mayHelp ? "quietOrResend" : "quiet"));
     return mayResend ? el(".facts.quiet", {}, say("quietButResend")) : el(".remark", {}, say("exhausted"));
   };
@@ -303,7 +308,7 @@
       el(".said", {}, step, view.cast.narrate(now, !now.isAftermath)),
       effects.length > 0 && view.cast.list(effects, done ?? Infinity),
       now.event.kind === "duplicate" && !now.event.isBroadcast && !now.isAftermath && el(".facts", {}, text("tapToDeliver")),
-      game.isInAftermath ? closing : guidance(game) || (run.flawedFrame === now && el(".remark", {}, text("exploitIt"))) || (!now.flying.length && lull(game)),
+      game.isInAftermath ? closing : guidance(game) || (run.flawedFrame === now && !now.scene.flaw?.showsHarm && el(".remark", {}, text("exploitIt"))) || (!now.flying.length && lull(game)),
     ];
   };
 
