@@ -15,7 +15,7 @@ from distlib.browser._board.displays.payments import CAT, DAN, OFFICE, TELLERS, 
 from distlib.node import Message, Send, SetTimer, World
 from distlib.runtimes.trace import Kind
 
-_HORSE = "The horse retires rich"
+_HORSE, _GHOST = "The horse retires rich", "The ghost of Cat’s yes"
 
 
 @dataclass(frozen=True)
@@ -165,7 +165,12 @@ class _Withdrawal(Request):
             return Label("has crossed out Cat’s yes", "wait")
         return super().status(name, world)
 
+    def harm(self, world: World) -> str:
+        return _GHOST if super().harm(world) else ""
+
     def stake(self, world: World) -> Stake:
+        if self.harm(world):
+            return Stake("Her yes came back, and Dan left with no gold.", "bad")
         if _is_crossed_out(world) and awaited(world):
             return Stake(f"Head office needs a yes from {awaited(world)}.", "wait")
         return super().stake(world)
@@ -217,14 +222,14 @@ _A_BANK_TIMES_OUT = (
     Change(
         title="Ask before you leave",
         rule="Cat may leave only after head office has crossed out her yes, so that it won’t count towards “Go”.",
-        so_far="Both have said yes, and Cat is hungry. Remember that a network can also deliver a message twice.",
+        so_far="“Stand by” is gone, and nobody acts on a guess any more. Both have said yes, and Cat is hungry.",
         why=(
             "Head office crossed out Cat’s yes and let her leave, but it kept the job open. Your duplicate of her yes "
             "looked like a new one, so head office said “Go”."
         ),
         hint="You can resend any message that has arrived. Can head office tell a duplicate from a new yes?",
         needs_resend=True,
-        boast="No more standby: two yeses mean “Go”. But nobody leaves without permission.",
+        boast="Two yeses mean “Go”, and nobody leaves without permission. It’s watertight.",
         last_word="I crossed that yes out! Who has time to check whether it came back?",
         star=2,
         display=_Withdrawal(),

@@ -157,7 +157,8 @@ class _Framing(Liar):
 
     def stake(self, world: World) -> Stake:
         (cat,) = world.of(_Teller)
-        figures = [(item.title(), str(cat.count(item))) for item in _CANDIDATES]
+        labels = ("Cat’s count: Bike", "Pizza", "Pony")
+        figures = [(label, str(cat.count(item))) for label, item in zip(labels, _CANDIDATES, strict=True)]
         if self.harm(world):
             return Stake("A majority of one, with a spotless record.", "bad", figures)
         if cat.bought:
@@ -314,7 +315,10 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "You made Ann and Bob look two-faced, so Cat banned them, leaving you as the majority. A ban is "
                 "safe only if each vote proves who sent it. That’s authentication."
             ),
-            so_far="A fourth friend, Cat, now counts the votes. She believes whatever name is written on a vote.",
+            so_far=(
+                "Cat now keeps the only count. She trusts the name on a vote, but would never believe that Ann or Bob "
+                "wants a pony."
+            ),
             boast="One count, and cheats get banned. Honest voters have nothing to fear.",
             last_word="On the bright side, it was unanimous.",
             star=2,
@@ -338,7 +342,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "You passed off two pizza votes as jet votes. A signature proves who said “Yes”, but not what the "
                 "question was. Reusing an old signed message is called a replay attack."
             ),
-            so_far="Ann and Cat have voted for a pizza. Once Bob has bought it, you can ask for a jet.",
+            so_far="Signatures have replaced bans. Ann and Cat voted for pizza. Once Bob buys it, ask for a jet.",
             boast="Mal gets no vote, and he can’t forge one. What can he do, ask nicely?",
             last_word="I checked both signatures. Twice, now that I think of it.",
             star=0,

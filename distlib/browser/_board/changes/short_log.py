@@ -369,12 +369,13 @@ _SHORT_LOG = (
     ),
     Change(
         title="Keep just one line",
-        rule="To save space, the agent logs just one line, like “booked up to #6”, and uses it to answer the hotel.",
+        rule="Once it has decided a request, the agent forgets it and answers from a one-line log: “booked up to #6”.",
         so_far="Alice (request #7) and Dan (#8) have rooms on hold. Dan is driving, but Alice’s flight is sold out.",
         hint="Suppose the hotel misses “Cancel”, and has to ask. What could change the agent’s answer?",
         why=(
-            "You kept “Cancel” from the hotel, and let Dan’s booking move the log past Alice’s number. “Booked up to "
-            "#8” includes her cancelled #7. That #8 is called a high-water mark, and it can’t record a gap."
+            "You held back the agent’s “Cancel”, and the hotel asked about #7. Dan’s booking moved the log to “booked "
+            "up to #8”, so the agent wrongly answered “Book it”. That #8 is a high-water mark, which can’t record a "
+            "gap."
         ),
         boast="I cancel properly, I number everything, and my log fits on a stamp.",
         last_word="It’s a lovely room. How well does she swim?",

@@ -174,7 +174,7 @@ def _draft(before: str, after: str, request: str) -> Draft:
 BLUEPRINTS = {
     "a bank times out": Blueprint(
         goal="Let nobody work alone or wait needlessly for lunch.",
-        premise="Two yeses mean “Go”. Any message may be late, lost or duplicated.",
+        premise="Two yeses mean “Go”, unless the job is off. Messages may be late, lost or duplicated.",
         decisions=(
             Decision(
                 "before",

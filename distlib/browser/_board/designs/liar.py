@@ -214,8 +214,9 @@ def _draft(election: str, check: str) -> Draft:
             ),
         ),
         why=(
-            "Three votes out of four must include two of the three honest friends, so the bike and the pizza can’t "
-            "both win. That’s a Byzantine quorum. Mal can’t fill the gap with an old vote, because its date is signed."
+            "Any three votes include two of the three honest friends, so only one item can win: that’s a Byzantine "
+            "quorum. Signed dates keep old votes out. If Mal doesn’t vote, the other three must agree, or nothing is "
+            "bought."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design.",
         **protocol,
@@ -224,7 +225,7 @@ def _draft(election: str, check: str) -> Draft:
 
 BLUEPRINTS = {
     "a majority with a liar": Blueprint(
-        goal="Never spend a coin twice, and don’t let one voter block all the others.",
+        goal="Never spend a coin twice. If all but one agree, they must win.",
         premise="Each week brings a new coin and a new poll. Votes are signed, but can be late.",
         decisions=(
             Decision(

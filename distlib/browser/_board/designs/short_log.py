@@ -163,9 +163,9 @@ def _draft(retry: str, answer: str) -> Draft:
             *(_down(name, "Decision", 2) for name in COMPANIES),
         ),
         why=(
-            "The counter on disk gives each retry a new number, so an old yes can’t count. Every booking is on disk "
-            "too, so a forgotten request can’t have been booked. Answering “Cancel” is therefore safe, and is called "
-            "presumed abort."
+            "Forgetting a cancellation is now safe, because each retry gets a new number and an old yes can’t count. "
+            "Every booking is on disk, so a forgotten request can’t have been booked. Answering “Cancel” for it is "
+            "called presumed abort."
         ),
         last_word="So I can forget cancellations, as long as I save my counter. I need a holiday.",
     )

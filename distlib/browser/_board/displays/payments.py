@@ -174,6 +174,8 @@ class GoldRun(Story):
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name not in TELLERS:
             return None
+        if name == CAT and _bank_states(world) == {tpc.COMMITTED}:
+            return [Entry("Gold handed over", shade=2, symbol="check")]
         working = _ALONE if self.harm(world) else _WORKING
         return [{tpc.COMMITTED: working[name], tpc.ABORTED: _LUNCH}.get(state_of(name, world), _IDLE[name])]
 

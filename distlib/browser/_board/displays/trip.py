@@ -315,7 +315,10 @@ class _ShortLog(Trip):
     boast = "Same Alice, same trip. Why count attempts, or log holidays that nobody takes?"
     last_word = "Half a holiday, yes. But look how light my log travels."
     prelude = ("deliver customer", *(f"deliver coordinator>{name} Prepare" for name in COMPANIES))
-    opening = "Two yeses will book the trip. If they’re slow, the agent times out and cancels, and Alice may try again."
+    opening = (
+        "Two yeses will book the trip. If they’re slow, the agent cancels, and Alice may retry. The agent can’t see "
+        "the “first attempt” labels."
+    )
     experiments = (
         Experiment(
             "Mental note",
