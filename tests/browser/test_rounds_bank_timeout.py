@@ -41,7 +41,7 @@ def test_asking_for_lunch_stops_a_delayed_yes_but_not_a_duplicate():
     assert not won
     leaves = (CATS_YES, "timer p1", CATS_REQUEST, "deliver coordinator>p1 GoAhead")
     _, won = play(PERMISSION, *leaves, CATS_YES, DANS_YES)
-    assert won["harm"] == "Forty miles with no gold"
+    assert won["harm"] == "The ghost of Cat’s yes"
 
 
 def test_a_teller_must_wait_after_a_yes_but_not_before_it():

@@ -22,6 +22,7 @@ CARTOONS = {
     "The gold is left in the street": "cactus money-bag mal/smug",
     "The horse retires rich": "money-bag horse tropical-drink",
     "Forty miles with no gold": "cactus horse -money-bag",
+    "The ghost of Cat’s yes": "thumbs-up ghost horse",
     "The whole bank is at lunch": "sushi bank sushi",
     "Safe, but Dan is starving": "-sushi cactus horse",
     "“Cancelled”, but Alice paid": "cross-mark money-with-wings bob/happy",
