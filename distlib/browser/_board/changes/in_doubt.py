@@ -151,7 +151,8 @@ class _Rebound(Wedding):
             return [register._replace(text=f"Wedding {2 if _is_second_attempt(world) else 1}: {outcome}")]
         if name == _DAN:
             is_married = _has_married_dan(world)
-            return [Entry("Husband no. 1", shade=1, symbol="rings") if is_married else Entry("Hoping", symbol="heart")]
+            suitor = Entry("Ready to elope", symbol="heart")
+            return [Entry("Husband no. 1", shade=1, symbol="rings") if is_married else suitor]
         if name in COUPLE and self.harm(world):
             return [Entry("Ann + Dan + Bob" if name == "p1" else "Husband no. 2", shade=2, symbol="rings")]
         if name == "p1" and _has_married_dan(world):
@@ -175,9 +176,9 @@ class _Rebound(Wedding):
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.name, step.subject:
             case "p1", tpc.Decision() if (before, after) == ("", tpc.ABORTED):
-                return "Ann grieves for a whole afternoon and then marries Dan. She has promised Bob nothing."
+                return "Ann grieves for a whole afternoon, and then marries Dan in Las Vegas. She owes Bob nothing."
             case "p1", tpc.Decision() if (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
-                return "The letter doesn’t say which wedding is off. Ann grieves for an afternoon and marries Dan."
+                return "The letter doesn’t say which wedding is off. Ann flies to Las Vegas and marries Dan."
             case "p1", tpc.Prepare() if after == tpc.ABORTED:
                 return "Ann is on honeymoon with Dan, so she answers “I don’t”."
             case "p1", tpc.Decision(state=tpc.ABORTED) if after == tpc.COMMITTED:
@@ -223,7 +224,7 @@ _EVERYBODY_IN_DOUBT = (
         rule=(
             "Partners now ask the registrar for news. Unless she is still waiting for an “I do”, she answers “Married”."
         ),
-        so_far="The registrar has Ann’s “I do” and is waiting for Bob’s.",
+        so_far="The couple’s notes caused panic, so they’re banned. The registrar has Ann’s “I do”, but not Bob’s.",
         why=(
             "The crash made the registrar forget that she was waiting for Bob, so she mistook an unfinished wedding "
             "for a finished one. She should have written “Wait for Bob” in the register, which survives a crash."
@@ -237,13 +238,15 @@ _EVERYBODY_IN_DOUBT = (
     ),
     Change(
         title="Make it official",
-        rule="Only the registrar can cancel. On hearing “It’s off”, Ann marries Dan, while Bob asks to try again.",
-        so_far="The registrar has cancelled wedding 1, because “Do you?” never reached Ann. You can’t lose messages.",
+        rule="The registrar no longer guesses, and only she can cancel. “It’s off” frees Ann to make new plans.",
+        so_far=(
+            "Wedding 1 is off, because Ann never answered. Bob is still keen, but so is Dan. You can’t lose messages."
+        ),
         why=(
             "You delayed the “It’s off” from wedding 1 until Ann had said “I do” to wedding 2. The letter didn’t say "
             "which wedding it meant, so she married Dan too. That’s why every attempt needs its own transaction ID."
         ),
-        hint="Once Ann has married Dan, she’ll never say “I do” to Bob. Could she say it first?",
+        hint="“It’s off” doesn’t say which wedding it means. When is the worst moment for Ann to read it?",
         boast="No guesses and no defaults. Nobody gets married without a real “I do”.",
         last_word="“It’s off” was perfectly true when we posted it.",
         star=2,

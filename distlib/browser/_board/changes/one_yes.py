@@ -251,7 +251,10 @@ _ONE_YES = (
     Change(
         title="Take a roll call",
         rule="Whenever both names are ticked, the ringmaster shouts “Go!” If he times out, he shouts “It’s off”.",
-        so_far="Lola has called “Ready!”, which will tick her name. Acrobats obey the first order that reaches them.",
+        so_far=(
+            "He now ticks names instead of counting calls. Lola has called “Ready!” "
+            "Acrobats obey the first order that reaches them."
+        ),
         hint="Only “It’s off” sends an acrobat home now. Can you make the ringmaster give both orders?",
         why=(
             "A late “Ready!” made the ringmaster shout “Go!” after “It’s off”, and each acrobat obeyed a different "

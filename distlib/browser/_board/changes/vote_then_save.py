@@ -213,7 +213,9 @@ class Pizza(Horse):
         return super().entries(name, world)
 
     def status(self, name: str, world: World) -> Label:
-        is_working = name == RUSTY and has_job(world) and one_job_at_a_time(world)
+        if not one_job_at_a_time(world) and name != MAYOR and state_of(name, world) == tpc.COMMITTED:
+            return Label("in costume", "bad")  # the parade may still be waiting for Sparky
+        is_working = name == RUSTY and has_job(world)
         return Label("busy", "wait") if is_working else super().status(name, world)
 
     def disk(self, name: str, saved: Any) -> str:
@@ -223,7 +225,7 @@ class Pizza(Horse):
         return super().harm(world) if one_job_at_a_time(world) else _DELIVERING
 
     def verdict(self, harm: str) -> str:
-        return "The tail keeps stopping to ring doorbells." if harm == _DELIVERING else super().verdict(harm)
+        return "The tail is out ringing doorbells, in costume." if harm == _DELIVERING else super().verdict(harm)
 
 
 def _is_busy(world: World) -> bool:
@@ -299,7 +301,10 @@ _VOTE_THEN_SAVE = (
     Change(
         title="Add a health check",
         rule="Each robot must now report “All fine” as well as say yes. One that forgets its part grabs a head.",
-        so_far="After each question, the mayor asks “Any crashes?” Sparky is the head, and has given both answers.",
+        so_far=(
+            "Robots still say yes before saving, so the mayor follows up with “Any crashes?” "
+            "Sparky, the head, has given both answers."
+        ),
         why=(
             "The health check arrived first, so Rusty said “All fine”, and then said yes, crashed and forgot. "
             "A check describes the past, and only a promise on disk covers the future."
@@ -319,7 +324,10 @@ _VOTE_THEN_SAVE = (
     Change(
         title="Add a BUSY sign",
         rule="Rusty also delivers pizza, so it saves BUSY before it takes any job. “Job done” makes it FREE.",
-        so_far="Rusty is BUSY with the mayor’s pizza, and won’t take a second job until it’s FREE.",
+        so_far=(
+            "Saving first has replaced the health check. "
+            "Rusty is BUSY with the mayor’s pizza, and won’t take a second job."
+        ),
         why=(
             "Your duplicate “Job done” was about the mayor’s pizza, but it freed Rusty from its next job. Databases "
             "call a BUSY sign a lock, and only the job that took a lock may release it."

@@ -163,7 +163,7 @@ def _have_cancelled_alone(world: World) -> bool:
 BLUEPRINTS = {
     "everybody in doubt": Blueprint(
         goal="Marry both or neither, and never keep Ann waiting longer than you must.",
-        premise="Letters can be lost or delayed, and the registrar can crash and stay down for years.",
+        premise="Notes are allowed again. Letters can be lost or late, and the registrar can be down for years.",
         decisions=(
             Decision(
                 "unvoted",

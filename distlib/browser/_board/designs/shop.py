@@ -251,7 +251,7 @@ BLUEPRINTS = {
                 ),
                 (
                     Panel("@shop memo", "While it has the reminder, the shop resends “Ship #1”."),
-                    Panel("@warehouse speech-balloon", "The warehouse says “Got #1” before saving anything."),
+                    Panel("@warehouse speech-balloon", "The warehouse reads it, and replies “Got #1”."),
                     Panel("delivery-truck mia/happy", "Later it saves, ships, and says “Shipped #1”."),
                 ),
             ),

@@ -143,7 +143,7 @@ def _draft(order: str, recovery: str) -> Draft:
 BLUEPRINTS = {
     "vote, then save": Blueprint(
         goal="Parade one whole horse, with no pizza.",
-        premise="A robot can crash at any time. Messages can be slow, and the mayor may give up waiting.",
+        premise="The “Job done” bug is fixed. Robots can crash, messages can be slow, and the mayor may give up.",
         decisions=(
             Decision(
                 "order",

@@ -210,7 +210,8 @@ def _explain_hanging_on(step: Happening) -> str:
     if any(source == step.name and isinstance(each, tpc.Ask) for source, _, each in step.after.in_flight):
         return f"{name} swings out and hangs on, because {partner} hasn’t quit. Not yet, anyway."
     return (
-        f"{name} hangs on, because {partner} will come as soon as “Go!” arrives. Undo, and make {partner} quit first."
+        f"{name} hangs on. {partner} isn’t ready, but hasn’t quit, and would still obey “Go!” "
+        f"Undo, and make {partner} quit first."
     )
 
 

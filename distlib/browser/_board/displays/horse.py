@@ -218,9 +218,9 @@ class _VoteThenSave(Horse):
     title = "Vote, then save"
     plays_on = True
     story = (
-        "Two robots share a horse costume, and the mayor shouts “Go!” once both have said yes. Each robot says yes "
-        "before saving its promise. A robot that forgets its promise will pull out if its partner asks “Still on?” "
-        "before “Go!” arrives."
+        "Two robots share a horse costume, and the mayor shouts “Go!” once both have said yes. A robot waits for a "
+        "late partner, but parades alone if that partner pulls out. Each says yes before saving its promise. "
+        "Asked “Still on?”, a robot with no saved promise assumes it never agreed, and pulls out."
     )
     goal = "Get only one robot to parade, as half a horse."
     on_loss = "A lost message only delays the parade. Sparky has to pull out for good."

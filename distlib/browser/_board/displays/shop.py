@@ -82,7 +82,7 @@ class BikeShop(Story):
     title = "A shop and its warehouse"
     story = (
         "Mia orders a $200 bike. Her phone retries if no reply comes, but she is never charged twice. "
-        "For each new order, the shop (1) charges Mia, (2) tells the warehouse, and (3) confirms."
+        "For each new order, the shop charges Mia, asks the warehouse for the bike, and then confirms."
     )
     goal = "Get Mia a bike that she doesn’t pay for."
     normal = "When nothing fails, Mia pays for one bike and the warehouse ships one bike."
@@ -113,16 +113,16 @@ class BikeShop(Story):
     )
     guarantees = (
         Guarantee(
-            "The shop never skips step 2.",
+            "The shop never forgets to ask for Mia’s bike.",
             lambda step: _has_skipped(step.after) and not _has_skipped(step.before),
             hint="The shop works through a to-do list. What if it crashes halfway, and then gets the order again?",
             headline="Paid for, never sent",
             why=(
                 "You crashed the shop after it charged Mia. When her retry arrived, the shop saw “#1 paid”, decided "
-                "that the job was done, and skipped telling the warehouse. This is the dual-write problem."
+                "that the job was done, and never asked for her bike. This is the dual-write problem."
             ),
             last_word="We remembered to take her money. I always put the important step first.",
-            on_loss="You’ll fix lost messages in the final round. First, make the shop skip step 2.",
+            on_loss="You’ll fix lost messages in the final round. First, make the shop forget to ask for the bike.",
         ),
         Guarantee(
             "Mia never gets a bike without paying.",
@@ -227,7 +227,7 @@ class BikeShop(Story):
         orders, parcels = outbox.saved(step.before)
         match step.subject:
             case outbox.Order() if orders and not _is_on_its_way(step.before):
-                return "The shop sees “#1 paid”, decides that the job is done, and skips straight to step 3."
+                return "The shop sees “#1 paid”, decides that the job is done, and never asks for the bike."
             case outbox.Order() if orders:
                 return "It finds “#1 paid” on its disk, so it confirms again without charging Mia twice."
             case outbox.Order():
@@ -293,7 +293,7 @@ class _FirstRound(BikeShop):
 
     def status(self, name: str, world: World) -> Label:
         if name == "shop" and _has_skipped(world):
-            return Label("skipped step 2", "bad")
+            return Label("forgot the bike", "bad")
         if name == "customer" and _has_skipped(world) and not _is_confirmed(name, world):
             return Label(f"has paid ${PRICE}", "wait")
         return super().status(name, world)
@@ -306,7 +306,7 @@ class _FirstRound(BikeShop):
         if not orders or parcels or _has_skipped(world):
             return super().outlook(world)
         if _is_on_its_way(world):
-            return "The shop did step 1, and then step 2.", "good"
+            return "The shop has asked for Mia’s bike.", "good"
         return "The order isn’t lost yet: Mia can retry.", "wait"
 
 
