@@ -120,7 +120,7 @@ def test_an_undo_before_the_bet_brings_back_the_first_guarantee_instead_of_givin
     lose_the_order(board)
     press(board, "undo")
     expect(board.locator(".db-verdict")).to_have_count(0)
-    expect(board.locator(".db-wording")).to_have_text("The shop never skips step 2.")
+    expect(board.locator(".db-wording")).to_have_text("The shop never forgets to ask for Mia’s bike.")
     press(board, "deliver customer")
     expect(board.locator("[data-do=bet]")).to_be_visible()
 
@@ -139,7 +139,7 @@ def test_a_guarantee_cannot_be_broken_before_the_engineer_has_made_it(page):
     board = open_puzzle(page, SHOP)
     deliver_after_failing(board)
     board.locator("[aria-busy=false]").wait_for()
-    expect(board.locator(".db-wording")).to_have_text("The shop never skips step 2.")
+    expect(board.locator(".db-wording")).to_have_text("The shop never forgets to ask for Mia’s bike.")
     assert not board.locator(".db-verdict").count()
 
 
@@ -229,7 +229,7 @@ def test_the_covers_tabs_give_way_to_a_to_do_list(page):
 def test_each_guarantee_highlights_the_rule_that_it_rests_on(page):
     board = open_puzzle(page, SHOP)
     lose_the_order(board)
-    expect(board.locator(".db-rule")).to_contain_text("tells the warehouse")
+    expect(board.locator(".db-rule")).to_contain_text("asks the warehouse")
     bet(board, rightly=False)
     expect(board.locator(".db-rule")).to_contain_text("if it times out")
 
@@ -246,7 +246,7 @@ def test_no_empty_box_is_left_where_the_stake_was_once_the_last_guarantee_holds(
 def test_a_dead_end_after_a_loss_explains_why_the_loss_was_not_a_win(page):
     board = open_puzzle(page, SHOP)
     press(board, "deliver customer", "all", "lose shop>warehouse")
-    expect(board.locator(".db-remark")).to_contain_text("make the shop skip step 2")
+    expect(board.locator(".db-remark")).to_contain_text("make the shop forget to ask for the bike")
 
 
 def test_the_guarantee_stays_in_sight_throughout_a_normal_run(page):

@@ -27,9 +27,9 @@ TAKEAWAYS = {
     ),
     "a shop and its warehouse": Takeaway(
         "The dual-write problem",
-        "A service that saves a row and then sends a message can crash between the two. The usual cure is a "
-        "transactional outbox: save the message in the same transaction as the row, resend it until the receiver "
-        "says that the work is saved or done (not merely received), and have the receiver ignore duplicates.",
+        "Like Mia’s shop, any service that saves a payment and then sends a message can crash between the two. The "
+        "usual cure is your reminder, a transactional outbox: save the message together with the payment, resend it "
+        "until the work is saved or done (not merely received), and have the receiver ignore duplicates.",
     ),
     "a file moves": Takeaway(
         "Shard migration",
@@ -43,7 +43,7 @@ TAKEAWAYS = {
     ),
     "vote, then save": Takeaway(
         "Write-ahead logging",
-        "A yes vote is a promise, and a promise has to survive a crash. That is why PostgreSQL’s PREPARE TRANSACTION "
+        "Rusty’s yes is a promise, and a promise has to survive a crash. That is why PostgreSQL’s PREPARE TRANSACTION "
         "writes the transaction to disk before it returns. The rule holds wherever one machine relies on another: "
         "save, then send.",
     ),
