@@ -171,7 +171,7 @@ class _ImpatientMove(_RudeDraft):
     def explain(self, step: Happening) -> str:
         match step.subject:
             case "unfreeze":
-                return "The old server hasn’t heard “Got the file”, so it assumes the move failed, and takes charge."
+                return "The old server hasn’t heard “Got the file”, so it calls off the move, and takes charge again."
             case sharding.Write() if step.is_ignored and old_copy_state(step.before) == sharding.STOPPED:
                 return "The old server is waiting for “Got the file”, so it refuses the save. You can resend it later."
         return super().explain(step)
@@ -243,16 +243,13 @@ _HOTFIXES = (
         boast="Take two: one server in charge at a time, and Ann never waits long.",
         last_word="Two servers in charge. In management, we call that a matrix.",
         star=2,
-        rule=(
-            "After sending the file, the old server refuses saves and waits for “Got the file”. "
-            "If it times out, it takes charge again."
-        ),
-        so_far="Ann is replacing her rude draft again. This time, she saves only to the old server.",
+        rule="After sending the file, the old server refuses saves. It calls off the move if “Got the file” is slow.",
+        so_far="Saving twice went badly, so Ann now sends her polite essay only to the old server.",
         why=(
             "The old server took silence to mean that the move had failed, but the new server took charge anyway. "
             "Both are now in charge, which is called split brain, and a save to one never reaches the other."
         ),
-        hint="The old server can time out and take charge again. Does that stop the file from arriving?",
+        hint="The old server can time out and call off the move. Does that stop the file from arriving?",
         display=_ImpatientMove(),
         arguments={
             "nodes": runs.chunk(server=_ImpatientServer) | {"directory": QuietDirectory()},

@@ -217,7 +217,7 @@ _FOILED = _Attack(
         "Because the old server refuses saves, every file that it sends is the same, so the new server can safely keep "
         "the first. Ann then saves on the new server, where no late duplicate can overwrite her essay."
     ),
-    last_word="Turn the customer away and bin the post. I’ve been doing that for years.",
+    last_word="So the secret is to refuse work and ignore repeats. I’ve done that for years.",
 )
 _ATTACKS = {
     ("resend", "discard"): _DISCARDED,
