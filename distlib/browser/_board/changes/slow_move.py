@@ -84,6 +84,14 @@ class _CountingServer(Node[Any, Any]):
         return (replace(self, text=()), (Save(()),)) if words == _word_count(self.text) else (self, ())
 
 
+@dataclass(frozen=True)
+class _Author(Node[Any, Any]):
+    """A client that has finished editing, and takes no further steps."""
+
+    def on_start(self, saved: None) -> Any:
+        return self, ()
+
+
 def _text(world: World, name: str) -> tuple[str, ...]:
     server: Any = world.nodes[name]
     return tuple(server.text)
@@ -108,7 +116,7 @@ def _with_four_edits_in_flight() -> dict[str, Any]:
     old, new = _CountingServer(_FINAL), _CountingServer(_DRAFT)
     edits = (Edit("an old bore", is_cut=True), Edit("truly"), Edit("sort of", is_cut=True), Edit("a real genius"))
     return {
-        "nodes": {"s1": old, "s2": new},
+        "nodes": {"s1": old, "s2": new, "client": _Author()},
         "start": {
             "s1": (old, (Save(_FINAL), *(Send("s2", edit) for edit in edits))),
             "s2": (new, (Save(_DRAFT), _REPORT)),
@@ -168,16 +176,20 @@ class _Counted(Story):
     """Shows both copies of the essay, word for word."""
 
     goal = "Make Ann hand in the wrong words."
-    top = ("s1",)
-    without_plug = SERVERS
+    top = SERVERS
+    without_plug = (*SERVERS, "client")
     names = Essay.names
     timers: ClassVar = {_REPORT.name: "Send word count"}
 
     def status(self, name: str, world: World) -> Label:
+        if name == "client":
+            return Label("will hand in the new copy" if _text(world, "s1") else "has handed it in")
         words = _word_count(_text(world, name))
         return Label(f"{words} words" if words else "now a fish tank")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name == "client":
+            return [Entry(f"“{' '.join(_text(world, 's2'))}”", symbol="page")]
         phrases = [Entry(phrase, shade=_PHRASES.index(phrase)) for phrase in _text(world, name)]
         return phrases or [Entry("A guppy", shade=1, symbol="fish")]
 
@@ -185,7 +197,7 @@ class _Counted(Story):
         return f"“{' '.join(saved)}”" if saved else ""
 
     def beside_log(self, name: str, saved: Any) -> str | None:
-        return ""
+        return "" if name in SERVERS else None
 
     def message(self, message: Any) -> Label:
         if isinstance(message, WordCount):
@@ -197,7 +209,7 @@ class _Counted(Story):
             return Stake(f"Ann hands in “{' '.join(_text(world, 's2'))}”.", "bad")
         if _text(world, "s2") == _FINAL:
             return Stake("It worked: the new copy has all four edits.")
-        return Stake("Ann hands in the new copy once the old one is wiped.", "wait")
+        return Stake("Ann is waiting for the word counts to match.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if _final_version_is_kept(world) else "Right length, wrong essay"
@@ -245,11 +257,11 @@ _SHORTCUTS = (
         boast="No more bouncing. And hold back any edit you like: I count every word.",
         last_word="Seven words out, seven in. I don’t read them, I’m not nosy.",
         star=0,
-        rule="To catch missing edits, the old server wipes its disk only when both copies have the same word count.",
+        rule="Once the word counts match, the old server wipes its disk, and Ann hands in the new server’s copy.",
         so_far="Ann made four edits after her rude draft had moved. The old server saved and forwarded them.",
         why=(
-            "Two edits were missing, but one cut three words and the other added three, so the counts matched. "
-            "Real systems compare a checksum, a number worked out from every letter."
+            "“An old bore” and “a real genius” are both three words long, so the count couldn’t tell them apart. "
+            "Real systems compare a checksum, a number that depends on what the text says, not just its length."
         ),
         hint="One missing edit changes the count. What about two?",
         display=_Counted(),

@@ -188,13 +188,13 @@ BLUEPRINTS = {
                 "late",
                 "What does the old server do?",
                 (
-                    Option("accept", "Save it, and forward a copy", "Ann sees “Saved” from the old server.", "disk"),
+                    Option("accept", "Save it, and forward a copy", "Write to the old disk, and say “Saved”.", "disk"),
                     Option("promise", "Forward it, and say “Saved”", "Ann doesn’t have to wait for a disk.", "bolt"),
                     Option("forward", "Forward it, and say nothing", "Ann waits to hear from the new server.", "send"),
                 ),
                 (
                     Panel("@s1 package", "8:58. The old server sends Ann’s file, still blank."),
-                    Panel("@s1 tropical-fish", "Once it arrives, the old disk is wiped for the fish."),
+                    Panel("tropical-fish hourglass-not-done", "Its disk isn’t wiped yet. The fish must wait."),
                     Panel("ann/worried envelope", "8:59. Ann’s save reaches the old server."),
                 ),
             ),

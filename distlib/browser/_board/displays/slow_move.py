@@ -156,7 +156,7 @@ class _SlowMove(_Deadline):
     story = (
         "Ann is saving her essay into a blank file. "
         "The librarian is moving that file to a new server, and turning the old server into a fish tank. "
-        "If Ann gets no reply, she asks the librarian for directions and saves again. "
+        "If no server replies “Saved”, Ann asks the librarian for directions and tries again. "
         "The directions change before the fish move in."
     )
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
@@ -212,7 +212,7 @@ class _SlowMove(_Deadline):
             display=_MissedDeadline(),
         ),
         Guarantee(
-            "Once Ann sees “Saved”, her essay is safe.",
+            "If a server says “Saved”, the essay is safe.",
             rule="The old server stays frozen until the move is done. The new server installs the file only once.",
         ),
     )
