@@ -252,7 +252,7 @@ class DuellingSeat(Seat):
             case Promise():
                 return Label(f"Slip {message.ballot}" if message.accepted == FREE else "Seat is taken")
             case Accept():
-                return Label(f"Book with slip {message.ballot}", "wait")
+                return Label(f"Book with slip\N{NO-BREAK SPACE}{message.ballot}", "wait")
             case Refusal():
                 return Label("Sorry, no")
         return super().message(message)
@@ -317,8 +317,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Go on, pull the plug. I have a proof that it never sells a seat twice.",
             last_word="The proof says “at most one ticket”. Zero is at most one.",
             star=0,
-            rule="Promises go on disk. No fan may hold the seat forever, so a new slip cancels the old one.",
-            so_far="Ann has joined the fan club, so she gets slips too. She’s booking with slip 1. Bob wants slip 2.",
+            rule="Promises go on disk. A slip now promises less: the seat is yours until a newer slip is issued.",
+            so_far="Slips no longer last forever, in case a fan goes home. Ann gets them too, and is booking with one.",
             hint="Bob’s slip can cancel Ann’s. What does Ann do when she hears “no”?",
             why=(
                 "Each fan’s new slip cancelled the other’s before the booking arrived. This can repeat forever, and is "

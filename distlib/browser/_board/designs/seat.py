@@ -230,7 +230,9 @@ _SAVES = (
 )
 _DUELS = (
     Option("wait", "Wait before asking again", "A refused fan gives the other one second to book.", "timer"),
-    Option("leader", "Only a leader asks for slips", "Bob leads. If he goes quiet, Ann takes over for good.", "crown"),
+    Option(
+        "leader", "Only a leader asks for slips", "Bob gets one try. If Ann’s timer runs out, she takes over.", "crown"
+    ),
 )
 _PROMISE = (
     Panel("bob/happy chair", "Bob asks: “Hold the last seat for me?”"),

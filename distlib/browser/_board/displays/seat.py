@@ -119,11 +119,11 @@ class Seat(Story):
         """Return a picture of the seat, as the box office sees it."""
         office: Any = world.nodes["a1"]
         if not agreement(world):
-            return [Entry(f"Sold to {owner}", shade=4, symbol="person") for owner in _OWNERS.values()]
+            return [Entry(f"Sold to {owner}", shade=4, symbol="ticket") for owner in _OWNERS.values()]
         if office is None:
             return [Entry("Lights out", is_firm=False, symbol="reset")]
         if office.accepted[0]:
-            return [Entry(f"Sold to {_OWNERS[office.accepted[1]]}", shade=2, symbol="person")]
+            return [Entry(f"Sold to {_OWNERS[office.accepted[1]]}", shade=2, symbol="ticket")]
         if office.promised > 1:
             return [Entry("Seat held for Bob", shade=1, symbol="lock")]
         return [Entry("The last seat", shade=3, symbol="bench")]
