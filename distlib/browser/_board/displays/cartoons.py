@@ -64,7 +64,7 @@ CARTOONS = {
     "Voted for pizza, got a jet": "pizza airplane ballot-box-with-ballot",
     "Safe, but Bob has a veto": "coin stop-sign bob/smug",
     # The theatre
-    "One seat, sold twice": "admission-tickets chair admission-tickets",
+    "One seat, sold twice": "ann/suspicious chair bob/worried",
     "The seat stays empty": "coat chair performing-arts",
     "One seat, one ticket": "admission-tickets chair performing-arts",
     "Bob is left outside": "musical-notes door cloud-with-rain",
