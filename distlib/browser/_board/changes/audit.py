@@ -299,7 +299,7 @@ class _Logged(_Thrown):
         if self.harm(world):
             return Stake(claim, "bad", figures)
         if not any(guard.crowns for guard in guards):
-            return Stake("The crown is in mid-air. It lands in a second.", "wait", figures)
+            return Stake("Time stands still until you deliver the crown.", "wait", figures)
         if total != 1:
             return Stake(claim, "wait", figures)
         if now > 0:
@@ -322,8 +322,8 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             star=0,
             rule="If the audit finds a second crown, it checks that the first one is still there.",
             so_far=(
-                "Out on bail, the Queen now leaves the moving to her guards. "
-                "The Tower has signed the audit form: one crown."
+                "With the Queen in jail, nobody says “Get ready”: the guards just throw the crown. "
+                "The Tower has signed for one crown."
             ),
             why=(
                 "The crown left and came back, so the Tower looked as if nothing had happened. That’s called the ABA "
@@ -343,7 +343,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="One move, two timestamps. Please let me be the one to tell Her Majesty.",
             star=2,
             rule="Guards log the time whenever the crown comes or goes. The audit asks who had it at noon.",
-            so_far="It’s nearly noon. Each guard has a logbook and a clock, and the Tower’s clock is a little fast.",
+            so_far="Checking twice failed, so the guards get logbooks and clocks instead. The Tower’s clock is fast.",
             why=(
                 "You moved the crown when only one clock had passed noon. One guard’s timestamp put the move before "
                 "noon, and the other’s put it after. A gap between two clocks is called clock skew."

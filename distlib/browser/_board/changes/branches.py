@@ -230,16 +230,19 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Tally the payments",
             star=1,
             rule=(
-                "Friends now report how many payments they’ve sent and received. If the numbers match, no money is in "
-                "the mail."
+                "As they count, friends report a tally of payments sent and received. If the numbers match, no money "
+                "is in the mail."
             ),
-            so_far="Ann has counted her $100. Cat owes Ann $50 and Bob $5.",
+            so_far=(
+                "Markers need mail to arrive in order. Now it may not, so nobody passes “Count!” on. "
+                "Cat owes Ann $50 and Bob $5."
+            ),
             why=(
                 "Nobody counted the $50, which Cat reported as sent. Cat and Bob both counted the $5, which Bob "
                 "reported as received. Ann saw one sent and one received, but they weren’t the same payment."
             ),
             hint="One payment can be reported as sent but not received. Could the other do the opposite?",
-            boast="New system! Hide a payment or count it twice, and Ann will know.",
+            boast="Who needs markers? Hide a payment or count it twice, and Ann will know.",
             last_word="Puppy, guppy. I was only out by one letter.",
             display=_Tallied(),
             arguments={
@@ -255,7 +258,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
                 "After counting, friends stamp any money they mail: “Already counted”. The receiver counts only "
                 "unstamped money, even if it’s late."
             ),
-            so_far="Ann has counted her $100. Bob owes Cat $20, and Cat owes Ann $20.",
+            so_far="The tallies were fooled, so a stamp replaces them. Bob owes Cat $20, and Cat owes Ann $20.",
             why=(
                 "Bob counted the $20 and stamped its envelope. Cat hadn’t counted yet, so she passed the money on in "
                 "a fresh envelope with no stamp. Ann saw no stamp, and counted the same $20 again."

@@ -152,9 +152,7 @@ def _old_trick(choice: str, commit: str) -> tuple[Move, ...]:
         ),
         Move("deliver x>reader"),
         Move("timer y", "The guard is ready for the move, so by your rule the report waits for “All done”."),
-        Move(
-            "deliver writer>x", "Only now, at 12:01, does the Tower guard get ready. The noon report was sent earlier."
-        ),
+        Move("deliver writer>x", "The Tower guard gets ready at 12:01, Tower time, after sending the noon report."),
         Move("deliver x>writer", choice),
         Move("deliver writer>x", "The Tower guard logs that the crown has left."),
         Move("deliver writer>y", commit),
@@ -201,8 +199,8 @@ _FOILED = _Attack(
         "The guard signs the crown in at 12:01. At noon the Palace had no crown, so the report says “Not here”.",
     ),
     why=(
-        "The later time comes after any report already sent, so the move can’t contradict that report. A ready guard "
-        "waits to learn that time, so both reports describe the same moment. That’s called a snapshot read."
+        "If a guard reports before getting ready, the move is dated after noon, so the report stays true. A guard who "
+        "gets ready first waits to learn the move’s time. Both reports describe one moment: that’s a snapshot read."
     ),
     last_word="One crown, no arrests, and nobody had to fib. I’m almost disappointed.",
 )
@@ -216,7 +214,7 @@ def _draft(timestamp: str, midway: str) -> Draft:
     return Draft(
         display=_NoonReports(),
         arguments={"nodes": _noon_audit(_WRITERS[timestamp], _NoonShard if waits else _PunctualShard)},
-        so_far="The Palace guard got ready at 11:59. The Tower guard hasn’t heard of the move yet.",
+        so_far="The Palace guard got ready at 11:59, Palace time. The Tower hasn’t heard of the move yet.",
         script=(*_PALACE_IS_READY, *attack.moves),
         why=attack.why,
         last_word=attack.last_word,
@@ -227,8 +225,8 @@ BLUEPRINTS = {
     "an audit without locks": Blueprint(
         goal="The crown must move, and the auditor must count it exactly once.",
         premise=(
-            "The Queen is back. Her “All done” now tells the guards what time to log, and they report who had the "
-            "crown at noon. Any message can be slow."
+            "The Queen is back, and her “All done” says what time to log. Guards still report who had the crown at "
+            "noon, and their clocks may still disagree."
         ),
         decisions=(
             Decision(
@@ -240,9 +238,9 @@ BLUEPRINTS = {
                     Option("later", "Both log the later time", "Palace 12:01, Tower 12:01.", "timer"),
                 ),
                 (
-                    Panel("@y thumbs-up", "11:59. The Palace guard tells the Queen “Ready”."),
-                    Panel("@x auditor/happy", "12:00. The Tower guard reports “It’s here”."),
-                    Panel("@x queen/suspicious", "12:01. The Tower guard finally says “Ready”."),
+                    Panel("@y thumbs-up", "Palace clock, 11:59. Its guard says “Ready”."),
+                    Panel("@x auditor/happy", "Tower clock, noon. Its guard reports “It’s here”."),
+                    Panel("@x queen/suspicious", "Tower clock, 12:01. Its guard says “Ready”."),
                 ),
             ),
             Decision(
@@ -257,9 +255,9 @@ BLUEPRINTS = {
                     ),
                 ),
                 (
-                    Panel("queen/happy crown", "Another day, both guards are ready at 11:59."),
+                    Panel("queen/happy crown", "Another day, each is ready at 11:59 by their own clock."),
                     Panel("envelope snail", "The Tower gets “All done”. The Palace’s copy is slow."),
-                    Panel("auditor/suspicious twelve-oclock", "12:00. The auditor wants the Palace’s report."),
+                    Panel("auditor/suspicious twelve-oclock", "Palace clock, noon. The auditor wants a report."),
                 ),
             ),
         ),

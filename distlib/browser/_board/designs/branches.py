@@ -79,8 +79,8 @@ class _Designed(Stamped):
         if not (sent := _reported_by_bob(world)):
             return stake
         ann, _, _ = world.of(_Branch)
-        ((_, found),) = stake.figures
-        return stake._replace(figures=[("Total", found), ("Tally", f"{sent} sent, {ann.arrived} received")])
+        tally = f"{sent} sent, {ann.arrived} received"
+        return stake._replace(figures=[("Total", f"${snapshot.adds_up(world)}"), ("Tally", tally)])
 
     def stake(self, world: World) -> Stake:
         if self.harm(world):
@@ -181,23 +181,23 @@ _EARLY = Decision(
         Option("before", "Count, then take the money", "Cat counts now, without waiting for Ann’s letter.", "bolt"),
     ),
     (
-        Panel("bob/smug dollar-banknote", "Bob counts $100, then mails Cat a stamped $20."),
+        Panel("dollar-banknote check-mark-button", "Bob counts $100, then mails Cat a stamped $20."),
         Panel("envelope snail", "Ann’s “Count!” to Cat is still on its way."),
         Panel("cat/shocked dollar-banknote", "The $20 arrives first. Cat hasn’t counted."),
     ),
 )
 _FINISH = Decision(
     "finish",
-    "When can Ann safely announce the total?",
+    "What should Ann wait for before adding up?",
     (
-        Option("counted", "Wait only for the counts", "Once all three friends have counted.", "person"),
-        Option("unstamped", "Also wait for unstamped money", "After three counts and one unstamped payment.", "lens"),
-        Option("any", "Also wait for any money", "After three counts and one payment, stamped or not.", "send"),
+        Option("counted", "Wait only for the counts", "She ignores Bob’s tally.", "person"),
+        Option("unstamped", "Wait for an unstamped payment", "A stamped one doesn’t go in her tally.", "lens"),
+        Option("any", "Wait for any payment", "Stamped or not, it goes in her tally.", "send"),
     ),
     (
-        Panel("dollar-banknote snail", "Bob mails Ann $20. It takes the scenic route."),
-        Panel("bob/happy pig", "Bob counts, and reports one payment. Then he mails her $5."),
-        Panel("ann/worried dog", "All three have counted. The pet shop closes soon."),
+        Panel("dollar-banknote snail", "Bob mails Ann $20 with no stamp. It’s slow."),
+        Panel("bob/happy pig", "Everybody counts. Bob’s tally says “1 payment sent”."),
+        Panel("dollar-banknote check-mark-button", "Then Bob mails Ann $5 with a stamp."),
     ),
 )
 
@@ -205,8 +205,8 @@ BLUEPRINTS = {
     "money in flight": Blueprint(
         goal="Get every dollar counted exactly once.",
         premise=(
-            "After counting, friends stamp any money they mail. Late money with no stamp is added to the total. Mail "
-            "can arrive in any order."
+            "Tallies are back, and friends still stamp money that they mail after counting. Late money with no stamp "
+            "joins the total. Mail can arrive in any order."
         ),
         decisions=(_EARLY, _FINISH),
         draft=_draft,

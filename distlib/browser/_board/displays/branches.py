@@ -202,8 +202,11 @@ class _Markers(Friends):
             case snapshot.Money(amount=amount):
                 payer = self.name(PAYERS[step.name])
                 return f"It came after {payer}’s letter, so {payer} has already counted it."
-            case snapshot.Marker() | "look" if node.recorded is None:
-                return f"{friend} counts ${node.balance} and mails the letter to the others."
+            case "look" if node.recorded is None:
+                return f"{friend} counts ${node.balance} and mails “Count!” to the others."
+            case snapshot.Marker() if node.recorded is None:
+                other = "Cat" if step.name == "b" else "Bob"
+                return f"{friend} counts ${node.balance}, tells Ann, and passes the letter on to {other}."
             case snapshot.Marker() if _is_open(step.name, step.before) and not _is_open(step.name, step.after):
                 payer = self.name(PAYERS[step.name])
                 return f"Now {friend} knows that {payer} has counted."
@@ -272,7 +275,7 @@ class _Savings(_Markers):
     story = (
         "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but Bob is "
         "about to mail Cat $20. Mail from one friend to another arrives in order. A friend who gets a “Count!” "
-        "letter counts their piggy bank, and mails the same letter to the others."
+        "letter counts their piggy bank, tells Ann the amount, and passes the letter on."
     )
     goal = "Get a final total that isn’t $300."
     prelude = ("timer a b", "deliver a>b Money", "timer a look")
