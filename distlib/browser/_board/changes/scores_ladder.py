@@ -150,10 +150,10 @@ class Borrowing(Scores):
 
 LADDER = Change(
     title="Lose nothing",
-    boast="No more lost messages, and no going home. Now the phone has to come back!",
+    boast="Lost calls? Fixed! And nobody goes home, so I’ve scrapped the checks.",
     last_word="Nothing was lost, and nobody left. In fact, nobody will ever leave.",
-    rule="The new scoreboard is high up, so a fan needs a ladder too. Phone and ladder go back together.",
-    so_far="The reporter lends out the only ladder. Ann and Bob have each asked for the phone and the ladder.",
+    rule="The scoreboard is now on the roof, where calls never get lost. A fan needs a ladder too.",
+    so_far="Each fan has asked for the phone and the ladder, and returns them only after posting the score.",
     hint="A fan who gets both things will finish. When does a fan with only one give it back?",
     why=(
         "You gave one fan the phone and the other the ladder. Both are locks, and neither is released, "

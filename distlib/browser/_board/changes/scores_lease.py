@@ -229,7 +229,7 @@ class Live(Scores):
             case Fill() if step.is_ignored:
                 return f"{fan} doesn’t hold the lease, so the scoreboard refuses the score."
             case Fill(lease=lease) if lease != old.lease:
-                return f"That post is from lease {lease}, but {fan} does hold a lease, so up it goes."
+                return f"Wrong lease, but the right name, so the post goes up. That uses up lease {old.lease}."
             case Fill():
                 return f"{fan} holds the lease, so the scoreboard posts {new.pages}."
             case site.Get() if new.lease > old.lease:
@@ -293,14 +293,14 @@ _SHORTCUTS = (
     ON_HOLD,
     Change(
         title="Keep up with the goals",
-        boast="No more hold music, and no old scores. Nothing gets past my scoreboard!",
+        boast="Only Ann calls now, so who needs hold music or a timer? And no old scores!",
         last_word="Right fan, wrong lease. I never forget a face, only a number.",
         rule="“Goal!” wipes the scoreboard and cancels the lease. Only a fan who holds a lease may post.",
-        so_far=f"Ann has sent in {OLD}. Then somebody scored! Bob is only watching, so leases don’t time out.",
+        so_far=f"Ann has sent in {OLD}. Then somebody scored! Bob is only watching this round.",
         hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
         why=(
-            f"Ann’s {OLD} came from lease 1, but she held lease 2 by then, and the scoreboard checked only her name. "
-            "With a score up, nobody gets a lease to correct it. An outdated value like this is called stale."
+            "Ann asked again, so the scoreboard put lease 2 in her name. It checks only names, so it accepted her old "
+            f"{OLD}, which used up lease 2 and left no way to correct it. An outdated value like this is called stale."
         ),
         star=1,
         display=_Stale(),

@@ -165,8 +165,10 @@ class _Checking(Scores):
                 return f"{fan} calls the reporter."
             case _Ping() if node.state == "calling":
                 return f"{fan} is on the phone, and says so."
+            case _Ping() if node.state == "served":
+                return f"{fan} has finished with the phone, and doesn’t reply."
             case _Ping():
-                return f"{fan} isn’t on the phone, and doesn’t reply."
+                return f"{fan} has no phone, and can’t reply without one."
             case _Heartbeat():
                 return f"What a relief! {fan} may keep the phone." if fan == holder else "That reply comes too late."
             case site.Fetch():
@@ -191,8 +193,8 @@ CHECKS = Change(
     boast="Go on, lose the phone. Send Ann home. This time I’ll notice!",
     last_word="I asked “Still there?” Perhaps I should have asked “Getting anywhere?”",
     star=0,
-    rule="The scoreboard checks on the phone’s holder. If there’s no reply, the other fan gets a spare.",
-    so_far="The scoreboard is lending Ann the phone, and Bob is next. You may lose one message.",
+    rule="The scoreboard phones the borrower to check. If there’s no reply, the other fan gets a spare.",
+    so_far="The phone is on its way to Ann, who can’t reply without it. You may lose one message.",
     hint="A silent fan gets replaced. Could Ann keep replying, and yet never hear the score?",
     why=(
         "You lost a call or its answer, but let “Still here!” through, so a stuck fan keeps the phone forever. Such a "

@@ -227,7 +227,7 @@ def _draft(drops: str, checks: str) -> Draft:
 BLUEPRINTS = {
     "a page for two, for a while": Blueprint(
         goal="Get Bob the score. Don’t let nonsense or an old score stick.",
-        premise="The hold music is back, and fans still post whatever they hear. Any message can be late or lost.",
+        premise="Bob calls too, so the hold music is back. Fans post whatever they hear. Messages can be late or lost.",
         decisions=(
             Decision(
                 "drops",

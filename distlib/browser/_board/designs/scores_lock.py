@@ -255,7 +255,7 @@ def _draft(order: str, calling: str) -> Draft:
 BLUEPRINTS = {
     "a page for two": Blueprint(
         goal="Make sure the phone always comes back.",
-        premise="Round 2’s check takes care of fans who go home. These two stay, but messages can be slow or lost.",
+        premise="Ann and Bob still need the ladder, and won’t go home. But messages can be slow or lost again.",
         decisions=(
             Decision(
                 "order",

@@ -22,8 +22,8 @@ from distlib.browser._board.displays.scores_story import (
 from distlib.node import World
 
 _SETTING = (
-    "Ann and Bob want the football score from the same web page, but its scoreboard is blank until a fan phones the "
-    "reporter and posts it."
+    "Ann and Bob want the football score, but the web page’s scoreboard is blank. One of them must phone the reporter "
+    "and post the answer."
 )
 
 
@@ -219,12 +219,9 @@ class Leased(Scores):
     """The story of a lock that does expire."""
 
     title = "A page for two, for a while"
-    story = (
-        f"{_SETTING} The reporter hates juggling calls, so the scoreboard hands out ten-second turns, known as leases. "
-        "Only one fan at a time gets a lease to call."
-    )
+    story = f"{_SETTING} They take ten-second turns, known as leases. Only one fan at a time gets a lease to call."
     prelude = ("timer r1 come", "deliver r1>cache", "deliver cache>r1", "deliver r1>database", "timer r2 come")
-    opening = "Ann has the lease: ten seconds to call the reporter and post the score. Bob wants a turn too."
+    opening = "Ann has the lease, so it’s her turn to call. Bob wants a turn too."
     stand_ins = WITH_LEASE
     timers: ClassVar = {**Scores.timers, "page 1": "Skip 10 seconds"}
     experiments = (
@@ -261,7 +258,7 @@ class Leased(Scores):
             rule="Only one fan at a time gets a lease to call.",
         ),
         Guarantee(
-            "If Bob is told to wait, Ann has the lease.",
+            "Bob is refused the lease only if Ann has it.",
             _makes_bob_wait_for_bob,
             hint="Who else could have the lease? What does Bob do if he hears nothing?",
             headline="Bob queues behind Bob",
@@ -270,7 +267,7 @@ class Leased(Scores):
                 "from a rival, so if a lease is lost in flight, even its holder must wait for it to expire."
             ),
             last_word="I planned for two fans. I didn’t expect both of them to be Bob.",
-            rule="There are only two fans, and the scoreboard says “Wait” only while the lease is taken.",
+            rule="There are only two fans, and a request is refused with “Wait” only while the lease is taken.",
             display=_QueuingBehindHimself(),
         ),
         Guarantee(
