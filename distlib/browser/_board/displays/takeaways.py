@@ -55,15 +55,15 @@ TAKEAWAYS = {
     ),
     "a page for two": Takeaway(
         "Locks",
-        "When a popular page drops out of a cache, a lock lets one reader fetch it while the others wait. They all "
-        "depend on getting that lock back. ZooKeeper frees a lock when its holder’s heartbeats stop, but a live "
-        "holder must still retry lost requests, and take its locks in the same order as everybody else.",
+        "The phone is a lock: one fan fetches the score while the others wait. ZooKeeper frees a lock when its "
+        "holder’s heartbeats stop, but that won’t help a fan who is stuck up a ladder. A live holder must retry lost "
+        "requests, and take its locks in the same order as everybody else.",
     ),
     "a page for two, for a while": Takeaway(
         "Leases",
-        "A lease is a lock that expires, so a holder that crashes can’t block everybody else forever. Kubernetes "
-        "controllers use leases to elect a leader. But a holder that is merely slow may still be working when its "
-        "successor starts, unless it is fenced off.",
+        "A lease is a lock that expires, so Ann can’t block Bob forever. But she may still be calling when his turn "
+        "starts, so number the leases and refuse the old ones. Kubernetes controllers use leases to elect a leader, "
+        "and a slow leader poses the same risk.",
     ),
     "a bank times out": Takeaway(
         "Blocking",
