@@ -211,7 +211,7 @@ class _FileNames(Photo):
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
         if node.files:
-            return [Entry(node.files[-1], shade=1, symbol="photo")]
+            return [Entry(" and ".join(node.files), shade=1, symbol="photo")]
         if node.tombstones:
             return [Entry(_ORIGINAL, symbol="tombstone")]
         return [Entry("No photo", is_firm=False, symbol="ban")]
