@@ -69,7 +69,7 @@ class _Tidy(PizzaOrder):
         if ignores_decision(step):
             return "“Go ahead with what?” He has no order on file, so this falls on deaf ears."
         if step.name == ALICE and before:
-            return "Alice has already sent that letter, and she won’t say “Go ahead” twice."
+            return "She has already decided, and she won’t say “Go ahead” twice."
         if step.name != MANAGER:
             return ""
         if isinstance(step.subject, tpc.Decision):

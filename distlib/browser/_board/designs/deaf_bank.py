@@ -176,8 +176,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_PREPARE, "Your old trick: order #1 arrives late. Its number is on his note, so he refuses."),
         ),
         "why": (
-            "A written note survives a crash, and because he never throws it away, it stops every copy of order #1, "
-            "however late. This note is called a tombstone. Keep it for as long as the order could still arrive."
+            "A written note survives a crash, so it’s still there to stop order #1. The manager can’t know when the "
+            "last duplicate will arrive, so he must keep the note forever. Such a note is called a tombstone."
         ),
         "last_word": "A record of an order that never happened? More paperwork! I love it.",
     },

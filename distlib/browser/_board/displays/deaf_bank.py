@@ -252,7 +252,7 @@ class _DeafManager(PizzaOrder):
                 "You let “Cancel” overtake the order, which is called reordering. The manager is deaf to “Cancel” "
                 "until he has an order to cancel. When the order came, he started counting."
             ),
-            last_word="He needed the exercise. Anyway, not a penny has left the bank.",
+            last_word="He needed the exercise. You should see the muscles on his thumbs.",
             rule="The manager opens letters as they arrive. An order makes him count money; “Cancel” stops him.",
             on_loss="A lost “Cancel” doesn’t count. He must get it first, and then start work.",
         ),
@@ -265,7 +265,7 @@ class _DeafManager(PizzaOrder):
                 "“Ready” is a promise to do whatever Alice decides. Both have promised, and neither has heard her "
                 "decision, so all they can do is wait. This is called blocking."
             ),
-            last_word="Cold pizza is a delicacy. And not a penny has left the bank.",
+            last_word="Cold pizza is a delicacy. Ask any student.",
             rule="If Alice crashes, Bob can ask for help. The manager may cancel until he has said “Ready”.",
             on_loss="A lost message proves nothing, because Bob can always ask again.",
         ),
