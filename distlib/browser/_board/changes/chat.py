@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
@@ -13,6 +14,12 @@ from distlib.consistency.broadcast.ordering import Ack, LamportMember
 from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
 from distlib.node import Effects, Message, Send, Step, World
+
+_REGRETS = {
+    "ann": ("“But I counted!”", Entry("Sushi for two, all hers", shade=2, symbol="sushi")),
+    "bob": ("“I said it once!”", Entry("Talking to his pizza", shade=1, symbol="pizza")),
+}
+"""Each friend's status and picture once the count has split them up."""
 
 
 class Friend(LamportMember):
@@ -63,6 +70,14 @@ class _Counting(WithoutCat):
         if _is_one_short(phone, sender):
             return Entry(f"{sender.title()}: 1 text of 2", is_firm=False, symbol="pause")
         return super().text_from(sender, phone)
+
+    def status(self, name: str, world: World) -> Label:
+        if self.harm(world) and name in _REGRETS:
+            return Label(_REGRETS[name][0], "bad")
+        return super().status(name, world)
+
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        return [_REGRETS[name][1]] if self.harm(world) and name in _REGRETS else super().entries(name, world)
 
     def message(self, message: Any) -> Label:
         label = super().message(message)

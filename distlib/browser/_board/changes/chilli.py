@@ -175,7 +175,7 @@ def _explain_bob(step: Happening) -> str:
     if old.is_eating:
         return "His mouth is full."
     if not new.is_eating:
-        return f"That’s not the number he needs. He won’t eat until Ann acknowledges “{_MILD}”."
+        return f"That’s not the number he needs. He won’t eat until Ann says she got “{_MILD}”."
     if _eats_no_chilli(step.after):
         return "That’s the number he was waiting for, and there’s no chilli. Delicious!"
     return "That’s the number he was waiting for. He takes an enormous bite."
@@ -183,7 +183,7 @@ def _explain_bob(step: Happening) -> str:
 
 NUMBERING = Change(
     title="Number the texts",
-    rule="Ann reads each numbered text once, in order. Bob eats when she acknowledges “No chilli”.",
+    rule="Ann reads texts in number order, once each. Bob eats once Ann says she got “No chilli”.",
     so_far="Next week it’s pizza, and Cat is away. Bob has texted Ann to add chilli, and regrets it.",
     hint="Bob trusts the number on Ann’s reply. Could two of his texts get the same number?",
     why=(

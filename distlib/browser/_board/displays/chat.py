@@ -170,7 +170,7 @@ class Chat(Story):
         return f"Now {friend} has heard from {sender}, and stops waiting for her. {waiting}"
 
     def stake(self, world: World) -> Stake:
-        tables = [(_RESTAURANTS[author], ", ".join(_diners(world, dish)) or "empty") for author, dish in DISHES.items()]
+        tables = [(f"Eating {dish.lower()}:", ", ".join(_diners(world, dish)) or "nobody") for dish in DISHES.values()]
         return Stake(*_outlook(world), tables)
 
     def harm(self, world: World) -> str:
