@@ -103,9 +103,9 @@ TAKEAWAYS = {
     ),
     "everyone has acknowledged": Takeaway(
         "Total-order broadcast",
-        "Picking a restaurant meant putting texts in order: each friend sorted “Pizza” before “Sushi” and "
-        "went with the first. Swap the friends for servers, and the dishes for updates to a database. If every server "
-        "applies the updates in the same order, they all hold the same data. That’s total-order broadcast.",
+        "Your numbers keep each friend’s texts in order (FIFO), so no earlier idea can be missed. “Pizza beats sushi” "
+        "then ranks the ideas of different friends, the same way on every phone. Servers use those two steps to "
+        "apply updates in one agreed order, which is called total-order broadcast.",
     ),
     "an audit without locks": Takeaway(
         "Snapshot reads",
@@ -121,8 +121,8 @@ TAKEAWAYS = {
     ),
     "back from the dead": Takeaway(
         "Tombstones",
-        "A replica can’t tell “deleted” from “never heard of it”, so a deletion has to be stored like any other write. "
-        "Cassandra keeps its tombstones for ten days by default, and a replica that stays away for longer can bring "
-        "deleted rows back.",
+        "Ann’s phone can’t tell “deleted” from “never heard of it” without a record: a tombstone, or your count. "
+        "Databases have the same problem. Cassandra keeps its tombstones for ten days by default, and a server that "
+        "stays away for longer can bring deleted rows back.",
     ),
 }
