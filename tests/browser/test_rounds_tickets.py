@@ -1,7 +1,8 @@
-"""The Ferris wheel's first round follows the race that matters, and its second needs a different attack."""
+"""The Ferris wheel's first round follows the race that matters, and each later round needs a different attack."""
 
 from __future__ import annotations
 
+from distlib import explore
 from distlib.browser._board.board import Board
 from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.browser._board.displays.puzzles import DISPLAYS
@@ -40,17 +41,19 @@ def second_round(*keys):
     return note_and_win(CHANGES[NAME][0].board(puzzle(NAME)), *keys)
 
 
-UNLOCK, BOB_LOADS = "deliver ann>lock", ("deliver bob>lock", "deliver lock>bob")
+ASK, REPLY = "deliver disk>lock", "deliver lock>disk"
+BOB_READS = ("timer lock", "deliver lock>bob", READ)
 
 
-def test_delaying_anns_unlock_only_keeps_bob_waiting():
-    assert "old trick" in second_round(BOB_LOADS[0])[0]
-    assert not second_round(BOB_LOADS[0], UNLOCK, BOB_LOADS[1])[1]
+def test_asking_the_booth_stops_the_first_rounds_attack():
+    note, win = second_round(*BOB_READS, ANN_WRITES, ASK, REPLY)
+    assert "refuses" in note
+    assert not win
 
 
-def test_a_duplicate_unlock_starts_the_wheel_once_its_key_has_been_reused():
-    assert not second_round(UNLOCK, *BOB_LOADS)[1]
-    assert second_round(UNLOCK, *BOB_LOADS, UNLOCK)[1]["harm"] == "A flying pony"
+def test_a_yes_that_arrives_after_bobs_read_gets_rex_erased():
+    assert second_round(ANN_WRITES, ASK, *BOB_READS, REPLY)[1]["harm"] == "Stranded on the Ferris wheel"
+    assert not second_round(ANN_WRITES, ASK, REPLY, *BOB_READS)[1]
 
 
 def test_the_figures_tell_an_erased_rider_from_one_who_was_never_counted():
@@ -65,10 +68,15 @@ def third_round(*keys):
     return note_and_win(CHANGES[NAME][1].board(puzzle(NAME)), *keys)
 
 
-def test_a_retry_counts_rex_twice_only_if_it_has_a_new_key_and_arrives_second():
+def test_a_retry_counts_rex_twice_only_if_it_reads_the_first_write():
     first, second = (f"{ANN_WRITES}(token {token}" for token in (1, 2))
-    new_key = ("timer lock", "deliver lock>ann", "timer ann")
-    assert third_round(first, *new_key, second)[1]["harm"] == "A ghost on the Ferris wheel"
-    note, win = third_round(*new_key, second, first)
-    assert "shut out" in note
+    retry = ("timer lock", "deliver lock>ann", "deliver ann>disk Read", "deliver disk>ann Count")
+    assert third_round(first, *retry, second)[1]["harm"] == "A ghost on the Ferris wheel"
+    note, win = third_round(*retry, first, second)
+    assert "No harm" in note
     assert not win
+
+
+def test_nobody_is_erased_while_bob_waits_for_ann():
+    arguments = {**puzzle(NAME), **CHANGES[NAME][1].arguments}
+    assert {*explore(**arguments).violations} == {"counted once"}

@@ -1,238 +1,246 @@
-"""Two hotfixes for the Ferris wheel's counter: a lock that reuses its keys, and a write that needs no read."""
+"""Two hotfixes for the Ferris wheel's counter: it checks each token with the lock, or the lock renews a late desk."""
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from importlib import import_module
-from typing import Any, Self
+from typing import Any
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.tickets import Tickets, counted_riders, head_count, office, rider
-from distlib.node import CancelTimer, Message, Node, Send, SetTimer, Step, World
+from distlib.browser._board.display import Happening, Label, Stake
+from distlib.browser._board.displays.tickets import RIDERS, Tickets, head_count, office
+from distlib.node import CancelTimer, Message, Send, World
 
 mistakes: Any = import_module("distlib.consistency.leader_election.mistakes")
 
 GHOST = "A ghost on the Ferris wheel"
 """The headline for a rider who is counted twice."""
-_TERM = (office.TERM_SECONDS, office.TERM_SECONDS)
 
 
-@dataclass(frozen=True)
-class _Brake(Node[Message, None]):
-    """A lock that stops the wheel until its token is released, and then reuses that token."""
-
-    token: int = 1
-    holder: str = "ann"
-    waiting: str = ""
-
-    def on_start(self, saved: None) -> Step[Self]:
-        return self, ()
-
-    def on_acquire(self, worker: str, last: int) -> Step[Self]:
-        if worker == self.holder:
-            return self, ()
-        lock = replace(self, waiting=worker)
-        return (lock, ()) if self.holder else lock._pass_on()
-
-    def on_release(self, worker: str, token: int) -> Step[Self]:
-        return self._pass_on() if self.holder and token == self.token else (self, ())
-
-    def _pass_on(self) -> Step[Self]:
-        grants = (Send(self.waiting, office.Granted(self.token)),) if self.waiting else ()
-        return replace(self, holder=self.waiting, waiting=""), grants
-
-
-@dataclass(frozen=True)
-class _Loader(Node[Message, None]):
-    """A worker that loads one rider while it has a token, and then releases the token."""
-
-    token: int = 0
-    is_done: bool = False
-
-    def on_start(self, saved: None) -> Step[Self]:
-        return self, (Send("lock", office.Release(self.token) if self.is_done else office.Acquire(0)),)
-
-    def on_granted(self, lock: str, token: int, last: int) -> Step[Self]:
-        return (self, ()) if self.token else (replace(self, token=token), (SetTimer("loaded", _TERM),))
-
-    def on_timer(self, loaded: Hashable) -> Step[Self]:
-        return replace(self, is_done=True).on_start(None)
-
-
-def _boards_safely(world: World) -> bool:
-    """The wheel never turns while a rider is climbing in."""
-    (lock,) = world.of(_Brake)
-    return bool(lock.holder) or not any(desk.token and not desk.is_done for desk in world.of(_Loader))
-
-
-class _Boarding(Tickets):
-    """Shows whether the wheel is turning, which key stops it, and how far each rider has got."""
-
-    goal = "Get the wheel turning while Dolly climbs in."
-
-    def timer(self, name: str, timer: Hashable) -> str:
-        return "Strap Dolly in"
-
-    def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
-        if name == "lock":
-            return Label(f"{node.holder.title()} has key {node.token}" if node.holder else f"next: key {node.token}")
-        if node.is_done:
-            return Label("finished", "good")
-        if self.harm(world):
-            return Label("looking up", "bad")
-        return Label(f"has key {node.token}" if node.token else "waiting for a key")
-
-    def entries(self, name: str, world: World) -> Sequence[Entry]:
-        node: Any = world.nodes[name]
-        if name == "lock" and node.holder:
-            return [Entry("Wheel stopped", shade=3, symbol="lock")]
-        if name == "lock":
-            return [Entry("Wheel turning", shade=2, symbol="reset")]
-        if node.is_done:
-            return [rider(name, "{} is strapped in", shade=2)]
-        if self.harm(world):
-            return [rider(name, "{} is airborne", shade=4)]
-        return [rider(name, "{} is half in", shade=1) if node.token else rider(name, "{} is next", is_firm=False)]
-
-    def explain(self, step: Happening) -> str:
-        (old,), (new,) = step.before.of(_Brake), step.after.of(_Brake)
-        outcome = f"Bob gets key {new.token}." if new.holder else "The wheel turns."
-        match step.subject:
-            case office.Release() if old.holder == step.source:
-                return f"Key {old.token} is back on its hook. {outcome}"
-            case office.Release() if old.holder:
-                return "That’s Ann’s old message, but Bob has key 1 too, so the wheel turns."
-            case "loaded":
-                return "Click. Dolly is safe, so Bob sends his key back."
-            case office.Acquire() if not old.holder:
-                return f"The wheel stops. {outcome}"
-            case office.Acquire() if old.holder == "ann":
-                return "Bob must wait until Ann’s key is back, so your old trick of delaying Ann won’t work."
-            case office.Granted() if not step.is_ignored:
-                return "A key means that the wheel has stopped, so Bob starts pushing Dolly into her seat."
-        return "That changes nothing."
-
-    def stake(self, world: World) -> Stake:
-        bob: Any = world.nodes["bob"]
-        if self.harm(world):
-            return Stake("Dolly was last seen over the candyfloss stall.", "bad")
-        if bob.is_done:
-            return Stake("Both riders got on safely. The booth did its job.")
-        if bob.token:
-            return Stake("Two hooves in, two hooves out. Hold still, Dolly.", "wait")
-        return Stake("Dolly won’t climb in until Bob has a key.")
-
-    def harm(self, world: World) -> str:
-        return "" if _boards_safely(world) else "A flying pony"
-
-
-class _AddingCounter(mistakes.WriteDisk):  # type: ignore[misc]
-    """A counter that adds the number in a write to its count, once for each token."""
-
-    def write(self, worker: str, token: int, count: int) -> Any:
-        return super().write(worker, token, self.count + count)
-
-
-class _RenewingLock(office.Lock):  # type: ignore[misc]
-    """A lock that sends its holder the next token when the current one expires."""
-
-    def on_timer(self, over: str) -> Any:
-        lock: Any = self
-        if not lock.holder:
-            return lock, ()
-        return replace(lock, token=lock.token + 1), (Send(lock.holder, office.Granted(lock.token + 1)),)
-
-
-class _AddingDesk(office.Worker):  # type: ignore[misc]
-    """A worker that adds 1 without reading, and retries with its newest token until it is acknowledged."""
+class PromptDesk(office.Worker):  # type: ignore[misc]
+    """A worker that writes as soon as it has read, and starts over with each new token until it is acknowledged."""
 
     def on_granted(self, lock: str, token: int, last: int = 0) -> Any:
         desk: Any = self
-        return desk if desk.done else replace(desk, token=token, asks=("disk", office.Write(token, 1))), ()
-
-    def on_written(self, disk: str, token: int) -> Any:
-        desk: Any = self
-        if desk.done:
+        if desk.done or token <= desk.token:
             return desk, ()
-        return replace(desk, done=1, asks=None), (CancelTimer("again"), Send("lock", office.Release(desk.token)))
+        return replace(desk, token=token).ask("disk", office.Read(token))
+
+    def on_refused(self, disk: str, token: int) -> Any:
+        return self, ()  # its token has expired, so it waits for another
+
+    def on_count(self, disk: str, token: int, count: int) -> Any:
+        return self.ask("disk", office.Write(token, count + 1)) if self.waits_for(office.Read, token) else (self, ())
 
 
-def _ann_is_adding() -> dict[str, Any]:
-    """Return a game without Bob, in which Ann has the lock and her write is in flight."""
-    ann, lock = _AddingDesk(token=1), _RenewingLock(token=1, holder="ann")
+@dataclass(frozen=True)
+class Check(Message):
+    """The counter's request that the lock say whether a write's token is still valid."""
+
+    worker: str
+    token: int
+    count: int
+
+
+@dataclass(frozen=True)
+class Checked(Message):
+    """The lock's answer to a `Check`."""
+
+    worker: str
+    token: int
+    count: int
+    is_valid: bool
+
+
+class _QueueLock(office.Lock):  # type: ignore[misc]
+    """A lock that passes from Ann to Bob when she releases it or her token expires, and that answers checks."""
+
+    def on_timer(self, over: str) -> Any:
+        return self._lend("bob")
+
+    def on_release(self, worker: str, token: int) -> Any:
+        lock: Any = self
+        if worker != lock.holder:
+            return lock, ()
+        return self._lend("bob") if worker == "ann" else (replace(lock, holder=""), ())
+
+    def on_check(self, disk: str, worker: str, token: int, count: int) -> Any:
+        return self, (Send(disk, Checked(worker, token, count, (worker, token) == (self.holder, self.token))),)
+
+    def _lend(self, worker: str) -> Any:
+        lock: Any = self
+        grant = Send(worker, office.Granted(lock.token + 1))
+        return replace(lock, token=lock.token + 1, holder=worker), (CancelTimer("over"), grant)
+
+
+class _CheckingCounter(mistakes.WriteDisk):  # type: ignore[misc]
+    """A counter that applies a write only after the lock has said that its token is valid."""
+
+    def on_write(self, worker: str, token: int, count: int) -> Any:
+        return self, (Send("lock", Check(worker, token, count)),)
+
+    def on_checked(self, lock: str, worker: str, token: int, count: int, is_valid: bool) -> Any:
+        return super().on_write(worker, token, count) if is_valid else (self, (Send(worker, office.Refused(token)),))
+
+
+def _ann_is_writing(lock_type: Any, counter: Any) -> dict[str, Any]:
+    """Return a game in which Ann has token 1, her write is in flight, and Bob is waiting for the lock."""
+    lock, bob = lock_type(token=1, holder="ann"), PromptDesk(asks=("lock", office.Acquire(0)))
     return {
-        "nodes": {"ann": ann, "lock": lock, "disk": _AddingCounter()},
-        "start": {"ann": ann.ask("disk", office.Write(1, 1)), "lock": (lock, (lock.expiry(),))},
-        "always": {"counted once": _is_counted_once},
+        "nodes": {"ann": PromptDesk(), "bob": bob, "lock": lock, "disk": counter},
+        "start": {
+            "ann": PromptDesk(token=1).ask("disk", office.Write(1, 1)),
+            "bob": (bob, ()),
+            "lock": (lock, (lock.expiry(),)),
+        },
     }
 
 
-def _is_counted_once(world: World) -> bool:
-    """Ann's rider is counted at most once."""
+def _bob_was_told_zero(world: World) -> bool:
+    return any(
+        target == "bob" and isinstance(message, office.Count) and not message.count
+        for _, target, message in world.in_flight
+    )
+
+
+def _read_stays_fresh(world: World) -> bool:
+    """Ann's write never lands between Bob's read and his write, which would then erase hers."""
     counter: Any = world.nodes["disk"]
-    return bool(counter.count <= 1)
+    return not (counter.written == 1 and _bob_was_told_zero(world))
 
 
-class _Adding(Tickets):
-    """Shows Ann's retries, and the token that the counter has already accepted."""
+class _Hotfix(Tickets):
+    """Narrates the steps that both hotfixes share."""
 
-    goal = "Get Rex counted twice."
+    def explain(self, step: Happening) -> str:
+        clerk = step.name.title()
+        match step.subject:
+            case office.Refused():
+                return f"{clerk} needs a newer key."
+            case office.Count(count=value) if not step.is_ignored:
+                return f"{clerk} adds {RIDERS[step.name]} to {value}, and sends “Set to {value + 1}”."
+            case office.Release() if step.source == "ann" and not step.is_ignored:
+                return "Ann has finished, so it’s Bob’s turn."
+        return super().explain(step)
 
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        return "Try again" if name == "ann" else super().action(name, timer, world)
 
-    def status(self, name: str, world: World) -> Label:
-        node: Any = world.nodes[name]
-        if name == "disk":
-            return Label(f"key {node.written} is used up" if node.written else "no key used yet")
-        return super().status(name, world)
+class _Checking(_Hotfix):
+    """Shows the counter's questions to the lock, and the answers."""
 
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        ann: Any = world.nodes["ann"]
-        counter: Any = world.nodes["disk"]
-        if name == "ann" and not ann.done:
-            return [rider(name, "Is {} counted?", is_firm=False)]
-        return counted_riders(["ann"] * counter.count) if name == "disk" else super().entries(name, world)
+    goal = "Get Rex counted, then erased."
 
     def message(self, message: Any) -> Label:
-        if isinstance(message, office.Write):
-            return Label(f"Add 1 (key\N{NO-BREAK SPACE}{message.token})", "wait")
+        if isinstance(message, Check):
+            return Label(f"Is key {message.token} still good?")
+        if isinstance(message, Checked) and message.is_valid:
+            return Label(f"Yes, key {message.token} is good", "good")
+        if isinstance(message, Checked):
+            return Label(f"No, key {message.token} is too old", "bad")
         return super().message(message)
+
+    def explain(self, step: Happening) -> str:
+        lock: Any = step.before.nodes["lock"]
+        counter: Any = step.before.nodes["disk"]
+        match step.subject:
+            case "over":
+                return "Ann took too long, so the booth sends key 2 to Bob."
+            case office.Write():
+                return "It holds on to the write, and asks the booth first."
+            case Check(worker=worker, token=token) if worker == lock.holder:
+                return f"{worker.title()} still has key {token}, so the booth says yes."
+            case Check(token=token):
+                return f"Key {token} is no longer good, so the booth says no."
+            case Checked(token=token) if not step.subject.is_valid or token < counter.newest:
+                return f"Boing! Key {token} is too old, so the tally refuses the write. Nobody is erased."
+            case Checked(token=token) if token == counter.written:
+                return "It has already made this write, so it only repeats its “Done!”"
+            case Checked(worker=worker, count=count) if worker != lock.holder:
+                return f"That yes is out of date, but the tally trusts it and sets the count to {count}."
+            case Checked(count=count) if count <= counter.count:
+                return "Bob’s key is good, but his count is stale. His “Set to 1” erases Rex."
+            case Checked(worker=worker):
+                return f"The booth said yes, so {RIDERS[worker]} is counted."
+        return super().explain(step)
+
+    def stake(self, world: World) -> Stake:
+        counter: Any = world.nodes["disk"]
+        if self.harm(world) or counter.count == len(RIDERS):
+            return super().stake(world)
+        if not _read_stays_fresh(world):
+            note = "The count is 1, but Bob was told 0…"
+        elif counter.written == 1:
+            note = "Rex was counted before Bob’s read, so he’s safe."
+        elif counter.count:
+            note = "Nobody is erased. Ann will need a new key for Rex."
+        elif _bob_was_told_zero(world):
+            note = "The tally has told Bob that the count is 0."
+        else:
+            note = "Nobody is counted until the booth says yes."
+        return head_count(world, note, "wait")
+
+
+class _RenewingLock(_QueueLock):
+    """A lock that sends Ann the next token when hers expires, so that Bob waits until she has finished."""
+
+    def on_timer(self, over: str) -> Any:
+        return self._lend("ann")
+
+
+class _RewritableCounter(mistakes.WriteDisk):  # type: ignore[misc]
+    """The first round's counter, except that Ann's overwriting her own first write isn't recorded as a lost update."""
+
+    def write(self, worker: str, token: int, count: int) -> Any:
+        counter: Any = self
+        if worker == "ann" and token != counter.written and count == counter.count:
+            counter = replace(counter, writes=counter.writes - 1)
+        return office.Disk.write(counter, worker, token, count)
+
+
+def _is_counted_once(world: World) -> bool:
+    """The count is no higher than the number of desks whose writes have been accepted."""
+    counter: Any = world.nodes["disk"]
+    desks = {desk for _, desk, message in world.in_flight if isinstance(message, office.Written)}
+    return bool(counter.count <= len(desks))
+
+
+class _Renewing(_Hotfix):
+    """Shows Ann starting over with a new token while Bob waits."""
+
+    goal = "Get Rex counted twice."
 
     def explain(self, step: Happening) -> str:
         counter: Any = step.before.nodes["disk"]
         match step.subject:
-            case "again":
-                return "Ann hasn’t heard “Done!”, so she sends “Add 1” again with the key that she has."
             case "over":
-                return "Ann took too long with key 1, so the booth sends her key 2."
-            case office.Granted(token=token) if not step.is_ignored:
-                return f"Ann throws away her old key, and keeps key {token}."
-            case office.Write(token=token) if token == counter.written:
-                return f"Key {token} is used up, so the tally ignores the duplicate and repeats its “Done!”"
-            case office.Write(token=token) if token < counter.written:
-                return f"Key {counter.written} has been used, so the older key {token} is shut out."
-            case office.Write(token=token) if token > counter.written and counter.count:
-                return f"Key {token} is new, so the tally assumes it’s a new rider."
-            case office.Write(token=token) if token > counter.written:
-                return "Rex is counted, but Ann won’t know that until the reply arrives."
+                return "The booth sends key 2 to Ann. Bob is still waiting, so he can’t erase Rex."
+            case office.Granted() if step.name == "ann" and not step.is_ignored:
+                return "Ann hasn’t heard “Done!”, so she starts over by reading the tally."
+            case office.Written() if step.is_ignored and not self._has_finished(step):
+                return "Ann has started over, so she ignores replies about her old key."
+            case office.Read():
+                return f"It answers {counter.count}. It keeps only a number, so it can’t say who is counted."
+            case office.Write(token=token, count=count) if step.source == "ann" and 0 < counter.written < token:
+                if count == counter.count:
+                    return "Ann read 0 both times, so she sets the tally to 1 again. No harm done."
+                return f"Key {token} is new, so the tally takes this for a new rider."
         return super().explain(step)
+
+    def _has_finished(self, step: Happening) -> bool:
+        desk: Any = step.before.nodes[step.name]
+        return bool(desk.done)
 
     def stake(self, world: World) -> Stake:
         ann: Any = world.nodes["ann"]
         counter: Any = world.nodes["disk"]
         if self.harm(world):
-            return head_count(world, "The staff search all night for the second rider.", "bad")
+            return head_count(world, "Rex counts as two. Staff will hunt a ghost all night.", "bad")
+        if counter.count == len(RIDERS):
+            return super().stake(world)
         if ann.done:
-            return head_count(world, "Ann has her reply, so she won’t retry.")
-        if counter.count and ann.token > counter.written:
-            return head_count(world, "Ann has a new key, and still no reply.", "wait")
+            return head_count(world, "Ann knows that Rex is counted, so she won’t retry.")
         if counter.count:
-            return head_count(world, "Ann doesn’t know that Rex is counted.", "wait")
-        return head_count(world, "Rex is the only rider today.")
+            return head_count(world, "Rex is counted, but Ann doesn’t know that yet.", "wait")
+        return head_count(world, "Rex isn’t counted yet, and Bob is waiting.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if _is_counted_once(world) else GHOST
@@ -241,38 +249,40 @@ class _Adding(Tickets):
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a lock with fencing tokens": (
         Change(
-            title="Lock the wheel",
-            boast="No tally, so nobody gets erased. I even recycle the keys!",
-            last_word="It was the right key. It was just the right key for the second time.",
+            title="Ask the booth",
+            boast="An expired key got in? Never again. I check every single one.",
+            last_word="The booth said yes! I have it in writing.",
             star=0,
-            rule="To let riders climb in, the booth now stops the wheel until it hears that its key is back.",
-            so_far="Keys don’t expire in this round. Ann has loaded Rex, and Bob needs a key to load Dolly.",
-            hint="Which key does Bob get once Ann’s is back? Which old envelope has that number on it?",
+            rule="Before each write, the tally now asks the booth whether the key is still good.",
+            so_far="Once again, Ann has read 0 and sent “Set to 1”. Bob is next in line for a key.",
+            hint="The booth’s answer travels in an envelope too. What could happen while it’s on its way?",
             why=(
-                "The booth reused key 1 for Bob, so your duplicate of Ann’s old message matched his key. A key’s "
-                "number is called a fencing token, and it must never be reused."
+                "You held back the booth’s yes until Ann’s key had expired and Bob had read 0, so he erased Rex "
+                "again. An answer can go stale on its way. This bug is called “time of check to time of use”."
             ),
-            display=_Boarding(),
+            display=_Checking(),
             arguments={
-                "nodes": {"ann": _Loader(token=1, is_done=True), "bob": _Loader(), "lock": _Brake()},
-                "always": {"boards safely": _boards_safely},
+                **_ann_is_writing(_QueueLock, _CheckingCounter()),
+                "always": {"nothing lost": office.nothing_lost, "read stays fresh": _read_stays_fresh},
             },
-            needs_resend=True,
         ),
         Change(
-            title="Just add 1",
-            boast="No more recycling, and one rider per key. Go on, send me a duplicate.",
-            last_word="One rider got on, and two must get off. I’m not going up there to look.",
+            title="Let Ann finish",
+            boast="Forget asking the booth. Bob can’t erase Rex if Bob has to wait!",
+            last_word="Nobody was erased. In fact, we’ve gained a dog.",
             star=1,
-            rule="Ann now just tells the tally “Add 1”. To stop duplicates, it accepts one “Add 1” per key.",
-            so_far="Bob is off today. Ann can try again until she hears “Done!”, and gets a new key if hers expires.",
-            hint="Don’t let “Done!” reach Ann. What would make her second try look different from her first?",
+            rule="Bob now waits until Ann has finished. If her key expires, she gets a new one and starts over.",
+            so_far="The tally no longer asks the booth. Once again, Ann has read 0 and sent “Set to 1”.",
+            hint="Only “Done!” tells Ann that Rex is counted. What will she read if she starts over without it?",
             why=(
-                "Ann never heard that Rex was counted, so she tried again with a new key. The tally remembers "
-                "keys rather than riders, so it took her retry for a second rider."
+                "Ann didn’t hear that Rex was counted, so she started over and added him again. Her retry had a "
+                "new key, so the tally took it for a new rider. A lock doesn’t make a retry safe."
             ),
-            display=_Adding(),
-            arguments=_ann_is_adding(),
+            display=_Renewing(),
+            arguments={
+                **_ann_is_writing(_RenewingLock, _RewritableCounter()),
+                "always": {"nothing lost": office.nothing_lost, "counted once": _is_counted_once},
+            },
         ),
     ),
 }

@@ -7,27 +7,11 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.changes.tickets import GHOST, mistakes
+from distlib.browser._board.changes.tickets import GHOST, PromptDesk, mistakes
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.tickets import RIDERS, Tickets, head_count, office, rider
 from distlib.node import Message, Send, World
-
-
-class _PromptDesk(office.Worker):  # type: ignore[misc]
-    """A worker that writes as soon as it has read, and starts over with each new token until it is acknowledged."""
-
-    def on_granted(self, lock: str, token: int, last: int = 0) -> Any:
-        desk: Any = self
-        if desk.done or token <= desk.token:
-            return desk, ()
-        return replace(desk, token=token).ask("disk", office.Read(token))
-
-    def on_refused(self, disk: str, token: int) -> Any:
-        return self, ()  # its token has expired, so the lock already owes it another
-
-    def on_count(self, disk: str, token: int, count: int) -> Any:
-        return self.ask("disk", office.Write(token, count + 1)) if self.waits_for(office.Read, token) else (self, ())
 
 
 @dataclass(frozen=True)
@@ -64,13 +48,13 @@ class _Lock(office.Lock):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class _Counter(office.Disk):  # type: ignore[misc]
-    """A counter that checks tokens on reads and writes, and may recognize a rider whom it has already counted."""
+    """A counter that checks tokens on reads and writes, and may recognize a job that it has already done."""
 
-    checks_names: bool = False
-    riders: frozenset[str] = frozenset()  # each desk has one rider, so the desk's name serves as the rider's
+    checks_jobs: bool = False
+    riders: frozenset[str] = frozenset()  # each desk has one job, so the desk's name identifies it
 
     def on_write(self, worker: str, token: int, count: int) -> Any:
-        if self.checks_names and worker in self.riders:
+        if self.checks_jobs and worker in self.riders:
             return self, (Send(worker, office.Written(token)),)
         return super().on_write(worker, token, count)
 
@@ -108,7 +92,7 @@ class _Designed(Tickets):
 
     def message_from(self, source: str, message: Any) -> Label:
         label = self.message(message)
-        return label._replace(detail=f"for {RIDERS[source]}") if isinstance(message, office.Write) else label
+        return label._replace(detail=f"{source.title()}’s job 1") if isinstance(message, office.Write) else label
 
     def status(self, name: str, world: World) -> Label:
         if name in RIDERS and self._are_both_counted(world):
@@ -204,11 +188,11 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
             Move("deliver lock>ann Granted", "She starts over by reading the tally."),
             Move("deliver ann>disk Read", "It answers 1, which is Dolly."),
             Move("deliver disk>ann Count", "Ann works out 1 + 1."),
-            Move("deliver ann>disk Write(token 3", "The tally hasn’t seen Rex’s name before, so that makes 2."),
+            Move("deliver ann>disk Write(token 3", "The tally hasn’t done Ann’s job 1 yet, so that makes 2."),
         ),
         "why": (
             "Bob’s read shuts out older keys, so no late write can slip in before he sets the tally. "
-            "A retry may have a new key, but it has the same rider’s name, so nobody is counted twice."
+            "A retry may have a new key, but it keeps its job number, so nobody is counted twice."
         ),
         "last_word": "A fence that goes all the way round. I did supply the first half.",
     }
@@ -216,15 +200,15 @@ def _story(fence: str, repeat: str) -> dict[str, Any]:
 
 def _draft(fence: str, repeat: str) -> Draft:
     """Return a game that starts as Ann's token expires, with her write and Bob's read in flight."""
-    counter = (_Counter if fence == "read" else _OpenCounter)(checks_names=repeat == "name")
+    counter = (_Counter if fence == "read" else _OpenCounter)(checks_jobs=repeat == "job")
     lock, effects = _Lock(notifies=fence == "expiry", waiting="bob").on_acquire("ann", 0)[0].on_timer("over")
     start = {
-        "ann": _PromptDesk().on_granted("lock", 1)[0].on_count("disk", 1, 0),
-        "bob": _PromptDesk().on_granted("lock", lock.token),
+        "ann": PromptDesk().on_granted("lock", 1)[0].on_count("disk", 1, 0),
+        "bob": PromptDesk().on_granted("lock", lock.token),
         "lock": (lock, effects[1:]),  # Bob has already received his grant
     }
     arguments = {
-        "nodes": {"ann": _PromptDesk(), "bob": _PromptDesk(), "lock": lock, "disk": counter},
+        "nodes": {"ann": PromptDesk(), "bob": PromptDesk(), "lock": lock, "disk": counter},
         "start": start,
         "always": {"nothing lost": office.nothing_lost, "nobody counted twice": _nobody_counted_twice},
     }
@@ -243,7 +227,7 @@ _LATE_WRITE = (
 )
 _REPEATS = (
     Option("token", "Accept each key once", "The tally ignores a second write with the same key.", "ticket"),
-    Option("name", "Count each name once", "The tally ignores a second write for the same rider.", "puppy"),
+    Option("job", "Accept each job once", "Ann and Bob number their jobs. The tally ignores a repeat.", "page"),
 )
 _RETRY = (
     Panel("ann/happy dog-face", "Ann puts Rex on the tally."),
@@ -254,7 +238,7 @@ _RETRY = (
 BLUEPRINTS = {
     "a lock with fencing tokens": Blueprint(
         goal="Count Rex and Dolly: nobody stranded, and no ghosts.",
-        premise="Messages can be late, lost or duplicated. Anyone whose key expires gets a new one and starts over.",
+        premise="Bob won’t wait for ever, so he’s next if Ann’s key expires. She starts over later, with a new key.",
         decisions=(
             Decision("fence", "When does the tally shut out key 1?", _FENCES, _LATE_WRITE),
             Decision("repeat", "How does the tally spot a retry?", _REPEATS, _RETRY),

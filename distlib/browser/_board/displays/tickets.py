@@ -53,15 +53,6 @@ def rider(desk: str, text: str = "{}", *, shade: int = 0, is_firm: bool = True) 
     return Entry(text.format(RIDERS[desk]), shade=shade, is_firm=is_firm, symbol=_PICTURES[desk])
 
 
-def counted_riders(desks: Sequence[str]) -> list[Entry]:
-    """Return one picture per write included in the count. A desk's second write appears as a ghost."""
-    if len(desks) == 1:
-        return [rider(desks[0], "1 rider: {}", shade=2)]
-    ghost = Entry("Ghost", shade=4, symbol="mask")
-    pictures = [ghost if desk in desks[:place] else rider(desk, shade=2) for place, desk in enumerate(desks)]
-    return pictures or [Entry("0 riders", shade=2, is_firm=False, symbol="blank")]
-
-
 class Tickets(Story):
     """The story of a counter, a lock and two attendants, whichever rules they follow."""
 
@@ -102,13 +93,17 @@ class Tickets(Story):
         return Label(f"has key {node.token}")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Show who has the key, which riders are counted, or a desk's rider and its new count."""
+        """Show who has the key, the count, or a desk's rider and its new count."""
         node: Any = world.nodes[name]
         if name == "lock":
             text = f"{node.holder.title()} has key {node.token}" if node.holder else "No key is out"
             return [Entry(text, shade=3, is_firm=bool(node.holder), symbol="lock")]
         if name == "disk":
-            return counted_riders(self.writers(world)[-node.count :])
+            return [
+                Entry(
+                    _riders(node.count), shade=2, is_firm=bool(node.count), symbol="ticket" if node.count else "blank"
+                )
+            ]
         if self.is_erased(name, world):
             return [rider(name, "{} is erased!", shade=4)]
         if node.done:  # a desk knows only once the counter's reply has arrived
@@ -181,8 +176,9 @@ class _LateWrite(Tickets):
 
     title = "A lock with fencing tokens"
     story = (
-        "Rex the dog and Dolly the pony will be left on the Ferris wheel unless they’re on the tally of riders. "
-        "The tally is locked, so Ann and Bob borrow numbered keys, which expire in case somebody dawdles. "
+        "Ann counts Rex the dog onto the Ferris wheel, and Bob counts Dolly the pony. "
+        "If the tally is one short, a rider stays up there all night. "
+        "Ann and Bob take turns with numbered keys, which can expire. "
         "Once key 2 has set the tally, key 1 can’t change it."
     )
     goal = "Get Rex counted, then erased."
@@ -215,11 +211,11 @@ class _LateWrite(Tickets):
             lambda step: _is_refused(step) and _was_accepted(step),
         ),
     )
-    hint = "Hold back Ann’s “Set to 1”, and expire her key. When could her write arrive without Bob noticing?"
+    hint = "Bob erases Rex if he reads 0 and Rex is counted after that. When must Ann’s “Set to 1” arrive?"
     on_loss = "A write that never arrives erases nobody: its sender gets no “Done!” and can retry."
     why = (
         "You slipped Ann’s late write in after Bob had read 0, so his “Set to 1” erased Rex. Shutting out an old "
-        "key is called fencing. The tally waited for Bob to write, but should have shut Ann out as soon as he read."
+        "key is called fencing, and this fence has a gap."
     )
     boast = "Delay Ann’s write as long as you like. She can’t erase Dolly."
     last_word = "I said that Ann couldn’t erase Dolly. And she didn’t."
@@ -284,12 +280,10 @@ class _LateWrite(Tickets):
 
 
 def head_count(world: World, note: str, tone: str = "good") -> Stake:
-    """Return a stake with the number of riders (one per desk), the count and, if there are two desks, lost updates."""
+    """Return a stake with the number of riders, the count and the number of lost updates."""
     counter: Any = world.nodes["disk"]
-    riders = len(_OTHER.keys() & world.nodes.keys())
-    figures = [("On the wheel", str(riders)), ("Counted", str(counter.count))]
-    erased = [("Erased", str(counter.writes - counter.count))] if riders > 1 else []
-    return Stake(note, tone, figures + erased)
+    figures = {"Riders": len(RIDERS), "Counted": counter.count, "Erased": counter.writes - counter.count}
+    return Stake(note, tone, [(caption, str(value)) for caption, value in figures.items()])
 
 
 def _wants_lock(desk: Any) -> bool:
