@@ -102,7 +102,6 @@ CARTOONS = {
     "Bob breathes fire": "hot-pepper fire fire-extinguisher",
     # The fairground
     "Stranded on the Ferris wheel": "crescent-moon ferris-wheel dog-face",
-    "A flying pony": "cloud horse ferris-wheel",
     "A ghost on the Ferris wheel": "crescent-moon ghost ferris-wheel",
     "Everyone gets home": "ferris-wheel house-with-garden balloon",
     # The crown
