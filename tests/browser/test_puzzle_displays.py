@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import itertools
+import math
 import re
 from functools import cache
 from typing import NamedTuple
@@ -9,6 +11,7 @@ from typing import NamedTuple
 import pytest
 
 from distlib import explore
+from distlib.browser import game
 from distlib.browser._board import precomputed, standalone
 from distlib.browser._board.board import Board
 from distlib.browser._board.cell_to_board import PUZZLE
@@ -268,3 +271,18 @@ def test_a_win_does_not_tell_bob_to_wait_if_he_has_heard_that_already():
         board.scene(run_of(board, *refusal, *news, "timer r1 patience"))["won"] for news in ((), ["deliver cache>r2"])
     )
     assert (deliveries_after(unheard), deliveries_after(heard)) == ([("r2", "Wait")], [])
+
+
+def test_a_hint_counts_the_same_moves_however_often_its_search_is_interrupted(monkeypatch):
+    def distance():
+        board = Board(display=DISPLAYS["a page for two"], **puzzle("a page for two"))
+        prelude = board.level()["prelude"]
+        while (advice := board.advice(prelude))["verdict"] == "looking":
+            pass
+        return advice["distance"]
+
+    monkeypatch.setattr(game, "MOMENT_SECONDS", math.inf)
+    uninterrupted = distance()
+    monkeypatch.setattr(game, "MOMENT_SECONDS", 1.5)
+    monkeypatch.setattr(game, "monotonic", itertools.count().__next__)  # each time slice expands one batch of states
+    assert distance() == uninterrupted

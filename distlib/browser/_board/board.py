@@ -149,7 +149,8 @@ class Board(Game):
         if self._path[-1] not in self._ways and self._path[-1] not in self._safe:
             self.look_further()
         state = self._path[-1]
-        if way := self._way_to_concession(state) or self._ways.get(state):
+        # Until the search has finished, it may still find a shorter win than a concession.
+        if self.has_looked() and (way := self._way_to_concession(state) or self._ways.get(state)):
             steps = [step.letters for step in self._choices() if way[1:2] == [step.state]]
             return {"verdict": "breakable", "distance": len(way) - 1, "step": next(iter(steps), "")}
         if state in self._safe:

@@ -49,7 +49,7 @@ class Decision(NamedTuple):
     name: str
     question: str
     options: Sequence[Option]
-    situation: Sequence[Panel] = ()
+    situation: Sequence[Panel]
 
 
 @dataclass(frozen=True, kw_only=True)
