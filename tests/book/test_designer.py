@@ -62,7 +62,7 @@ def test_every_blueprint_can_be_failed_and_then_solved_by_keyboard_on_a_phones_s
             assert screen.evaluate(OVERFLOW) == 0, name
             board.locator("[data-do=onward]:focus" if design is failing else "[data-do=back]").press("Enter")
         assert_every_question_fits(board, name)  # each option now comes with its fate
-        board.get_by_role("button", name="Finish").press("Enter")
+        board.get_by_role("button", name="Finish", exact=True).press("Enter")
         expect(board.locator(".db-takeaway")).to_contain_text(TAKEAWAYS[name].text)
         assert screen.evaluate(OVERFLOW) == 0, name
         board.locator("[data-do=close]").click()
@@ -118,7 +118,7 @@ def test_the_blueprint_the_verdict_and_the_closing_screen_are_accessible(page, t
     ship(board, next(each for each in designs(name) if each["verdict"] == "holds")["keys"])
     board.get_by_role("button", name="Skip to the verdict").click()
     assert not barriers(page)
-    board.get_by_role("button", name="Finish").click()
+    board.get_by_role("button", name="Finish", exact=True).click()
     assert not barriers(page)
 
 
