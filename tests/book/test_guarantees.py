@@ -250,7 +250,7 @@ def test_a_dead_end_after_a_loss_explains_why_the_loss_was_not_a_win(page):
 
 
 def test_the_guarantee_stays_in_sight_throughout_a_normal_run(page):
-    board = open_puzzle(page, SHOP)
+    board = open_puzzle(page, "a-page-for-two-for-a-while")
     guarantee = board.locator(".db-guarantee").text_content()
     press(board, "normal")
     board.locator("[data-do=forward]").click()

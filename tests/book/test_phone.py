@@ -11,6 +11,7 @@ from playwright.sync_api import expect
 from distlib.browser._board.displays.puzzles import DISPLAYS
 from tests.book.playing import (
     copied_link,
+    open_solved_puzzles,
     press,
     replay_to_the_end,
     return_to_the_cover,
@@ -268,3 +269,14 @@ def test_a_card_shows_a_colour_picture_in_place_of_its_line_icon(phone, edition)
     parcel = board.locator(".db-entry > [data-icon=parcel]").first
     expect(parcel).to_have_css("background-image", re.compile("^url"))
     expect(parcel).to_have_css("stroke", "none")
+
+
+def test_a_tray_that_has_room_in_its_own_lane_stays_clear_of_a_neighbour_who_has_had_no_mail(phone):
+    open_solved_puzzles(phone)
+    board = enter(phone, "a-file-moves-slowly")
+    press(board, "round 2")
+    board.get_by_role("button", name="Move the file").click()
+    expect(board.locator("[aria-busy=false] .db-envelope")).to_have_count(2)
+    tray = board.locator(".db-tray > rect").bounding_box()
+    neighbour = board.get_by_role("group", name="New server").bounding_box()
+    assert tray["x"] + tray["width"] < neighbour["x"] + neighbour["width"] / 4

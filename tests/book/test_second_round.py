@@ -12,6 +12,7 @@ from distlib import explore
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
+from distlib.browser._board.displays.puzzles import DISPLAYS
 from tests.book.playing import (
     board_of,
     break_the_false_guarantees,
@@ -138,18 +139,19 @@ def test_a_run_that_a_duplicate_can_still_win_is_not_called_over(page):
     expect(board.locator(".db-title")).to_contain_text("Round 2")
     press(board, "deliver coordinator>p1 Prepare", "deliver p1>coordinator")
     press(board, "deliver coordinator>p2 Decision", "deliver coordinator>p1 Decision")
-    expect(board.locator(".db-note")).to_contain_text("you can still resend")
+    expect(board.locator(".db-note")).to_contain_text("you can still duplicate an earlier message")
 
 
 def test_a_character_keeps_its_colour_in_a_round_that_another_has_left(page):
     open_solved_puzzles(page)
-    board = board_of(page, "a page for two")
-    bob = board.get_by_role("group", name="Bob", exact=True)
-    hue = bob.get_attribute("data-hue")
+    board = board_of(page, "a short log")
+    name_of = DISPLAYS["a short log"].name
+    leaves, stays = (board.get_by_role("group", name=name_of(node), exact=True) for node in ("p1", "p2"))
+    hue = stays.get_attribute("data-hue")
     press(board, "round 2")
     board.locator(".db-later").wait_for()
-    assert not board.get_by_role("group", name="Ann", exact=True).count()
-    expect(bob).to_have_attribute("data-hue", hue)
+    assert not leaves.count()
+    expect(stays).to_have_attribute("data-hue", hue)
 
 
 def test_the_resend_button_stands_out_only_after_a_hint_in_a_round_that_needs_a_duplicate(page):
@@ -158,7 +160,7 @@ def test_the_resend_button_stands_out_only_after_a_hint_in_a_round_that_needs_a_
     press(board, "round 2")
     for title, highlighted in (("Round 2", 0), ("Round 3", 1)):
         expect(board.locator(".db-title")).to_contain_text(title)
-        press(board, "deliver p1>coordinator")
+        press(board, "deliver p2>coordinator")
         board.locator("[data-do=resend]:not([aria-disabled])").wait_for()
         assert not board.locator("[data-do=resend].db-move").count()
         press(board, "hint")
