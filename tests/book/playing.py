@@ -86,6 +86,16 @@ def return_to_the_cover(page: Page, address: str = "/book/index.html") -> Locato
     return page.locator(".board-place")
 
 
+def open_the_stress_test(page: Page) -> Locator:
+    """Open the cover's last game, as a reader who has won the others, and return its board."""
+    board = return_to_the_cover(page)
+    page.evaluate("book.store.set('solved cover-twice', true)")
+    page.reload()
+    board.get_by_role("button", name="Round 4").click()
+    board.locator(".db-guarantee").wait_for()
+    return board
+
+
 def open_solved_puzzles(page: Page) -> None:
     page.goto("/book/puzzles.html")
     page.locator("section:has(> .puzzle)").evaluate_all(

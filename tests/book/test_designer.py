@@ -68,13 +68,13 @@ def test_every_blueprint_can_be_failed_and_then_solved_by_keyboard_on_a_phones_s
         board.locator("[data-do=close]").click()
 
 
-def test_the_covers_blueprint_works_from_a_file_and_leads_to_the_stress_test(page, book):
+def test_the_covers_blueprint_works_from_a_file_and_leads_to_the_third_round(page, book):
     board = covers_blueprint(page, (book / "book/index.html").as_uri())
     ship(board, ("before", "abort"))
     board.get_by_role("button", name="Skip to the verdict").click()
     expect(board.locator(".db-headline")).to_have_text("Your design holds!")
-    board.get_by_role("button", name="Round 3: stress test").click()
-    expect(board.locator(".db-title")).to_have_text("The stress test")
+    board.get_by_role("button", name="Round 3: make $40 appear").click()
+    expect(board.locator(".db-title")).to_have_text("Make $40 appear")
 
 
 def test_a_design_cannot_be_shipped_until_every_decision_is_made(page):
@@ -145,5 +145,5 @@ def test_only_after_a_win_does_the_blueprint_say_why_the_other_answers_fail(page
     board.get_by_role("button", name="Why not the other answers?").click()
     board.get_by_role("button", name="If unsure, abort Compare").click()
     expect(rejected).to_contain_text(f"$40 vanished {why}")
-    board.get_by_role("button", name="Round 3: stress test").click()
-    expect(board.locator(".db-title")).to_have_text("The stress test")
+    board.get_by_role("button", name="Round 3: make $40 appear").click()
+    expect(board.locator(".db-title")).to_have_text("Make $40 appear")

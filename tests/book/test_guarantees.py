@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.book.playing import bet, break_the_false_guarantees, break_the_guarantee, press, return_to_the_cover
+from tests.book.playing import bet, break_the_false_guarantees, break_the_guarantee, open_the_stress_test, press
 from tests.book.reader import barriers
 
 pytestmark = pytest.mark.browser
@@ -49,7 +49,9 @@ def test_after_a_right_bet_the_player_can_break_the_other_guarantee_and_go_strai
     board = open_puzzle(page, SHOP)
     lose_the_order(board)
     bet(board, rightly=True)
-    board.get_by_role("button", name="Break the false one").click()
+    false = board.evaluate("place => book.levels[place.dataset.shown].guarantees[1].text")
+    expect(board.locator(".db-leftover")).to_have_text(f"The other one is false: {false}")
+    board.get_by_role("button", name="Break it", exact=True).click()
     deliver_after_failing(board)
     expect(board.locator(".db-verdict")).to_have_text("“Failed”, but delivered")
     expect(board.locator(".db-invitation")).to_have_text("Round 2: break the next release")
@@ -203,10 +205,7 @@ def test_the_guarantees_and_their_endings_fit_a_phone_and_are_accessible(page, t
 
 
 def test_the_model_checker_can_be_called_before_any_attack_on_the_last_guarantee(page):
-    return_to_the_cover(page)
-    page.get_by_role("button", name="Round 3").click()
-    board = page.locator(".board-place")
-    board.locator(".db-guarantee").wait_for()
+    board = open_the_stress_test(page)
     break_the_false_guarantees(board)
     press(board, "reset")
     page.emulate_media(reduced_motion="no-preference")  # so that the recovery is drawn step by step
@@ -217,9 +216,7 @@ def test_the_model_checker_can_be_called_before_any_attack_on_the_last_guarantee
 
 def test_the_covers_tabs_give_way_to_a_to_do_list(page):
     page.set_viewport_size({"width": 1440, "height": 900})
-    return_to_the_cover(page)
-    page.get_by_role("button", name="Round 3").click()
-    page.locator(".db-guarantee").wait_for()
+    open_the_stress_test(page)
     votes = ("deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     press(page.locator(".board-place"), *votes)
     expect(page.locator(".db-todo")).to_be_visible()

@@ -246,7 +246,7 @@ def test_a_returning_reader_sees_the_goal_of_the_covers_third_round_before_the_f
     page.set_viewport_size({"width": 390, "height": 760})
     return_to_the_cover(page)
     page.get_by_role("button", name="Round 3").click()
-    expect(page.locator("dialog[open] .db-guarantee")).to_be_in_viewport(ratio=1)
+    expect(page.locator("dialog[open] .db-goal")).to_be_in_viewport(ratio=1)
     expect(page.locator("dialog[open] [data-do=hint]")).to_be_in_viewport(ratio=1)
 
 

@@ -24,6 +24,7 @@ from tests.book.playing import (
     break_the_false_guarantees,
     copied_link,
     open_solved_puzzles,
+    open_the_stress_test,
     press,
     replay_to_the_end,
     return_to_the_cover,
@@ -203,9 +204,7 @@ def test_a_win_that_is_longer_than_the_shortest_earns_its_star_and_leaves_the_se
 def test_a_crash_before_the_fixed_coordinator_writes_asks_nothing_and_the_votes_in_flight_then_arrive(
     page: Page,
 ) -> None:
-    board = return_to_the_cover(page)  # a returning reader can choose between the games
-    board.get_by_role("button", name="Round 3").click()
-    board.locator(".db-guarantee").wait_for()
+    board = open_the_stress_test(page)
     press(board, "deliver coordinator>p1", "deliver coordinator>p2", "deliver p1", "deliver p2")
     expect(board.get_by_role("group", name="Coordinator", exact=True).locator(".db-pill")).to_have_text("deciding")
     press(board, "plug")  # the crash has left both banks stuck
@@ -462,6 +461,33 @@ def test_the_legend_explains_how_to_lose_a_message_only_if_one_is_in_flight(page
         board = board_of(page, name)
         board.locator(".db-opening").wait_for()
         expect(board.locator(".db-keyLose")).to_have_count(count)
+
+
+def test_the_legend_mentions_resend_even_in_a_round_that_is_won_without_it(page):
+    page.goto("/book/puzzles.html")
+    expect(board_of(page, "a bank times out").locator(".db-key")).to_contain_text("Resend duplicates a message.")
+
+
+def test_a_round_that_opens_without_mail_says_how_to_deliver_the_first_envelope(page):
+    page.goto("/book/puzzles.html")
+    board = board_of(page, "back from the dead")
+    board.locator(".db-opening").wait_for()
+    expect(board.locator(".db-note")).not_to_contain_text("Tap an envelope")
+    press(board, "timer")
+    expect(board.locator(".db-note")).to_contain_text("Tap an envelope to deliver it.")
+
+
+def test_the_covers_third_round_is_won_by_keyboard_and_unlocks_the_stress_test(page):
+    board = return_to_the_cover(page)
+    tabs = board.locator(".board-levels button")
+    expect(tabs).to_have_text(["Rounds 1–2", "Round 3"])
+    tabs.last.press("Enter")
+    expect(board.locator(".db-title")).to_have_text("Make $40 appear")
+    assert win_by_keyboard(board) == SHORTEST
+    board.get_by_role("button", name="Finish").press("Enter")
+    expect(board.locator(".db-takeaway")).to_contain_text("idempotent")
+    page.reload()
+    expect(tabs).to_have_text(["Rounds 1–2", "Round 3", "Round 4"])
 
 
 def test_the_replay_of_a_prelude_does_not_call_a_hidden_message_a_duplicate(page):

@@ -52,7 +52,7 @@ def test_every_puzzle_has_two_changes_and_a_blueprint():
 
 
 def test_every_puzzle_has_a_takeaway():
-    assert {*TAKEAWAYS} == {"cover-careful", *[*PUZZLES][1:]}
+    assert {*TAKEAWAYS} == {"cover-twice", "cover-careful", *[*PUZZLES][1:]}
 
 
 @pytest.mark.parametrize(("name", "stars"), STORED_STARS.items())

@@ -21,11 +21,11 @@ book.levels = {};
       document.head.append(script);
     });
 
-  /* The cover has a faulty protocol, whose second round leads to a harsher test of its fix. */
+  /* The cover's first game leads to its second by way of a design round. Winning that unlocks a tab for the third. */
   const onTheCover = (place, name) => {
-    const [hasty, careful] = namesOf(place);
+    const [hasty, twice] = namesOf(place);
     const go = async () => {
-      (await show(place, careful))?.view.bringIntoView();
+      (await show(place, twice))?.view.bringIntoView();
       place.querySelector("button.db-letter")?.focus({ preventScroll: true });
     };
     const chapter = document.querySelector(".cover-note a");
@@ -34,8 +34,8 @@ book.levels = {};
       aside: chapter && { label: "Read the chapter", go: () => chapter.click() },
     };
     const isSolved = Boolean(book.store.get(SOLVED + name));
-    if (name === hasty) return { ...exits, isSolved, opensNormally: !isSolved, showsDeadEnds: true, sequel: { label: "Round 3: stress test", go } };
-    return { ...exits, isPuzzle: true, isSolved, round: 3 };
+    if (name === hasty) return { ...exits, isSolved, opensNormally: !isSolved, showsDeadEnds: true, sequel: { label: "Round 3: make $40 appear", go } };
+    return { ...exits, isPuzzle: true, isSolved, showsDeadEnds: name === twice, round: name === twice ? 3 : 4 };
   };
 
   /* A solved puzzle leads to the next unsolved one, and to the chapter that its explanation links to. */
@@ -58,8 +58,10 @@ book.levels = {};
 
   const tabs = (place, current) => {
     const list = Object.assign(document.createElement("div"), { className: "board-levels" });
-    namesOf(place).forEach((name, number) => {
-      const button = Object.assign(document.createElement("button"), { textContent: ["Rounds 1–2", "Round 3"][number] });
+    const names = namesOf(place);
+    const hasReached = (name, number) => name === current || book.store.get(SOLVED + name) || book.store.get(SOLVED + names[number - 1]);
+    names.slice(0, names.findLastIndex(hasReached) + 1).forEach((name, number) => {
+      const button = Object.assign(document.createElement("button"), { textContent: ["Rounds 1–2", "Round 3", "Round 4"][number] });
       button.ariaCurrent = name === current;
       button.onclick = async () => {
         const game = await show(place, name);

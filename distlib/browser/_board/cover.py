@@ -1,18 +1,19 @@
-"""The two games on the cover: a faulty coordinator to break, and then a harsher test of the corrected one.
+"""The games on the cover: a faulty coordinator, a faulty bank, and a harsher test of the correct protocol.
 
-They run the chapter's own two-phase commit, starting just after the coordinator has asked the banks to prepare. The
-first game is a tutorial, in which only the coordinator can crash and the banks never time out. In the second, any node
-may crash or time out, and any message may be lost or duplicated.
+They run the chapter's own two-phase commit, starting just after the coordinator has asked the banks to prepare. In the
+first two games, only the coordinator can crash and the banks never time out. In the third, any node may crash or time
+out, and any message may be lost or duplicated.
 """
 
 from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
+from dataclasses import replace
 from importlib import import_module
 from typing import Any
 
 from distlib.browser._board.board import Board
-from distlib.browser._board.display import Experiment, Guarantee, Happening, Label
+from distlib.browser._board.display import Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.banks import (
     OPENING,
     OWNERS,
@@ -52,6 +53,75 @@ class _Tutorial(HastyBanks):
 
     def disk(self, name: str, saved: Any) -> str:
         return "" if name in OWNERS else super().disk(name, saved)
+
+
+class _GenerousBank(tpc.Bank):  # type: ignore[misc]
+    """A faulty participant that credits its account for every commit message, including a duplicate."""
+
+    def on_decision(self, source: str, transfer: str, state: str) -> Any:
+        known = self.log.get(transfer)
+        if not known or not state == known.state == tpc.COMMITTED:
+            return super().on_decision(source, transfer, state)
+        log = self.log | {transfer: tpc.Entry(state, known.amount + AMOUNT)}
+        return replace(self, log=log), (Save(log),)
+
+
+class _Windfall(_Tutorial):
+    """The story of the bank that pays Bob once for each commit message."""
+
+    title = "Make $40 appear"
+    story = (
+        "Alice is paying Bob $40 again. The coordinator now saves before it sends, and Bob’s bank simply adds $40 "
+        "when it gets “Commit”."
+    )
+    goal = "Get Bob more than Alice pays."
+    boast = "I shipped your fix, and tidied up Bob’s bank while I was at it."
+    last_word = "So that’s what the line that I deleted was for."
+    normal = ""
+    prelude = ("deliver coordinator>p1 Prepare", "deliver coordinator>p2 Prepare", "deliver p1>coordinator Vote")
+    opening = "Both banks have voted yes, and the last vote is still in flight."
+    hint = "A bank that is still waiting asks a restarted coordinator for news. What if its “Commit” was only delayed?"
+    on_loss = "Losing a message can hold up Bob’s money, but it can’t make more of it."
+    why = (
+        "While you held back the first “Commit”, Bob’s bank asked for news and was sent a second. It obeyed both. A "
+        "delayed message looks just like a lost one, so any retry can create a duplicate."
+    )
+
+    def _is_paid_twice(self, world: World) -> bool:
+        return self.balance("p2", world) > OPENING + AMOUNT
+
+    def status(self, name: str, world: World) -> Label:
+        if name == "p2" and self._is_paid_twice(world):
+            return Label("committed twice", "bad")
+        return super().status(name, world)
+
+    def explain(self, step: Happening) -> str:
+        if self._is_paid_twice(step.after) and not self._is_paid_twice(step.before):
+            return "Another “Commit”, another $40. It never checks whether it has already paid Bob."
+        if step.kind is Kind.START and state_of(step.name, step.after):
+            return "Your fix works: the decision is still on its disk."
+        return super().explain(step)
+
+    def warning(self, world: World) -> str:
+        commits = sum(target == "p2" and isinstance(message, tpc.Decision) for _, target, message in world.in_flight)
+        if state_of("coordinator", world) == tpc.COMMITTED and state_of("p2", world) == tpc.IN_DOUBT:
+            if commits > 1:
+                return "Two copies of “Commit” are heading for Bob!"
+            if not commits and world.nodes["coordinator"] is None:
+                return "The decision is on disk, so your old trick fails."
+        return super().warning(world)
+
+    def harm(self, world: World) -> str:
+        return super().harm(world) and f"${AMOUNT} appeared"
+
+    def stake(self, world: World) -> Stake:
+        stake = super().stake(world)
+        if not self._is_paid_twice(world):
+            return stake
+        if self.harm(world):
+            return stake._replace(note="Alice paid once, and Bob was paid twice.")
+        figures = [*stake.figures[:2], ("Owed by Alice", f"${AMOUNT}")]
+        return stake._replace(note="Paid twice! Now let Alice pay, once.", figures=figures)
 
 
 class CarefulBanks(StreetBanks):
@@ -134,6 +204,7 @@ class CarefulBanks(StreetBanks):
 
 DISPLAYS: dict[str, Banks] = {
     "cover-hasty": _Tutorial(dollars_per_unit=1),
+    "cover-twice": _Windfall(dollars_per_unit=1),
     "cover-careful": CarefulBanks(dollars_per_unit=1),
 }
 
@@ -149,12 +220,15 @@ def payment(kind: Any, bank_kind: Any = tpc.Bank) -> dict[str, Any]:
 
 
 def arguments(name: str) -> dict[str, Any]:
-    """Return one of the two games as keyword arguments for `explore`."""
+    """Return one of the games as keyword arguments for `explore`."""
     claims = {"always": {"the money adds up": lambda world: not DISPLAYS[name].harm(world)}}
     if name == "cover-careful":
         return {**payment(tpc.Coordinator), **claims, "crashes": 1}
     rules = {"messages": "multiset", "crashes": {"coordinator": 1}, "timers": 0}
-    return {**payment(mistakes.HastyCoordinator), **claims, **rules}
+    if name == "cover-hasty":
+        return {**payment(mistakes.HastyCoordinator), **claims, **rules}
+    fixed = payment(tpc.Coordinator)
+    return {**fixed, "nodes": {**fixed["nodes"], "p2": _GenerousBank(OPENING)}, **claims, **rules}
 
 
 def hasty() -> Board:

@@ -1,4 +1,4 @@
-"""The games that the book shows by name: the two on the cover, and the puzzles."""
+"""The games that the book shows by name: those on the cover, and the puzzles."""
 
 from __future__ import annotations
 

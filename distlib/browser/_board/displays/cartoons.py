@@ -13,6 +13,7 @@ from distlib.browser._board.scene import Json
 CARTOONS = {
     # The banks
     "$40 vanished": "bank money-with-wings magnifying-glass-tilted-left",
+    "$40 appeared": "dollar-banknote top-hat dollar-banknote",
     "$40 out of thin air": "magic-wand dollar-banknote top-hat",
     "Bob’s $40 never comes": "dollar-banknote snail spider-web",
     "Every dollar is safe": "bank money-bag shield",

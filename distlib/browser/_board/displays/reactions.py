@@ -16,6 +16,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Bob", "Two banks, one payment, and not a cent for me."),
         ("Bank manager", "We like to think of it as a transaction fee."),
     ],
+    "$40 appeared": [("Bob", "What a generous bank. Could it do that again on Friday?")],
     "$40 out of thin air": [
         ("Alice", "Bob has his $40, and so do I. Shall we do that again?"),
         ("Bank manager", "We appear to have printed some money."),
@@ -182,7 +183,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
 }
 """The (speaker, words) pairs for each headline. Games that share a headline take turns with its remarks."""
 
-_WINDFALLS = {"$40 out of thin air"}
+_WINDFALLS = {"$40 appeared", "$40 out of thin air"}
 _BLUNDERS = {"Off, on, and in custard"}  # the speaker is the culprit, and a shocked performer is drawn in custard
 _SCHEMERS = {"Mal", "Mia"}
 _SETBACKS = {"Paid for, never sent", "“Failed”, but delivered"}

@@ -13,6 +13,12 @@ class Takeaway(NamedTuple):
 
 
 TAKEAWAYS = {
+    "cover-twice": Takeaway(
+        "Two rules for every payment system",
+        "Save, then send: a decision must be on disk before anybody hears it, or a crash can make $40 vanish. And be "
+        "idempotent: handling a message twice must have the same effect as handling it once, or a retry can make $40 "
+        "appear. Bob’s bank only had to check its records.",
+    ),
     "cover-careful": Takeaway(
         "Two-phase commit",
         "This is how a transaction that spans several databases commits atomically. You’ve met both its strength and "

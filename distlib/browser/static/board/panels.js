@@ -122,9 +122,8 @@
       mayHunt ? tool("hunt", () => game.huntMedals(), "medal", "untried") : tool("reset", () => game.startOver(), "reset", "startOver", isAtStart),
     ];
     if (game.hasEnded || game.breach) {
-      const hasLeftover = game.hasEnded && game.guarantees.leftover;
       return [
-        hasLeftover ? [tool("next guarantee", () => game.nextGuarantee(), "shield", "breakLeftover"), back.at(-1)] : back,
+        game.hasEnded && game.guarantees.leftover ? back.at(-1) : back,
         run.frames.length > 1 && button("replay", () => game.replay(0, true).play(), { symbol: "diagram" }, text("replay")),
         game.won && options.link && offer(game, "share", () => game.share(), { symbol: "link" }, text("share")),
       ];
@@ -140,11 +139,12 @@
     const [symbol, ...verdict] = game.showsGuarantees ? ["shield", text("checker")] : [null, question, " ", text("nobodyCan")];
     const declare = offer(game, "declare", () => isSettled || game.declare(), { symbol, isOff: isSettled, look: game.showsGuarantees && "move" }, ...verdict);
     const mayResend = run.resendable(game.advice?.resent).length > 0;
+    const isResendDue = level.needsResend && (game.wasNudged || !run.now.flying.length) && !run.now.flying.some((one) => run.isDuplicate(one));
     return [
       back,
       options.isPuzzle && button("story", () => game.view.showStory(options.rounds?.game.level ?? level), { symbol: "page" }, text("story")),
       hasOthers && tool("more", () => game.more(), "dot", "more", isOver || Boolean(run.job)),
-      run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend, { look: level.needsResend && mayResend && (game.wasNudged || !run.now.flying.length) && "move" }),
+      run.keepsMessages && (!hasOthers || mayResend) && tool("resend", () => game.resend(), "send", "resend", isOver || !mayResend, { look: mayResend && isResendDue && "move" }),
       hasClaims && tool("hint", () => game.hint(), "hint", costsStar ? "costlyHint" : "hint", isOver, { isPressed: game.isGuided, look: isStuck && "offered" }),
       hasClaims && game.acceptsVerdict && !game.proof && declare,
     ];
@@ -176,12 +176,17 @@
     stars !== undefined && el(".remark", {}, progress({ stars, wasGuided, isSolved })),
   ];
 
-  const truthNote = ({ guarantees: { truth, bet }, level, proof }) => [
-    el(".headline", {}, text(bet === truth ? "betWon" : "guaranteeHolds")),
-    el(".said", {}, el("b", {}, truth.text)),
-    el(".said", {}, level.why),
-    dsBoard.isStill() && el(".facts", {}, text("checked", { count: proof.states.toLocaleString("en") })), // otherwise the search has shown it
-  ];
+  const truthNote = (game) => {
+    const { truth, bet, leftover } = game.guarantees;
+    const challenge = offer(game, "next guarantee", () => game.nextGuarantee(), { symbol: "shield" }, text("breakLeftover"));
+    return [
+      el(".headline", {}, text(bet === truth ? "betWon" : "guaranteeHolds")),
+      el(".said", {}, el("b", {}, truth.text)),
+      el(".said", {}, game.level.why),
+      dsBoard.isStill() && el(".facts", {}, text("checked", { count: game.proof.states.toLocaleString("en") })), // otherwise the search has shown it
+      leftover && el(".opening", {}, el(".facts.leftover", {}, text("leftover"), " ", el("b", {}, leftover.text)), challenge),
+    ];
+  };
 
   /* Return the sentences that say how short a win was, or how thorough a proof was. */
   const facts = ({ won, proof, level, options, run }) => {
@@ -248,7 +253,8 @@
     const hasButtons = hasMail && hasActions(game);
     const sentence = (word) => el("span", {}, text(word));
     const items = [mayLose && item("cross", "keyLose"), mayCrash && item("plug", "keyCrash"), hasButtons && sentence("keyButtons")];
-    return el(".key", {}, mayDeliver && sentence("begin"), items);
+    // Mentioning Resend only in the rounds that need it would give their trick away.
+    return el(".key", {}, mayDeliver && sentence("begin"), items, run.keepsMessages && sentence("keyResend"));
   };
 
   /* Return the step counter. A puzzle has none, because its goal is the harm, which takes more taps than the flaw does. */
@@ -269,6 +275,10 @@
     if (hasButtons) return el(".facts.quiet", {}, say(mayResend && mayHelp ? "quietOrResend" : "quiet"));
     return mayResend ? el(".facts.quiet", {}, say("quietButResend")) : el(".remark", {}, say("exhausted"));
   };
+
+  /* Return whether the player's first move has sent the first messages of a round that opened without any. */
+  const isFirstMail = ({ run: { frames, start, now }, movesMade }) =>
+    movesMade === 1 && now.event.kind === "timer" && now.flying.length > 0 && !frames[start].flying.length;
 
   const commentary = (game) => {
     const { run, level, view } = game;
@@ -308,6 +318,7 @@
       el(".said", {}, step, view.cast.narrate(now, !now.isAftermath)),
       effects.length > 0 && view.cast.list(effects, done ?? Infinity),
       now.event.kind === "duplicate" && !now.event.isBroadcast && !now.isAftermath && el(".facts", {}, text("tapToDeliver")),
+      isFirstMail(game) && el(".facts", {}, text("begin")),
       game.isInAftermath ? closing : guidance(game) || (run.flawedFrame === now && !now.scene.flaw?.showsHarm && el(".remark", {}, text("exploitIt"))) || (!now.flying.length && lull(game)),
     ];
   };
