@@ -2,8 +2,10 @@
 
 import pytest
 
+from distlib import explore
 from distlib.browser._board import games
 from distlib.browser._board.changes.audit import CHANGES
+from distlib.browser._board.designs.audit import BLUEPRINTS
 from tests.browser.moves import note_and_win
 
 NAME = "an audit without locks"
@@ -47,3 +49,17 @@ def test_logbooks_are_not_fooled_by_a_crown_that_goes_there_and_back():
 )
 def test_logbooks_disagree_about_a_move_when_only_one_clock_has_passed_noon(keys, harm):
     assert play(*keys, change=1)[1]["harm"] == harm
+
+
+def test_a_slow_throw_needs_both_one_timestamp_and_a_wait_for_the_crown():
+    designs = BLUEPRINTS[NAME].level(games.arguments(NAME))["designs"]
+    harms = {design["keys"]: design["harm"] for design in designs}
+    assert harms["throw", "crown"] == "Exactly one crown"
+    assert harms["catch", "crown"] == "The crown is out to lunch"
+    assert harms["throw", "timeout"] == harms["throw", "nothing"] == "The crown is up in the air"
+
+
+def test_waiting_for_the_crown_never_stalls_the_audit_for_good():
+    blueprint = BLUEPRINTS[NAME]
+    arguments = blueprint.draft(timestamp="throw", wait="crown").arguments
+    assert not explore(**arguments, eventually_possible={"done": blueprint.is_done}).stuck

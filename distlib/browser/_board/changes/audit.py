@@ -61,7 +61,7 @@ class _Guard(Node[Message, None]):
 
 
 @dataclass(frozen=True)
-class _Auditor(Node[Message, None]):
+class Auditor(Node[Message, None]):
     """A reader that waits for the completed form."""
 
     form: Form | None = None
@@ -75,14 +75,14 @@ class _Auditor(Node[Message, None]):
 
 def _after_the_first_reading() -> dict[str, Any]:
     """Return a game in which the Tower guard has signed for the crown, and the form is in flight to the Palace."""
-    nodes: dict[str, Any] = {"writer": Writer(Map()), "x": _Guard("y"), "y": _Guard("x"), "reader": _Auditor()}
+    nodes: dict[str, Any] = {"writer": Writer(Map()), "x": _Guard("y"), "y": _Guard("x"), "reader": Auditor()}
     tower, timers = nodes["x"].on_crown("y")
     return {"nodes": nodes, "start": {"x": (tower, (*timers, Send("y", Form(tower.crowns))))}}
 
 
 def _find_form(world: World) -> tuple[str, Form]:
     """Return the node that has the form or will get it next, and the form itself."""
-    (auditor,) = world.of(_Auditor)
+    (auditor,) = world.of(Auditor)
     if auditor.form:
         return "reader", auditor.form
     return next((target, message) for _, target, message in world.in_flight if isinstance(message, Form))
@@ -94,14 +94,14 @@ def _counts_one_crown(world: World) -> bool:
     return target != "reader" or form.total() == 1
 
 
-class _Thrown(Audit):
+class Thrown(Audit):
     """Shows guards who throw the crown to each other. The Queen takes no part, so she has no card."""
 
     top = ("reader",)
     offstage = ("writer",)
 
 
-class _Rechecked(_Thrown):
+class _Rechecked(Thrown):
     """Shows where the crown is, and what the form says."""
 
     goal = "Make the auditor report two crowns."
@@ -111,7 +111,7 @@ class _Rechecked(_Thrown):
         node, is_wrong = world.nodes[name], bool(self.harm(world))
         if isinstance(node, _Guard):
             return Label("out of breath", "wait") if is_wrong else Label("on duty")
-        if not isinstance(node, _Auditor):
+        if not isinstance(node, Auditor):
             return Label("having tea")
         if node.form:
             return Label("calling the police", "bad") if is_wrong else Label("satisfied", "good")
@@ -121,7 +121,7 @@ class _Rechecked(_Thrown):
         node, shade = world.nodes[name], [*world.nodes].index(name)
         if isinstance(node, _Guard):
             return [cushion(bool(node.crowns), shade)]
-        if isinstance(node, _Auditor):
+        if isinstance(node, Auditor):
             _, form = _find_form(world)
             return tally_sheet({"x": form.tower} | ({} if form.palace is None else {"y": form.palace}), shade)
         return []
@@ -163,7 +163,7 @@ class _Rechecked(_Thrown):
         return Stake("The check has corrected the total." if form.palace else "That adds up.", "good", figures)
 
     def harm(self, world: World) -> str:
-        (auditor,) = world.of(_Auditor)
+        (auditor,) = world.of(Auditor)
         return "There and back again" if auditor.form and auditor.form.total() > 1 else ""
 
 
@@ -223,7 +223,7 @@ class _LoggingGuard(Node[Message, None]):
 def _before_noon() -> dict[str, Any]:
     """Return the nodes of a game in which the crown is in the Tower, whose clock is fast."""
     tower = _LoggingGuard("x", "y", skew=_TICK, crowns=1, crowns_at_noon=1)
-    return {"writer": Writer(Map()), "x": tower, "y": _LoggingGuard("y", "x"), "reader": _Auditor()}
+    return {"writer": Writer(Map()), "x": tower, "y": _LoggingGuard("y", "x"), "reader": Auditor()}
 
 
 def _true_time(world: World) -> int:
@@ -236,12 +236,12 @@ def _logbooks_add_up(world: World) -> bool:
     return _true_time(world) < 0 or sum(guard.crowns_at_noon for guard in world.of(_LoggingGuard)) == 1
 
 
-def _time_of_day(minute: int) -> str:
+def time_of_day(minute: int) -> str:
     """Return the time that is this many minutes after noon, such as "11:59" for -1."""
     return f"{12 + minute // 60}:{minute % 60:02}"
 
 
-class _Logged(_Thrown):
+class _Logged(Thrown):
     """Shows the crown, each guard's clock, and the last line of each logbook."""
 
     goal = "Make the auditor miscount the crowns."
@@ -250,8 +250,8 @@ class _Logged(_Thrown):
     def status(self, name: str, world: World) -> Label:
         node, is_wrong = world.nodes[name], bool(self.harm(world))
         if isinstance(node, _LoggingGuard):
-            return clock(_time_of_day(_true_time(world) + node.skew))
-        if not isinstance(node, _Auditor):
+            return clock(time_of_day(_true_time(world) + node.skew))
+        if not isinstance(node, Auditor):
             return Label("having tea")
         if node.form:
             return Label("calling the police", "bad") if is_wrong else Label("satisfied", "good")
@@ -260,9 +260,9 @@ class _Logged(_Thrown):
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node, shade = world.nodes[name], [*world.nodes].index(name)
         if isinstance(node, _LoggingGuard):
-            moved_at = "" if node.logged_at is None else _time_of_day(node.logged_at)
+            moved_at = "" if node.logged_at is None else time_of_day(node.logged_at)
             return [logbook(moved_at, shade, has_crown=bool(node.crowns))]
-        (auditor,) = world.of(_Auditor)
+        (auditor,) = world.of(Auditor)
         form = auditor.form
         if node is auditor:
             return tally_sheet({"x": form.tower, "y": form.palace or 0} if form else {}, shade, " at noon")
@@ -277,7 +277,7 @@ class _Logged(_Thrown):
 
     def explain(self, step: Happening) -> str:
         node: Any = step.after.nodes[step.name]
-        if isinstance(node, _Auditor):
+        if isinstance(node, Auditor):
             return ("No crown anywhere!", "One crown, as it should be.", "Two crowns at noon!")[step.subject.total()]
         answer = f"For noon, the {PLACES[step.name]}’s logbook says {in_words(node.crowns_at_noon)}."
         if isinstance(step.subject, NoonForm):
@@ -285,14 +285,14 @@ class _Logged(_Thrown):
         if step.subject == "pass time":
             return "The guard waits, and both clocks tick on." if node.minute < 0 else f"Time for the audit. {answer}"
         move = "catch" if node.crowns else "throw"
-        logged = f"The {PLACES[step.name]} guard logs the {move} at {_time_of_day(node.logged_at)}"
+        logged = f"The {PLACES[step.name]} guard logs the {move} at {time_of_day(node.logged_at)}"
         if node.minute > 0:
             return f"{logged}. Your old trick is no use, because the audit asks only about noon."
         return f"{logged}, which is {'before' if node.logged_at < 0 else 'after'} noon."
 
     def stake(self, world: World) -> Stake:
         guards, now = world.of(_LoggingGuard), _true_time(world)
-        tower, palace = (_time_of_day(now + guard.skew) for guard in guards)
+        tower, palace = (time_of_day(now + guard.skew) for guard in guards)
         figures = [("Tower clock", tower), ("Palace clock", palace)]
         total = sum(guard.crowns_at_noon for guard in guards)
         claim = f"{'Both logbooks claim' if total else 'Neither logbook claims'} the crown at noon."
@@ -307,7 +307,7 @@ class _Logged(_Thrown):
         return Stake("The audit starts once both clocks pass noon.", "good", figures)
 
     def harm(self, world: World) -> str:
-        (auditor,) = world.of(_Auditor)
+        (auditor,) = world.of(Auditor)
         if not auditor.form or auditor.form.total() == 1:
             return ""
         return "It arrived before it left" if auditor.form.total() else "The crown is out to lunch"
@@ -320,7 +320,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Measure twice, arrest once. Your little trick won’t survive a second look.",
             last_word="I asked if it was still there. I should have asked if it had ever left.",
             star=0,
-            rule="If the audit finds a second crown, it checks that the first one is still there.",
+            rule="If the audit finds two crowns, it checks that the Tower’s is still there.",
             so_far=(
                 "With the Queen in jail, nobody says “Get ready”: the guards just throw the crown. "
                 "The Tower has signed for one crown."

@@ -1,221 +1,219 @@
-"""The audit's blueprint: which timestamp the move gets, and when a guard who is busy with it reports."""
+"""The audit's blueprint: what time the Palace guard logs for a slow throw, and how long the audit waits for it.
+
+Both questions and every attack follow one run, in which the crown is thrown at 11:59 and is still in flight at noon.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, NamedTuple, Self
+from typing import Any, ClassVar, NamedTuple, Self
 
+from distlib.browser._board.changes.audit import Auditor, Crown, Form, Thrown, time_of_day
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.audit import PLACES, Audit, clock, given_answers, has_committed, in_words, logbook
-from distlib.node import Map, Send, SetTimer, Step, World
-from distlib.transactions.isolation import runs
-from distlib.transactions.isolation.protocol import Ok
-from distlib.transactions.isolation.sharded import CommitAt, PreparedAt, Reader, Shard, Writer, read_finished
+from distlib.browser._board.displays.audit import logbook, tally_sheet
+from distlib.node import CancelTimer, Map, Message, Node, Send, SetTimer, Step, World
+from distlib.transactions.isolation.sharded import Writer
 
-_NODES: dict[str, Any] = runs.shards()
-_NOON = _NODES["reader"].timestamp
+_BEFORE_NOON, _AFTER_NOON = -1, 1  # all times of day are in minutes after noon
+_TIMEOUT = 5  # minutes
 _A_MINUTE = (60.0, 60.0)  # seconds
 
 
 @dataclass(frozen=True)
-class _NoonShard(Shard):
-    """A shard that reports its value as of noon, unasked, when its own clock strikes noon."""
+class DatedCrown(Crown):
+    """The crown, with the time of its throw by the Tower's clock."""
 
-    is_afternoon: bool = False
+    thrown_at: int
+
+
+@dataclass(frozen=True)
+class _Tower(Node[Message, None]):
+    """A guard who throws the crown once, at any time, and starts the audit form at noon."""
+
+    minute: int = _BEFORE_NOON
+    logged_at: int | None = None
 
     def on_start(self, saved: None) -> Step[Self]:
-        return self, (SetTimer("noon", _A_MINUTE),)
+        return self, (SetTimer("send", _A_MINUTE), SetTimer("noon", _A_MINUTE))
 
-    def on_timer(self, noon: Hashable) -> Step[Self]:
-        return replace(self, is_afternoon=True).on_read_at("reader", _NOON)
+    def on_timer(self, timer: Hashable) -> Step[Self]:
+        if timer == "send":
+            return replace(self, logged_at=self.minute), (Send("y", DatedCrown(self.minute)),)
+        return replace(self, minute=_AFTER_NOON), (Send("y", Form(int(self.logged_at is None))),)
 
 
-class _WaitingReader(Reader):
-    """A reader that waits for the shards to report."""
+@dataclass(frozen=True)
+class _Palace(Node[Message, None]):
+    """A guard who logs the crown's arrival, and completes the audit form from the logbook."""
+
+    timestamp: str  # whether to log the time of the "catch" or of the "throw"
+    wait: str  # what to wait for if the form overtakes the crown: "nothing", a "timeout" or the "crown"
+    minute: int = _BEFORE_NOON  # stands for a perfect clock, so it is never behind the sender of a message
+    logged_at: int | None = None
+    form: Form | None = None  # the form that this guard is holding up
 
     def on_start(self, saved: None) -> Step[Self]:
         return self, ()
 
+    def on_dated_crown(self, tower: str, thrown_at: int) -> Step[Self]:
+        logged_at = thrown_at if self.timestamp == "throw" else max(self.minute, thrown_at)
+        node, answer = replace(self, logged_at=logged_at)._answer()
+        return node, (CancelTimer("timeout"), *answer) if answer and self.wait == "timeout" else answer
 
-class _PunctualShard(_NoonShard):
-    """A shard that reports at noon even while a write is prepared."""
+    def on_form(self, guard: str, tower: int, palace: None) -> Step[Self]:
+        node = replace(self, minute=_AFTER_NOON, form=Form(tower))
+        if tower or self.logged_at is not None or self.wait == "nothing":
+            return node._answer()
+        return node, (SetTimer("timeout", (60.0 * _TIMEOUT, 60.0 * _TIMEOUT)),) if self.wait == "timeout" else ()
 
-    def on_read_at(self, reader: str, timestamp: int) -> Step[Self]:
-        node, _ = super().on_read_at(reader, timestamp)
-        return replace(node, delayed=Map()), (node.answer(reader, timestamp),)
+    def on_timer(self, timeout: Hashable) -> Step[Self]:
+        return replace(self, minute=self.minute + _TIMEOUT)._answer()
 
-
-class _SplittingWriter(Writer):
-    """A coordinator that lets each shard commit at the timestamp that the shard proposed."""
-
-    def on_prepared_at(self, shard: str, timestamp: int) -> Step[Self]:
-        node, commits = super().on_prepared_at(shard, timestamp)
-        return node, tuple(Send(voter, CommitAt(own)) for voter, own in node.votes.items() if commits)
-
-
-class _BackdatingWriter(Writer):
-    """A coordinator that commits at the earliest timestamp that any shard proposed."""
-
-    def on_prepared_at(self, shard: str, timestamp: int) -> Step[Self]:
-        node, commits = super().on_prepared_at(shard, timestamp)
-        return node, tuple(Send(voter, CommitAt(min(node.votes.values()))) for voter in node.votes if commits)
+    def _answer(self) -> Step[Self]:
+        if self.form is None:
+            return self, ()
+        had_crown = self.logged_at is not None and self.logged_at < 0
+        return replace(self, form=None), (Send("reader", replace(self.form, palace=int(had_crown))),)
 
 
-def _noon_audit(writer: type[Writer], guard: type[_NoonShard]) -> dict[str, Any]:
-    """Return the nodes of an audit in which each guard reports at noon."""
-    return {
-        "writer": writer(_NODES["writer"].writes),
-        "x": guard(),
-        "y": guard(),
-        "reader": _WaitingReader(("x", "y"), _NOON),
-    }
+def _final_form(world: World) -> Form | None:
+    """Return the completed form, once the auditor has it."""
+    (auditor,) = world.of(Auditor)
+    return auditor.form
 
 
-def _clock_time(timestamp: int) -> str:
-    """Return the time of day that a timestamp stands for."""
-    return "12:01" if timestamp > _NOON else "11:59"
+def _counts_one_crown(world: World) -> bool:
+    """The auditor's completed form shows exactly one crown."""
+    form = _final_form(world)
+    return form is None or form.total() == 1
 
 
-class _NoonReports(Audit):
-    """Shows each guard's clock and logbook, and the timestamps that are proposed and chosen for the move."""
-
-    triumph = "Exactly one crown"
-
-    def timer(self, name: str, timer: Hashable) -> str:
-        return "Noon at the Tower" if name == "x" else "Noon at the Palace"
-
-    def status(self, name: str, world: World) -> Label:
-        node = world.nodes[name]
-        if isinstance(node, Shard) and node.prepared:
-            return Label(f"ready at {_clock_time(max(node.prepared))}", "wait")
-        if isinstance(node, _NoonShard):
-            return clock("12:00" if node.is_afternoon and node.clock == _NOON else _clock_time(node.clock))
-        return super().status(name, world)
-
-    def entries(self, name: str, world: World) -> Sequence[Entry]:
-        node, shade = world.nodes[name], [*world.nodes].index(name)
-        if isinstance(node, Reader):
-            return [entry._replace(text=f"{entry.text} at noon") for entry in super().entries(name, world)]
-        if not isinstance(node, _NoonShard):
-            return super().entries(name, world)
-        moved_at = _clock_time(max(node.versions)) if has_committed(node) else ""
-        return [logbook(moved_at, shade, has_crown=has_committed(node) == (name == "y"))]
-
-    def message_from(self, source: str, message: Any) -> Label:
-        label = super().message_from(source, message)
-        return label._replace(detail="at noon") if isinstance(message, Ok) else label
-
-    def explain(self, step: Happening) -> str:
-        if step.subject == "noon":
-            report = in_words(given_answers(step.after).get(step.name, 0))
-            return f"The {PLACES[step.name]} guard checks the logbook, and reports {report}."
-        return super().explain(step)
-
-    def message(self, message: Any) -> Label:
-        label = super().message(message)
-        is_stamped = isinstance(message, PreparedAt | CommitAt)
-        return label._replace(detail=f"at {_clock_time(message.timestamp)}") if is_stamped else label
-
-    def stake(self, world: World) -> Stake:
-        stake, answers = super().stake(world), given_answers(world)
-        if len(answers) < len(world.of(Shard)):
-            return stake._replace(note="The auditor needs both noon reports.", tone="wait")
-        if answers == {"x": 1, "y": 0}:
-            return stake._replace(note="At noon, the crown was still in the Tower.", tone="good")
-        return stake._replace(note="Only one report includes the move.", tone="bad" if self.harm(world) else "wait")
+def _has_landed(world: World) -> bool:
+    """Return whether the Palace guard has caught the crown."""
+    (palace,) = world.of(_Palace)
+    return palace.logged_at is not None
 
 
 def _is_done(world: World) -> bool:
-    """The audit has finished, and both guards have committed the move."""
-    return read_finished(world) and all(map(has_committed, world.of(Shard)))
+    """The audit has finished, and the crown has moved."""
+    return _final_form(world) is not None and _has_landed(world)
+
+
+def _latest_form(world: World) -> Form | None:
+    """Return the form, wherever it is, or None before noon."""
+    (palace,) = world.of(_Palace)
+    in_flight = (message for _, _, message in world.in_flight if isinstance(message, Form))
+    return next(in_flight, palace.form or _final_form(world))
+
+
+class _SlowThrow(Thrown):
+    """Shows both logbooks, and the answers on the form. The cards have no clocks, because skew plays no part."""
+
+    triumph = "Exactly one crown"
+    timers: ClassVar = {"send": "Throw crown", "noon": "Noon", "timeout": "Stop waiting"}
+
+    def status(self, name: str, world: World) -> Label:
+        node = world.nodes[name]
+        if not isinstance(node, Auditor):
+            return Label("watching the sky", "wait") if isinstance(node, _Palace) and node.form else Label("on duty")
+        if node.form:
+            return Label("calling the police", "bad") if self.harm(world) else Label("satisfied", "good")
+        return Label("counting" if _latest_form(world) else "waiting for noon")
+
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        node, shade = world.nodes[name], [*world.nodes].index(name)
+        if isinstance(node, _Tower | _Palace):
+            moved_at = "" if node.logged_at is None else time_of_day(node.logged_at)
+            return [logbook(moved_at, shade, has_crown=bool(moved_at) == isinstance(node, _Palace))]
+        if not isinstance(node, Auditor):
+            return []
+        form = _latest_form(world)
+        answers = {"x": form.tower, "y": form.palace} if form else {}
+        return tally_sheet({guard: each for guard, each in answers.items() if each is not None}, shade, " at noon")
+
+    def message_from(self, source: str, message: Any) -> Label:
+        if isinstance(message, DatedCrown):
+            return Label("The crown", "wait", symbol="crown", detail=f"thrown {time_of_day(message.thrown_at)}")
+        return Label("Audit form", detail="who had it at noon?" if message.palace is None else "both have signed")
+
+    def explain(self, step: Happening) -> str:
+        form = _final_form(step.after)
+        if step.name != "reader" or form is None:
+            return ""  # the scripts narrate every other step
+        return "One crown, as it should be." if form.total() == 1 else "Two guards, and both say “Not here”!"
+
+    def stake(self, world: World) -> Stake:
+        form = _latest_form(world)
+        figures = [("Real crowns", "1"), ("On the form", str(form.total() if form else 0))]
+        if self.harm(world):
+            return Stake("Neither guard claims the crown at noon.", "bad", figures)
+        if _final_form(world):
+            return Stake("Only one guard claims the crown at noon.", "good", figures)
+        return Stake("The audit asks who had the crown at noon.", "wait", figures)
+
+    def harm(self, world: World) -> str:
+        if _counts_one_crown(world):
+            return ""
+        return "The crown is out to lunch" if _has_landed(world) else "The crown is up in the air"
 
 
 class _Attack(NamedTuple):
-    """The engineer's moves once the Palace guard is ready, and what the board says about their result."""
+    """The engineer's moves once the form has overtaken the crown, and what the board says about their result."""
 
     moves: Sequence[Move]
     why: str
     last_word: str
 
 
-_PALACE_IS_READY = (Move("deliver writer>y"), Move("deliver y>writer"))
-
-
-def _old_trick(choice: str, commit: str) -> tuple[Move, ...]:
-    """Return the attack in which the Tower guard hears of the move after noon, with captions for its key steps."""
-    return (
-        Move(
-            "timer x", "The Tower’s clock is first to reach noon. Its guard knows of no move, and reports “It’s here”."
-        ),
-        Move("deliver x>reader"),
-        Move("timer y", "The guard is ready for the move, so by your rule the report waits for “All done”."),
-        Move("deliver writer>x", "The Tower guard gets ready at 12:01, Tower time, after sending the noon report."),
-        Move("deliver x>writer", choice),
-        Move("deliver writer>x", "The Tower guard logs that the crown has left."),
-        Move("deliver writer>y", commit),
-        Move("deliver y>reader"),
-    )
-
-
-_COUNTS_IT = "The Palace guard logs “arrived 11:59”, and so reports that the crown was here at noon."
-_TWO_TIMESTAMPS = _Attack(
-    _old_trick("By your rule, the Tower will log 12:01, and the Palace will log 11:59.", _COUNTS_IT),
-    why=(
-        "The logbooks say that the crown reached the Palace at 11:59 and left the Tower at 12:01. At noon it was in "
-        "both places, so the auditor counted it twice."
-    ),
-    last_word="The crown arrived before it left. I’m calling it Express Delivery.",
+_THROWN_JUST_BEFORE_NOON = (
+    Move("timer x send", "It leaves at 11:59, and the engineer keeps it in the air."),
+    Move("timer x noon", "The guard writes on the form: “Not here. I threw it.”"),
 )
-_BACKDATED = _Attack(
-    _old_trick("By your rule, the Queen tells both guards to log the earlier time, 11:59.", _COUNTS_IT),
-    why=(
-        "The Tower had already reported the crown at noon. Dating the move 11:59 put the crown in the Palace at noon "
-        "too, so the auditor counted it twice."
-    ),
-    last_word="Backdating the logbook during an audit? Bold.",
-)
+_WAITS = Move("deliver x>y Form", "The form overtakes the crown. By your rule, the Palace guard waits.")
+
 _TOO_SOON = _Attack(
-    (
-        Move("deliver writer>x", "In this attack, the Tower guard also gets ready before noon, at 11:59."),
-        Move("deliver x>writer", "Both guards got ready at 11:59, so by your rule both will log 11:59."),
-        Move("deliver writer>x", "The Tower logs “left 11:59”. The engineer delays the Palace’s “All done”."),
-        Move("timer x"),
-        Move("timer y", "The guard hasn’t received “All done”, but reports immediately: “Not here”."),
-        Move("deliver y>reader"),
-        Move("deliver x>reader"),
-    ),
+    (Move("deliver x>y Form", "The form overtakes the crown. By your rule, the Palace guard answers: “Not here”."),),
+    why="The crown had left the Tower, and the Palace guard answered before it landed. Both guards said “Not here”.",
+    last_word="Very prompt. Has anybody thought of looking up?",
+)
+_TIMED_OUT = _Attack(
+    (_WAITS, Move("timer y", "Five minutes pass, and the crown is still in the air. The guard writes “Not here”.")),
+    why="The crown stayed in the air for longer than the Palace guard waited, so both guards said “Not here”.",
+    last_word="You picked five minutes, so I picked six.",
+)
+_TWO_TIMESTAMPS = _Attack(
+    (_WAITS, Move("deliver x>y Dated", "By your rule, the guard logs “arrived 12:01”. So at noon: “Not here”.")),
     why=(
-        "The move was dated 11:59, so the Tower reported no crown at noon. The Palace reported before “All done” "
-        "arrived, with nothing in its logbook yet, so the auditor found no crown at all."
+        "The crown left at 11:59 and arrived at 12:01, so neither guard had it at noon. Even with perfect clocks, one "
+        "move got two timestamps."
     ),
-    last_word="Even my first version got that bit right. I’m framing this.",
+    last_word="Lovely clocks. Now we know exactly when we had no crown.",
 )
 _FOILED = _Attack(
-    _old_trick(
-        "By your rule, the Queen picks the later time, 12:01. The Tower’s noon report stays true.",
-        "The guard signs the crown in at 12:01. At noon the Palace had no crown, so the report says “Not here”.",
-    ),
+    (_WAITS, Move("deliver x>y Dated", "It lands late, but the guard logs “arrived 11:59”. So at noon: “It’s here”.")),
     why=(
-        "If a guard reports before getting ready, the move is dated after noon, so the report stays true. A guard who "
-        "gets ready first waits to learn the move’s time. Both reports describe one moment: that’s a snapshot read."
+        "Give a move one timestamp in both logbooks, and wait for any move dated before noon. Both answers then "
+        "describe the same moment, even if the clocks disagree. That’s called a snapshot read."
     ),
-    last_word="One crown, no arrests, and nobody had to fib. I’m almost disappointed.",
+    last_word="One crown, no arrests, and we didn’t even buy new clocks.",
 )
 
-_WRITERS = {"own": _SplittingWriter, "earlier": _BackdatingWriter, "later": Writer}
 
-
-def _draft(timestamp: str, midway: str) -> Draft:
-    waits = midway == "wait"
-    attack = {"own": _TWO_TIMESTAMPS, "earlier": _BACKDATED, "later": _FOILED}[timestamp] if waits else _TOO_SOON
+def _draft(timestamp: str, wait: str) -> Draft:
+    landed = _FOILED if timestamp == "throw" else _TWO_TIMESTAMPS
+    attack = {"nothing": _TOO_SOON, "timeout": _TIMED_OUT, "crown": landed}[wait]
     return Draft(
-        display=_NoonReports(),
-        arguments={"nodes": _noon_audit(_WRITERS[timestamp], _NoonShard if waits else _PunctualShard)},
-        so_far="The Palace guard got ready at 11:59, Palace time. The Tower hasn’t heard of the move yet.",
-        script=(*_PALACE_IS_READY, *attack.moves),
+        display=_SlowThrow(),
+        arguments={
+            "nodes": {"writer": Writer(Map()), "x": _Tower(), "y": _Palace(timestamp, wait), "reader": Auditor()},
+            "messages": "multiset",
+            "always": {"whole transfer": _counts_one_crown},
+        },
+        so_far="It’s 11:59, and the crown is in the Tower.",
+        script=(*_THROWN_JUST_BEFORE_NOON, *attack.moves, Move("deliver y>reader")),
         why=attack.why,
         last_word=attack.last_word,
     )
@@ -223,41 +221,39 @@ def _draft(timestamp: str, midway: str) -> Draft:
 
 BLUEPRINTS = {
     "an audit without locks": Blueprint(
-        goal="The crown must move, and the auditor must count it exactly once.",
-        premise=(
-            "The Queen is back, and her “All done” says what time to log. Guards still report who had the crown at "
-            "noon, and their clocks may still disagree."
-        ),
+        goal="The auditor must count exactly one crown.",
+        premise="The audit still asks who had the crown at noon. It’s thrown just once, but the engineer can delay it.",
         decisions=(
             Decision(
                 "timestamp",
-                "What time should they log for the move?",
+                "What time should the Palace guard log?",
                 (
-                    Option("own", "Each guard logs their own time", "Palace 11:59, Tower 12:01.", "person"),
-                    Option("earlier", "Both log the earlier time", "Palace 11:59, Tower 11:59.", "undo"),
-                    Option("later", "Both log the later time", "Palace 12:01, Tower 12:01.", "timer"),
+                    Option(
+                        "catch",
+                        "Log the catch, by perfect clocks",
+                        "New clocks for both guards. No more skew.",
+                        "timer",
+                    ),
+                    Option("throw", "Copy the time of the throw", "The Tower guard writes it on the crown.", "undo"),
                 ),
                 (
-                    Panel("@y thumbs-up", "Palace clock, 11:59. Its guard says “Ready”."),
-                    Panel("@x auditor/happy", "Tower clock, noon. Its guard reports “It’s here”."),
-                    Panel("@x queen/suspicious", "Tower clock, 12:01. Its guard says “Ready”."),
+                    Panel("@x crown", "The Tower guard throws, and logs “left 11:59”."),
+                    Panel("crown twelve-oclock", "At noon, the crown is in the air."),
+                    Panel("crown @y", "The Palace guard catches it at 12:01."),
                 ),
             ),
             Decision(
-                "midway",
-                "When should the Palace guard report?",
+                "wait",
+                "When should the Palace guard answer?",
                 (
-                    Option(
-                        "answer", "Always report at noon sharp", "The guard reads out the logbook as it is.", "bolt"
-                    ),
-                    Option(
-                        "wait", "Once ready, wait for “All done”", "The auditor gets the noon report late.", "pause"
-                    ),
+                    Option("nothing", "Answer immediately", "Noon has passed, so just read the logbook.", "bolt"),
+                    Option("timeout", "Wait up to five minutes", "Plenty for a throw. The audit can’t stall.", "timer"),
+                    Option("crown", "Wait until the crown lands", "If it left before noon, the audit stalls.", "pause"),
                 ),
                 (
-                    Panel("queen/happy crown", "Another day, each is ready at 11:59 by their own clock."),
-                    Panel("envelope snail", "The Tower gets “All done”. The Palace’s copy is slow."),
-                    Panel("auditor/suspicious twelve-oclock", "Palace clock, noon. The auditor wants a report."),
+                    Panel("@x memo", "At noon, the Tower writes “Not here. I threw it.”"),
+                    Panel("crown snail", "That audit form overtakes the crown."),
+                    Panel("memo @y", "The Palace guard is asked: “Did you have it at noon?”"),
                 ),
             ),
         ),

@@ -35,13 +35,13 @@ def counted(world: World) -> int:
     return sum(_tally(world).values())
 
 
-def given_answers(world: World) -> dict[str, int]:
+def _given_answers(world: World) -> dict[str, int]:
     """Return the number of crowns that each guard has reported, whether or not that has reached the auditor."""
     replies = {guard: _crowns(guard, each.value) for guard, _, each in world.in_flight if isinstance(each, Ok)}
     return {**_tally(world), **replies}
 
 
-def has_committed(guard: Any) -> bool:
+def _has_committed(guard: Any) -> bool:
     """Return whether a guard has recorded the move."""
     return len(guard.versions) > 1
 
@@ -89,7 +89,7 @@ def logbook(moved_at: str, shade: int, *, has_crown: bool) -> Entry:
 
 def _is_right_but_stale(world: World) -> bool:
     """Return whether the audit is consistent but stale: it shows the Tower's crown after both commits."""
-    return _tally(world) == {"x": 1, "y": 0} and all(map(has_committed, world.of(snapshots.Shard)))
+    return _tally(world) == {"x": 1, "y": 0} and all(map(_has_committed, world.of(snapshots.Shard)))
 
 
 class Audit(Story):
@@ -97,8 +97,8 @@ class Audit(Story):
 
     title = "An audit without locks"
     story = (
-        "The Queen is moving her only crown from the Tower to the Palace, while an auditor counts crowns. She tells "
-        "both guards “Get ready”, carries it over, and says “All done”. "
+        "An auditor is counting crowns while the Queen moves her only one from the Tower to the Palace. The Queen "
+        "tells both guards “Get ready”, carries the crown over, and says “All done”. "
         "A guard who is ready won’t answer until “All done” arrives."
     )
     goal = "Make the auditor miscount the crowns."
@@ -110,13 +110,15 @@ class Audit(Story):
             "Please hold",
             "Make a guard keep the auditor waiting.",
             "All of our guards are busy. Your audit is important to us.",
-            lambda step: isinstance(step.subject, snapshots.ReadAt) and step.name not in given_answers(step.after),
+            lambda step: isinstance(step.subject, snapshots.ReadAt) and step.name not in _given_answers(step.after),
         ),
         Experiment(
             "Spoke too soon",
             "Get the Palace guard to agree to the move after answering the auditor.",
             "The guard gets ready anyway, and never corrects the answer.",
-            lambda step: isinstance(step.subject, snapshots.Prepare) and given_answers(step.before).get(step.name) == 0,
+            lambda step: (
+                isinstance(step.subject, snapshots.Prepare) and _given_answers(step.before).get(step.name) == 0
+            ),
         ),
         Experiment(
             "Two wrongs",
@@ -152,7 +154,7 @@ class Audit(Story):
             return Label("kept waiting", "wait") if is_on_hold else Label("counting")
         if node.prepared:
             return Label("ready, can’t talk", "wait")
-        return Label("move done", "good") if has_committed(node) else Label("on duty")
+        return Label("move done", "good") if _has_committed(node) else Label("on duty")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         """Return a picture of the Queen's day, the auditor's tally or the crown, which is never in both places."""
@@ -196,7 +198,7 @@ class Audit(Story):
         """Return what a step means for the audit."""
         old: Any = step.before.nodes[step.name]
         node: Any = step.after.nodes[step.name]
-        answer = given_answers(step.after).get(step.name)
+        answer = _given_answers(step.after).get(step.name)
         said = in_words(answer or 0)
         match step.subject:
             case snapshots.Prepare() if answer is not None:
@@ -210,7 +212,7 @@ class Audit(Story):
                 return "Both guards are ready, so the Queen gallops to the Palace with the crown."
             case snapshots.ReadAt() if node.delayed:
                 return "“Not now, I’m busy.” The auditor must wait for “All done”."
-            case snapshots.ReadAt() if has_committed(node):
+            case snapshots.ReadAt() if _has_committed(node):
                 return f"The {PLACES[step.name]} guard is free again, and answers {said}."
             case snapshots.ReadAt():
                 return f"The guard hasn’t heard of any move, and answers immediately: {said}."
@@ -241,7 +243,7 @@ class Audit(Story):
 
 def _outlook(world: World) -> tuple[str, str]:
     """Say how close the audit is to going wrong, and return a tone to match."""
-    answers = given_answers(world)
+    answers = _given_answers(world)
     if not snapshots.consistent_snapshot(world):
         return "The same crown was counted twice." if counted(world) else "The crown slipped past the audit.", "bad"
     if len(answers) == len(PLACES):
@@ -249,7 +251,7 @@ def _outlook(world: World) -> tuple[str, str]:
             return "That adds up to one crown. Try another order.", "good"
         return f"Both guards have said {in_words(answers['x'])}…", "wait"
     if not answers:
-        if all(guard.prepared or has_committed(guard) for guard in world.of(snapshots.Shard)):
+        if all(guard.prepared or _has_committed(guard) for guard in world.of(snapshots.Shard)):
             return "Both answers will now come after the move.", "good"
         return "Neither guard has answered the auditor yet.", "good"
     ((guard, crowns),) = answers.items()
