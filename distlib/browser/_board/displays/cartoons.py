@@ -111,6 +111,7 @@ CARTOONS = {
     "The crown is missing": "handbag -crown magnifying-glass-tilted-left",
     "There and back again": "castle crown boomerang",
     "The crown is out to lunch": "sandwich crown teapot",
+    "The crown is up in the air": "cloud crown telescope",
     "Exactly one crown": "castle crown check-mark-button",
     # The circus, whose scenery shows a performer who has landed in the custard
     "Everybody stays dry": "lola/happy handshake hugo/happy",

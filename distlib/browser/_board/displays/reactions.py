@@ -123,6 +123,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "The crown is missing": [("Auditor", "Empty your handbag, please, Your Majesty.")],
     "There and back again": [("Auditor", "I checked twice. Mind you, it did feel rather warm.")],
     "The crown is out to lunch": [("Auditor", "It left at 11:59 and arrived at 12:01. Where was it at noon?")],
+    "The crown is up in the air": [("Auditor", "No crown anywhere. And what’s that whistling noise?")],
     "Exactly one crown": [("Auditor", "One. Seven years of training, and the answer is one.")],
     "Lola in custard": [("Lola", "I let go. That’s usually when somebody catches me.")],
     "Hugo in custard": [("Hugo", "Twenty years in the circus, and I end up as a trifle.")],

@@ -116,8 +116,8 @@ TAKEAWAYS = {
     "an audit without locks": Takeaway(
         "Snapshot reads",
         "The Tower and the Palace are the shards of a database, and the audit is a long report that mustn’t block "
-        "writes. Databases such as CockroachDB keep old versions of each row (multiversion concurrency control), and "
-        "give every write a later timestamp than any previous read of that row.",
+        "writes. The logbooks are old versions of each row (multiversion concurrency control). Google’s Spanner gives "
+        "a transaction one timestamp on every shard, and makes a read wait for unfinished earlier writes.",
     ),
     "a majority with a liar": Takeaway(
         "Byzantine faults",
