@@ -10,8 +10,9 @@ from distlib.browser._board.designs.branches import BLUEPRINTS
 from tests.browser.moves import guarantees_broken, last_frame, note_and_win
 
 NAME = "money in flight"
-TALLIES, STAMPS = CHANGES[NAME]
+RING, ORDERS = CHANGES[NAME]
 BOB_COUNTS, CAT_COUNTS = "deliver a>b", "deliver a>c"
+BEHIND_THE_MARKER = (BOB_COUNTS, "timer b", "deliver b>c Marker", "deliver b>c Money")
 
 
 def ending(change, *keys):
@@ -19,39 +20,42 @@ def ending(change, *keys):
     board = change.board(games.arguments(NAME))
     last = last_frame(board, *keys)
     stake = last["scene"]["stake"]
-    return stake["figures"][0]["value"].split()[0], "won" if board.scene(last["run"])["won"] else stake["tone"]
+    return stake["figures"][0]["value"].split()[-1], "won" if board.scene(last["run"])["won"] else stake["tone"]
+
+
+def test_a_shared_marker_cannot_overtake_the_payment_that_the_first_round_hid():
+    board = RING.board(games.arguments(NAME))
+    last = last_frame(board, "timer b", BOB_COUNTS)
+    assert "queues behind" in last["event"]["note"]
+    assert [move["key"] for move in board.scene(last["run"])["moves"] if "Marker" in move["key"]] == []
 
 
 @pytest.mark.parametrize(
-    ("keys", "total"),
-    [(("timer c a", CAT_COUNTS, BOB_COUNTS), "$250"), ((CAT_COUNTS, "timer c b", "deliver c>b", BOB_COUNTS), "$305")],
+    ("payment", "expected"), [(("timer c a", "deliver c>a Money"), ("$300", "good")), (("timer c b",), ("$280", "won"))]
 )
-def test_the_tallies_catch_a_payment_that_is_missed_or_counted_twice(keys, total):
-    assert ending(TALLIES, *keys) == (total, "wait")
+def test_a_shared_marker_protects_only_the_routes_that_it_takes(payment, expected):
+    lap = (BOB_COUNTS, "deliver b>c Marker", "deliver c>a Marker")
+    assert ending(RING, "timer b", "deliver b>c", *payment, *lap) == expected
 
 
-def test_the_tallies_miss_two_errors_that_cancel_out():
-    assert ending(TALLIES, "timer c a", CAT_COUNTS, "timer c b", "deliver c>b", BOB_COUNTS) == ("$255", "won")
+def test_a_marker_on_every_route_catches_a_payment_that_cat_makes_before_counting():
+    keys = ("timer b", "deliver b>c", "timer c", BOB_COUNTS, CAT_COUNTS, "deliver b>c", "deliver c>a Money")
+    assert ending(ORDERS, *keys, "deliver c>a") == ("$300", "good")
 
 
-@pytest.mark.parametrize("keys", [(CAT_COUNTS, "deliver b>c"), ("deliver b>c", CAT_COUNTS)])
-def test_a_stamp_stops_the_payee_from_counting_a_payment_again(keys):
-    assert ending(STAMPS, BOB_COUNTS, "timer b", *keys, "timer c", "deliver c>a") == ("$300", "good")
+def test_cat_leaves_out_a_payment_that_arrives_behind_a_marker_before_she_counts():
+    keys = (*BEHIND_THE_MARKER, CAT_COUNTS, "timer c", "deliver c>a Marker", "deliver c>a Money")
+    assert ending(ORDERS, *keys) == ("$300", "good")
 
 
-def test_a_payment_loses_its_stamp_if_a_friend_passes_it_on_before_counting():
-    assert ending(STAMPS, BOB_COUNTS, "timer b", "deliver b>c", "timer c", CAT_COUNTS, "deliver c>a") == ("$320", "won")
-
-
-def test_the_stamps_are_beaten_as_soon_as_ann_counts_the_payment_again():
-    board = STAMPS.board(games.arguments(NAME))
-    _, won = note_and_win(board, BOB_COUNTS, "timer b", "deliver b>c", "timer c", "deliver c>a")
+def test_a_payment_is_counted_twice_if_cat_passes_it_on_ahead_of_her_own_marker():
+    _, won = note_and_win(ORDERS.board(games.arguments(NAME)), *BEHIND_THE_MARKER, "timer c", "deliver c>a")
     assert won["harm"] == "The laundered pony"
 
 
-def test_only_counting_first_and_tallying_unstamped_payments_holds():
+def test_only_counting_at_the_first_marker_and_stopping_friend_by_friend_holds():
     designs = BLUEPRINTS[NAME].level(games.arguments(NAME))["designs"]
-    assert [design["keys"] for design in designs if design["verdict"] == "holds"] == [("before", "unstamped")]
+    assert [design["keys"] for design in designs if design["verdict"] == "holds"] == [("marker", "each")]
 
 
 def test_the_first_guarantee_breaks_as_soon_as_all_three_counts_have_missed_the_payment():

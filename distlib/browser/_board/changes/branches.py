@@ -1,275 +1,249 @@
-"""Two ways to count the three friends' savings without markers between them: tallies, and stamps on the payments.
+"""Two shortcuts in the three friends' snapshot: one marker for everybody, and markers that don't start a count.
 
-Only Ann sends “Count!” letters. As in the first round, the board adds up the friends' reports without mailing them.
+As in the first round, mail arrives in order, and the board adds up the friends' counts without mailing them.
 """
 
 from __future__ import annotations
 
-from collections.abc import Hashable
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.branches import OPENING, TOTAL, Friends, snapshot, uncounted
-from distlib.node import Message, Send, SetTimer, Step, World
+from distlib.node import CancelTimer, Send, SetTimer, Step, World
 
 # The changed protocols ------------------------------------------------------------------------------------------------
 
 
 @dataclass(frozen=True)
-class _TallyingBranch(snapshot.Branch):  # type: ignore[misc]
-    """A branch that records no late money, but reports how many payments it had sent and received when it counted."""
+class MarkingBranch(snapshot.Branch):  # type: ignore[misc]
+    """A branch that sends markers to `others`, and adds late money from each branch in `awaiting_marker`."""
 
     balance: int
-    sent: int = 0
-    received: int = 0
-
-    def on_timer(self, what: tuple[str, int]) -> Step[Self]:
-        node, effects = super().on_timer(what)
-        return replace(node, sent=self.sent + (self.recorded is None)), effects
-
-    def on_money(self, sender: str, amount: int) -> Step[Self]:
-        return replace(self, balance=self.balance + amount, received=self.received + (self.recorded is None)), ()
-
-
-def _tallies(world: World) -> tuple[int, int]:
-    """Return the numbers of payments that the friends who have counted report as sent and as received."""
-    reports = [branch for branch in world.of(_TallyingBranch) if branch.recorded is not None]
-    return sum(each.sent for each in reports), sum(each.received for each in reports)
-
-
-def _is_accepted(world: World) -> bool:
-    """Return whether everybody has counted and the tallies match."""
-    sent, received = _tallies(world)
-    return not uncounted(world) and sent == received
-
-
-def _accepts_only_the_truth(world: World) -> bool:
-    """If Ann accepts a total, it is $300."""
-    return not _is_accepted(world) or snapshot.adds_up(world) == TOTAL
-
-
-@dataclass(frozen=True)
-class Payment(Message):
-    """A transfer of money, which is stamped if its sender has already recorded its balance."""
-
-    amount: int
-    is_stamped: bool
-
-
-@dataclass(frozen=True)
-class StampingBranch(snapshot.Branch):  # type: ignore[misc]
-    """A branch that stamps its payments once it has counted, and counts only the money that arrives unstamped."""
-
-    balance: int
+    awaiting_marker: frozenset[str] = frozenset()
     in_flight: int = 0
-    passes_to: str = ""  # the branch to which it may pass on the money that it receives
-    aside: int = 0  # stamped money that arrived before it counted, and that it still has
+    passes_to: tuple[str, ...] = ()  # it may pass the money that it receives to one of these branches
+    aside: int = 0  # money that arrived behind a marker before it counted, and that it still has
 
     def record_state(self) -> Step[Self]:
         if self.recorded is not None:
             return self, ()
-        node, markers = super().record_state()
-        return replace(node, recorded=self.balance - self.aside), markers
+        markers = tuple(Send(other, snapshot.Marker()) for other in self.others)
+        return replace(self, recorded=self.balance - self.aside), markers
+
+    def counts_at(self, sender: str) -> bool:
+        """Return whether a marker from `sender` makes this branch count."""
+        return True
+
+    def on_marker(self, sender: str) -> Step[Self]:
+        node = replace(self, awaiting_marker=self.awaiting_marker - {sender})
+        return node.record_state() if self.counts_at(sender) else (node, ())
 
     def on_timer(self, what: tuple[str, int]) -> Step[Self]:
         payee, amount = what
-        payment = Payment(amount, is_stamped=self.recorded is not None)
-        return replace(self, balance=self.balance - amount, aside=0), (Send(payee, payment),)
+        node, payment = super().on_timer(what)
+        alternatives = (CancelTimer((other, amount)) for other in self.passes_to if other != payee)
+        return replace(node, aside=0), (*payment, *alternatives)
 
-    def on_payment(self, sender: str, amount: int, is_stamped: bool) -> Step[Self]:
+    def on_money(self, sender: str, amount: int) -> Step[Self]:
         node = replace(self, balance=self.balance + amount)
-        if is_stamped and self.recorded is None:
-            node = replace(node, aside=self.aside + amount)
-        elif not is_stamped and self.recorded is not None:
+        if self.recorded is not None and sender in self.awaiting_marker:
             node = replace(node, in_flight=self.in_flight + amount)
-        return node, (SetTimer((self.passes_to, amount), (1, 1)),) if self.passes_to else ()
+        return node, tuple(SetTimer((payee, amount), (1, 1)) for payee in self.passes_to)
+
+
+@dataclass(frozen=True)
+class ObedientBranch(MarkingBranch):
+    """A branch that counts only when Ann says so. Until then, it sets aside money that arrives behind a marker."""
+
+    def counts_at(self, sender: str) -> bool:
+        return sender == "a"
+
+    def on_money(self, sender: str, amount: int) -> Step[Self]:
+        node, effects = super().on_money(sender, amount)
+        if self.recorded is None and sender not in self.awaiting_marker:
+            node = replace(node, aside=self.aside + amount)
+        return node, effects
+
+
+def is_final(world: World) -> bool:
+    """Return whether everybody has counted, and has stopped adding late money."""
+    return not uncounted(world) and not any(each.awaiting_marker for each in world.of(MarkingBranch))
+
+
+def adds_up(world: World) -> bool:
+    """The total never exceeds $300, and a final total is exactly $300."""
+    total = int(snapshot.adds_up(world))
+    return total == TOTAL if is_final(world) else total <= TOTAL
 
 
 def _is_counted_once(world: World) -> bool:
     """If Bob's count includes the $20, Ann doesn't add it to hers."""
-    ann, bob, _ = world.of(StampingBranch)
+    ann, bob, _ = world.of(MarkingBranch)
     return not (bob.recorded == OPENING and ann.in_flight)
 
 
-def started_audit(branch: Any, bob: dict[str, Any], cat: dict[str, Any]) -> dict[str, Any]:
-    """Return a game in which Ann has counted and written to the others, given Bob's and Cat's settings."""
-    ann = branch(("b", "c"), OPENING)
-    nodes = {"a": ann, "b": branch((), OPENING, **bob), "c": branch((), OPENING, **cat)}
-    return {"nodes": nodes, "start": {"a": ann.record_state()}}
+def started_audit(ann: MarkingBranch, bob: MarkingBranch, cat: MarkingBranch) -> dict[str, Any]:
+    """Return a game in which Ann has counted and mailed her markers."""
+    return {"nodes": {"a": ann, "b": bob, "c": cat}, "start": {"a": ann.record_state()}}
 
 
 # Their displays -------------------------------------------------------------------------------------------------------
 
 
-class _Tallied(Friends):
-    """Shows each friend's tally, and whether Ann accepts the total."""
-
-    goal = "Get Ann to accept a wrong total."
+class Marked(Friends):
+    """Shows friends who know their markers by that name, and whose late money Ann is still adding."""
 
     def is_settled(self, world: World) -> bool:
-        return _is_accepted(world) and not self.harm(world)
+        """Return whether the total is final and right."""
+        return is_final(world) and adds_up(world)
 
-    def harm(self, world: World) -> str:
-        return "" if _accepts_only_the_truth(world) else "Two wrongs make a guppy"
+    def message_from(self, source: str, message: Any) -> Label:
+        """Return the label of a payment, of Ann's letter, or of a marker."""
+        if isinstance(message, snapshot.Marker) and source != "a":
+            return Label("Marker", "wait")
+        return super().message_from(source, message)
 
     def status(self, name: str, world: World) -> Label:
+        """Return whose marker Ann is waiting for, her reaction to the total, or whether a friend has counted."""
         node: Any = world.nodes[name]
         if name != "a":
-            tally = "hasn’t counted" if node.recorded is None else f"sent {node.sent}, received {node.received}"
-            return self.celebration(name, world) or Label(tally)
-        is_rejected = not uncounted(world) and not _is_accepted(world)
-        return Label("smells a rat", "wait") if is_rejected else self.anns_status(world)
+            return self.celebration(name, world) or Label("hasn’t counted" if node.recorded is None else "has counted")
+        if self.harm(world) or not node.awaiting_marker:
+            return self.anns_status(world)
+        if len(node.awaiting_marker) > 1:
+            return Label("adds late money")
+        return Label(f"adds money until {self.name(min(node.awaiting_marker))}’s marker")
+
+    def savings(self, node: Any) -> str:
+        """Return a friend's balance, with any money that has been set aside."""
+        return f"${node.balance - node.aside} +\xa0${node.aside}\xa0aside" if node.aside else super().savings(node)
 
     def stake(self, world: World) -> Stake:
-        sent, received = _tallies(world)
-        figures = [("Total", f"${snapshot.adds_up(world)}"), ("Payments reported", f"{sent} sent, {received} received")]
-        if uncounted(world):
-            return Stake("Ann accepts the total only if the numbers match.", "wait", figures)
-        if sent != received:
-            return Stake("The numbers don’t match, so Ann rejects the total.", "wait", figures)
+        """Return the total, and whether it is final."""
+        if self.is_settled(world):
+            return self.total(world, "Every dollar is counted, so they get the puppy.", "good")
         if self.harm(world):
-            return Stake("The numbers match, but the total is wrong.", "bad", figures)
-        return Stake("The numbers match, and the total is right.", "good", figures)
+            is_short = self.error(world) < 0
+            return self.total(world, "Nobody counted the $20." if is_short else "The $20 was counted twice.", "bad")
+        if uncounted(world):
+            return self.total(world, "No puppy until all three have counted.", "wait")
+        return self.total(world, "Not final yet: a marker is still in the mail.", "wait")
+
+
+class _Ring(Marked):
+    """Shows one marker that goes from Ann to Bob to Cat, and back to Ann."""
+
+    goal = "Get $20 left out of the final total."
+
+    def message_from(self, source: str, message: Any) -> Label:
+        return (
+            Label("Marker", "wait") if isinstance(message, snapshot.Marker) else super().message_from(source, message)
+        )
+
+    def status(self, name: str, world: World) -> Label:
+        is_waiting = name == "a" and not is_final(world)
+        return Label("adds money until the marker returns") if is_waiting else super().status(name, world)
+
+    def harm(self, world: World) -> str:
+        return "" if adds_up(world) else "One lap, one guppy"
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
         friend = self.name(step.name)
         match step.subject:
+            case snapshot.Marker() if step.name == "a":
+                return "The marker is back, so the total is final."
             case snapshot.Marker():
-                return f"{friend} reports ${node.balance}. Payments sent: {node.sent}. Received: {node.received}."
-            case snapshot.Money(amount=amount) if node.recorded is None:
-                return f"{friend} will count this ${amount}, and report one payment received."
-            case snapshot.Money(amount=amount):
-                return f"{friend} has already reported, so this ${amount} is left out."
-            case (_, amount) if node.recorded is None:
-                return f"{friend} won’t count this ${amount}, but will report one payment sent."
-        return f"{friend} has already counted this ${step.subject[1]}, and it’s too late to report it as sent."
+                is_queued = any(route[:2] == (step.name, *node.others) for route in step.before.in_flight)
+                place = "The marker queues behind the $20." if is_queued else "The marker moves on."
+                return f"{friend} counts ${node.balance}. {place}"
+            case snapshot.Money() if node.recorded is None:
+                return f"The $20 arrives in time for {friend}’s count."
+            case snapshot.Money() if step.source in node.awaiting_marker:
+                return "It came ahead of the marker, so Ann adds it."
+            case snapshot.Money():
+                return f"{friend} has already had the marker, and doesn’t add the $20."
+        if node.recorded is None:
+            return f"The $20 has left, so it won’t be in {friend}’s count."
+        return f"{friend} has already counted this $20."
 
 
-class Stamped(Friends):
-    """Shows which payments are stamped."""
-
-    def message(self, message: Any) -> Label:
-        """Return the label of a letter, or of a payment with or without its stamp."""
-        if not isinstance(message, Payment):
-            return super().message(message)
-        if message.is_stamped:
-            return Label(f"${message.amount}, stamped", "wait", symbol="check")
-        return Label(f"${message.amount}, no stamp", "good")
-
-    def status(self, name: str, world: World) -> Label:
-        """Return Ann's reaction to the total, or whether a friend is stamping payments yet."""
-        node: Any = world.nodes[name]
-        if name == "a":
-            return self.anns_status(world)
-        return self.celebration(name, world) or Label("hasn’t counted" if node.recorded is None else "now stamping")
-
-    def savings(self, node: Any) -> str:
-        """Return a friend's balance, with any stamped money that has been set aside."""
-        return f"${node.balance - node.aside} +\xa0${node.aside}\xa0aside" if node.aside else super().savings(node)
-
-
-class _Laundered(Stamped):
+class _Laundered(Marked):
     """Shows a $20 bill that goes from Bob to Cat, and from Cat to Ann."""
 
     goal = "Get the same $20 counted twice."
 
-    def timer(self, name: str, timer: Hashable) -> str:
-        return "Pass it to Ann" if name == "c" else super().timer(name, timer)
-
-    def is_settled(self, world: World) -> bool:
-        ann: Any = world.nodes["a"]
-        return not uncounted(world) and ann.balance > OPENING and not self.harm(world)
-
     def harm(self, world: World) -> str:
         return "The laundered pony" if snapshot.adds_up(world) > TOTAL else ""
 
-    def stake(self, world: World) -> Stake:
-        _, bob, cat = world.of(snapshot.Branch)
-        if not _is_counted_once(world):
-            return self.total(world, "Bob and Ann both counted the same $20.", "bad" if self.harm(world) else "wait")
-        if self.is_settled(world):
-            return self.total(world, "The $20 was counted once, so they get the puppy.", "good")
-        if bob.recorded == OPENING:
-            is_laundered = ("c", "a", Payment(20, is_stamped=False)) in world.in_flight
-            if cat.recorded is not None and not is_laundered:
-                return self.total(world, "Cat has counted too, so the $20 stays stamped.", "wait")
-            return self.total(world, "Bob has counted the $20. Will anybody else?", "wait")
-        if bob.balance < OPENING:
-            return self.total(world, "Bob paid first, so he doesn’t count the $20.", "wait")
-        return self.total(world, "The $20 is in Bob’s piggy bank.", "wait")
-
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
-        friend = self.name(step.name)
+        friend, sender = self.name(step.name), self.name(step.source or step.name)
         match step.subject:
+            case snapshot.Marker() if step.source != "a":
+                waits = " She doesn’t count yet." if node.recorded is None else ""
+                return f"From now on, {friend} leaves out money from {sender}.{waits}"
             case snapshot.Marker() if node.aside:
-                return "The stamp worked: Cat leaves that $20 out, and counts only her own $100."
+                return "The marker worked: Cat leaves Bob’s $20 out, and counts only her own $100."
             case snapshot.Marker():
-                return f"{friend} counts ${node.balance}, and will stamp every payment from now on."
-            case Payment(is_stamped=True) if node.recorded is None:
-                return "Cat sets it aside, so it won’t be in her count."
-            case Payment(is_stamped=True):
-                return f"The stamp worked: {friend} takes the $20, but doesn’t add it to her count."
-            case Payment() if node.recorded is None:
-                return "There’s no stamp, so the $20 goes into Cat’s piggy bank."
-            case Payment():
-                return f"It’s late, but there’s no stamp, so {friend} adds the $20 to her count."
-        if node.recorded is not None:
-            return f"{friend} has counted, so the envelope gets a stamp."
-        if node.aside:
-            return "Cat puts the $20 in a fresh envelope. She hasn’t counted, so it gets no stamp."
-        return f"{friend} hasn’t counted, so the envelope gets no stamp."
+                return f"{friend} counts ${node.balance}, and mails a marker."
+            case snapshot.Money() if step.source not in node.awaiting_marker:
+                action = "sets it aside" if node.recorded is None else "leaves it out"
+                return f"It came behind {sender}’s marker, so {friend} {action}."
+            case snapshot.Money():
+                return f"It came ahead of {sender}’s marker, so it goes into {friend}’s count."
+        if node.recorded is None:
+            return f"{friend} hasn’t counted, so there’s no marker ahead of this $20."
+        return f"{friend} has counted, so the $20 follows the marker."
 
+
+_BOB = MarkingBranch(("c",), OPENING, pays=((0, "c", 20),))
 
 CHANGES: dict[str, tuple[Change, ...]] = {
     "money in flight": (
         Change(
-            title="Tally the payments",
+            title="Share one marker",
             star=1,
-            rule=(
-                "As they count, friends report a tally of payments sent and received. If the numbers match, no money "
-                "is in the mail."
-            ),
-            so_far=(
-                "Markers need mail to arrive in order. Now it may not, so nobody passes “Count!” on. "
-                "Cat owes Ann $50 and Bob $5."
-            ),
+            rule="One marker goes round: Ann, Bob, Cat, Ann. Friends count when it arrives, and then pass it on.",
+            so_far="Ann has mailed the marker. Only she adds late money now. Mail still arrives in order.",
             why=(
-                "Nobody counted the $50, which Cat reported as sent. Cat and Bob both counted the $5, which Bob "
-                "reported as received. Ann saw one sent and one received, but they weren’t the same payment."
+                "Cat mailed the $20 back to Bob, and both counts missed it. No marker followed it, so nobody waited "
+                "for it. A marker protects only its own route, or “channel”."
             ),
-            hint="One payment can be reported as sent but not received. Could the other do the opposite?",
-            boast="Who needs markers? Hide a payment or count it twice, and Ann will know.",
+            hint="The marker pushes money along ahead of it. Is there a route that it never takes?",
+            boast="All those markers cost postage. One will sweep up every dollar.",
             last_word="Puppy, guppy. I was only out by one letter.",
-            display=_Tallied(),
+            display=_Ring(),
             arguments={
-                **started_audit(_TallyingBranch, bob={}, cat={"pays": ((0, "a", 50), (0, "b", 5))}),
-                "messages": "multiset",
-                "always": {"adds up": _accepts_only_the_truth},
+                **started_audit(
+                    MarkingBranch(("b",), OPENING, awaiting_marker=frozenset("c")),
+                    _BOB,
+                    MarkingBranch(("a",), OPENING, passes_to=("a", "b")),
+                ),
+                "always": {"adds up": adds_up},
             },
         ),
         Change(
-            title="Stamp the envelopes",
+            title="Count when Ann says so",
             star=2,
-            rule=(
-                "After counting, friends stamp any money they mail: “Already counted”. The receiver counts only "
-                "unstamped money, even if it’s late."
-            ),
-            so_far="The tallies were fooled, so a stamp replaces them. Bob owes Cat $20, and Cat owes Ann $20.",
+            rule="Only Ann’s “Count!” makes a friend count. Money that arrives behind a marker is still left out.",
+            so_far="Now every route that carries money gets a marker. Bob owes Cat $20, and Cat owes Ann $20.",
             why=(
-                "Bob counted the $20 and stamped its envelope. Cat hadn’t counted yet, so she passed the money on in "
-                "a fresh envelope with no stamp. Ann saw no stamp, and counted the same $20 again."
+                "Bob counted the $20, so it reached Cat behind his marker. Cat hadn’t counted yet, so she passed it "
+                "on ahead of her own marker. Ann took it for uncounted money, and added it again."
             ),
-            hint="Cat will never count a stamped $20. Could it reach somebody else without its stamp?",
-            boast="I’ve bought a rubber stamp. Nothing gets counted twice ever again.",
+            hint="Cat won’t count money that is behind a marker. Could the same $20 get ahead of another marker?",
+            boast="Fine, markers for everybody. But only Ann gives the orders.",
             last_word="I built a savings club. You’ve opened a laundry.",
             display=_Laundered(),
             arguments={
-                **started_audit(StampingBranch, bob={"pays": ((0, "c", 20),)}, cat={"passes_to": "a"}),
-                "messages": "multiset",
+                **started_audit(
+                    MarkingBranch(("b", "c"), OPENING, awaiting_marker=frozenset("c")),
+                    _BOB,
+                    ObedientBranch(("a",), OPENING, awaiting_marker=frozenset("b"), passes_to=("a",)),
+                ),
                 "always": {"adds up": _is_counted_once},
             },
         ),

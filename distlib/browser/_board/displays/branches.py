@@ -115,9 +115,13 @@ class Friends(Story):
         return Label(_CHORES[name], "good") if self.is_settled(world) else None
 
     def total(self, world: World, note: str, tone: str) -> Stake:
-        """Return a stake that shows how much of the money the snapshot has found."""
-        found = sum(_balances(world)) + sum(self.late_money(name, world) for name in self.names)
-        return Stake(note, tone, [("Total counted", f"${found} of ${TOTAL}")])
+        """Return a stake that shows the sum. Late money joins it only after everybody has counted."""
+        terms = ["?" if each.recorded is None else f"${each.recorded}" for each in world.of(snapshot.Branch)]
+        if uncounted(world):
+            return Stake(note, tone, [("Total", " + ".join(terms))])
+        counts, late = sum(_balances(world)), sum(self.late_money(name, world) for name in self.names)
+        addition = f"${counts} + ${late} late" if late else " + ".join(terms)
+        return Stake(note, tone, [("Total", f"{addition} = ${counts + late}")])
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Return a friend's balance until it has been recorded, and then the count. Ann also has the pet."""
@@ -138,9 +142,11 @@ class Friends(Story):
             return Entry("Just a guppy", shade=3, symbol="fish")
         return Entry(f"Puppy: ${TOTAL}", shade=3, is_firm=self.is_settled(world), symbol="puppy")
 
-    def message(self, message: Any) -> Label:
-        """Return the label of a payment or a marker."""
-        return Label(f"${message.amount}", "good") if isinstance(message, snapshot.Money) else Label("Count!")
+    def message_from(self, source: str, message: Any) -> Label:
+        """Return the label of a payment or a marker. Ann's markers start the count, so they read differently."""
+        if isinstance(message, snapshot.Money):
+            return Label(f"${message.amount}", "good")
+        return Label("Count!") if source == "a" else Label("I’ve counted", "wait")
 
 
 class _Markers(Friends):
@@ -176,15 +182,6 @@ class _Markers(Friends):
             Entry(f"${late} late", shade=2, symbol="parcel"),
         ]
 
-    def total(self, world: World, note: str, tone: str) -> Stake:
-        """Return a stake that shows the sum. Late money joins it only after everybody has counted."""
-        terms = ["?" if each.recorded is None else f"${each.recorded}" for each in world.of(snapshot.Branch)]
-        if uncounted(world):
-            return Stake(note, tone, [("Total", " + ".join(terms))])
-        counts, late = sum(_balances(world)), sum(self.late_money(name, world) for name in self.names)
-        addition = f"${counts} + ${late} late" if late else " + ".join(terms)
-        return Stake(note, tone, [("Total", f"{addition} = ${counts + late}")])
-
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the markers that return to Ann, because nobody pays her."""
         return target == "a"
@@ -198,15 +195,14 @@ class _Markers(Friends):
                 return f"The ${amount} arrives in time for {friend}’s count."
             case snapshot.Money(amount=amount) if _is_open(step.name, step.before):
                 payer = self.name(PAYERS[step.name])
-                return f"It’s too late for {friend}’s count, and {payer} mailed it before counting."
+                return f"It came ahead of {payer}’s letter, so {payer} didn’t count it. {friend} adds it."
             case snapshot.Money(amount=amount):
                 payer = self.name(PAYERS[step.name])
-                return f"It came after {payer}’s letter, so {payer} has already counted it."
+                return f"It came behind {payer}’s letter, so {payer} has already counted it."
             case "look" if node.recorded is None:
                 return f"{friend} counts ${node.balance} and mails “Count!” to the others."
             case snapshot.Marker() if node.recorded is None:
-                other = "Cat" if step.name == "b" else "Bob"
-                return f"{friend} counts ${node.balance}, tells Ann, and passes the letter on to {other}."
+                return f"{friend} counts ${node.balance}, and mails “I’ve counted”."
             case snapshot.Marker() if _is_open(step.name, step.before) and not _is_open(step.name, step.after):
                 payer = self.name(PAYERS[step.name])
                 return f"Now {friend} knows that {payer} has counted."
@@ -274,8 +270,8 @@ class _Savings(_Markers):
     title = "Money in flight"
     story = (
         "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but Bob is "
-        "about to mail Cat $20. Mail from one friend to another arrives in order. A friend who gets a “Count!” "
-        "letter counts their piggy bank, tells Ann the amount, and passes the letter on."
+        "about to mail Cat $20. Mail from one friend to another arrives in order. Friends count their piggy "
+        "banks as soon as any letter arrives, and then mail “I’ve counted”."
     )
     goal = "Get a final total that isn’t $300."
     prelude = ("timer a b", "deliver a>b Money", "timer a look")
@@ -297,7 +293,7 @@ class _Savings(_Markers):
         Experiment(
             "The $30 heist",
             "Make everybody’s first count miss both payments.",
-            "Cat’s “Count!” reached Bob before the $10 did, so both payments were in the mail.",
+            "Cat’s letter reached Bob before the $10 did, so both payments were in the mail.",
             lambda step: _balances(step.after) == [90, 80, 100] != _balances(step.before),
         ),
     )
@@ -320,22 +316,22 @@ class _Savings(_Markers):
             hint="Could Cat receive $20 that Bob has already counted?",
             headline="Ann orders a pony",
             why=(
-                "Bob counted the $20 before he mailed it, and Cat counted it again. She had a clue: Bob’s letter "
-                "arrived before the money did."
+                "Bob counted the $20 before he mailed it, and Cat counted it again. She had a clue: his “I’ve "
+                "counted” arrived first."
             ),
             last_word="Think of it as a very tall puppy.",
-            rule="Money is late if Cat has already counted. The engineer wants to add all late money to the total.",
+            rule="If money reaches Cat after she has counted, she adds it to the total.",
             display=_WithAllLateMoney(),
         ),
         Guarantee(
             "Cat can always tell if Bob counted the $20.",
-            rule="Bob mails Cat a letter as soon as he counts, and his mail arrives in order.",
+            rule="Bob mails “I’ve counted” as soon as he counts, and his mail arrives in order.",
         ),
     )
     hint = "Can the $20 overtake Bob’s letter, or the other way round?"
     why = (
-        "Bob writes to Cat as he counts, and his mail stays in order. If the $20 arrives first, he didn’t count "
-        "it; otherwise he did. His letter is called a marker, and the total a snapshot."
+        "Bob’s “I’ve counted” is called a marker. Money ahead of it isn’t in his count, so Cat adds it. Money "
+        "behind it is already counted, so she leaves it out."
     )
     triumph = "They get the puppy"
     boast = "It’s three piggy banks. How hard can counting be?"
