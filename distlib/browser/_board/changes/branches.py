@@ -21,6 +21,7 @@ class MarkingBranch(snapshot.Branch):  # type: ignore[misc]
     """A branch that sends markers to `others`, and adds late money from each branch in `awaiting_marker`."""
 
     balance: int
+    recorded: int | None = None
     awaiting_marker: frozenset[str] = frozenset()
     in_flight: int = 0
     passes_to: tuple[str, ...] = ()  # it may pass the money that it receives to one of these branches
