@@ -122,7 +122,7 @@ CARTOONS = {
     "The horse delivers pizza": "pizza horse motor-scooter",
     "One whole horse": "drum horse trumpet",
     # The puppy
-    "Two wrongs make a guppy": "cross-mark tropical-fish cross-mark",
+    "One lap, one guppy": "chequered-flag tropical-fish trophy",
     "$20 vanished": "pig money-with-wings magnifying-glass-tilted-left",
     "Ann settles for a guppy": "bone tropical-fish softball",
     "Ann orders a pony": "bone horse couch-and-lamp",

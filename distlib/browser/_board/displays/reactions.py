@@ -106,7 +106,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Everyone gets home": [("Bob", "Two on, two off. I almost miss the ghost.")],
     "Only the liar still has a vote": [("Mal", "It’s so sad when you can’t trust your friends.")],
     "Voted for pizza, got a jet": [("Mal", "Think of it as very fast delivery.")],
-    "Two wrongs make a guppy": [("Bob", "The paperwork is perfect, so I’m taking it for a walk.")],
+    "One lap, one guppy": [("Bob", "It does laps too, and never fetches a thing.")],
     "$20 vanished": [("Ann", "Nobody goes home until we find it.")],
     "Bob can’t be locked out": [("Bob", "You can stall me, but there’s always another lease.")],
     "The score is “Please hold”": [("Bob", "Come on, Hold! I’ve supported them since I was a boy.")],

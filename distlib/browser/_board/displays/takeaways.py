@@ -85,9 +85,9 @@ TAKEAWAYS = {
     ),
     "money in flight": Takeaway(
         "Consistent snapshots",
-        "Round 1’s markers are the Chandy–Lamport algorithm, which takes a consistent snapshot of a running system. "
-        "Apache Flink uses similar markers for its checkpoints. Your stamps and tallies are Mattern’s algorithm, "
-        "which works even if messages arrive out of order.",
+        "Count at the first marker, and add each route’s late money until its own marker arrives. That is the "
+        "Chandy–Lamport algorithm, which takes a consistent snapshot of a system without stopping it. Apache Flink "
+        "uses similar markers for its checkpoints.",
     ),
     "a short log": Takeaway(
         "Presumed abort",
