@@ -8,30 +8,28 @@ from tests.browser.moves import note_and_win
 
 NAME = "everyone has acknowledged"
 NUMBERING = CHANGES[NAME][1]
-CHILLI, RETRACT = "deliver bob>ann _Order(number 1, text Chilli", "timer bob retract"
-GOT = "deliver ann>bob _Got(number {}"
+RESTART, BOB_REPLIES = "timer bob restart", "deliver cat>bob"
+ANN_HAS_SUSHI = ("deliver cat>ann", "deliver ann>bob")
+REPLY = "deliver bob>ann Numbered(number {}, content Ack"
 
 
-def win_after(*keys):
-    return note_and_win(NUMBERING.board(games.arguments(NAME)), *keys)[1]
+def after(*keys):
+    return note_and_win(NUMBERING.board(games.arguments(NAME)), *keys)
 
 
 def test_neither_overtaking_nor_duplicates_beat_numbered_texts_without_a_restart():
-    def have_kept_count(world):
-        bob = world.nodes["bob"]
-        return bob.next_number == 1 + sum(target == "ann" for _, target, _ in world.in_flight)
-
-    assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments}, within=have_kept_count).violations
+    assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments, "timers": 0}).violations
 
 
-def test_restarting_bobs_phone_burns_him_only_if_it_comes_before_his_second_text():
-    assert win_after(CHILLI, "timer bob restart", RETRACT, GOT.format(1))["harm"] == "Bob breathes fire"
-    assert not win_after(CHILLI, RETRACT, "timer bob restart", GOT.format(1))
+def test_the_board_says_why_the_earlier_attacks_fail_against_numbered_texts():
+    overtaking = (*ANN_HAS_SUSHI, BOB_REPLIES, REPLY.format(2))
+    assert "Overtaking won’t work" in after(*overtaking)[0]
+    assert "Resending won’t work" in after(*overtaking, REPLY.format(2))[0]
 
 
-def test_the_acknowledgement_of_bobs_nagging_does_not_make_him_eat():
-    nag = "deliver bob>ann _Order(number 2"
-    assert not win_after(CHILLI, "timer bob nag", nag, RETRACT, GOT.format(2))
+def test_restarting_bobs_phone_splits_the_friends_only_if_it_comes_before_his_reply():
+    assert after(RESTART, *ANN_HAS_SUSHI, BOB_REPLIES, REPLY.format(1))[1]["harm"] == "Twelve new emoji, no Ann"
+    assert not after(BOB_REPLIES, RESTART, *ANN_HAS_SUSHI, REPLY.format(2))[1]
 
 
 def test_a_broken_design_is_diagnosed_by_its_own_fault():
@@ -40,14 +38,6 @@ def test_a_broken_design_is_diagnosed_by_its_own_fault():
     assert "both #1" in notes["ask", "wait"]
     assert "both #1" in notes["backup", "wait"]
     assert "skipped #1" in notes["history", "timeout"]
-
-
-def test_bob_is_burnt_only_if_both_texts_are_number_one_as_the_explanation_says():
-    def is_explained(world):
-        ann, bob = world.nodes["ann"], world.nodes["bob"]
-        return not (bob.is_eating and ann.topping == "Chilli!") or bob.awaited == 1
-
-    assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments, "always": {"why": is_explained}}).violations
 
 
 def test_only_a_duplicate_of_bobs_reply_fools_anns_count():

@@ -1,32 +1,18 @@
-"""The group chat's hotfixes. The first counts a duplicate, and the second is in `chilli.py`."""
+"""The group chat's hotfixes. The first counts a duplicate, and the second is in `chat_numbers.py`."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import Any, Self
+from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.chilli import NUMBERING
+from distlib.browser._board.changes.chat_numbers import NUMBERING, Friend
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.chat import WithoutCat, dinner_of
-from distlib.consistency.broadcast.ordering import Ack, LamportMember
+from distlib.consistency.broadcast.ordering import Ack
 from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
-from distlib.node import Effects, Message, Send, Step, World
-
-_REGRETS = {
-    "ann": ("“But I counted!”", Entry("Sushi for two, all hers", shade=2, symbol="sushi")),
-    "bob": ("“I said it once!”", Entry("Talking to his pizza", shade=1, symbol="pizza")),
-}
-"""Each friend's status and picture once the count has split them up."""
-
-
-class Friend(LamportMember):
-    """A member whose messages never reach Cat."""
-
-    def to_others(self, message: Message) -> Effects:
-        return tuple(Send(other, message) for other in self.others if other != "cat")
+from distlib.node import Effects, Message, Step, World
 
 
 @dataclass(frozen=True)
@@ -65,19 +51,15 @@ class _Counting(WithoutCat):
 
     goal = "Split Ann and Bob up again."
     headline = "One text, counted twice"
+    regrets: ClassVar = {
+        "ann": ("“But I counted!”", Entry("Sushi for two, all hers", shade=2, symbol="sushi")),
+        "bob": ("“I said it once!”", Entry("Talking to his pizza", shade=1, symbol="pizza")),
+    }
 
     def text_from(self, sender: str, phone: Any) -> Entry:
         if _is_one_short(phone, sender):
             return Entry(f"{sender.title()}: 1 text of 2", is_firm=False, symbol="pause")
         return super().text_from(sender, phone)
-
-    def status(self, name: str, world: World) -> Label:
-        if self.harm(world) and name in _REGRETS:
-            return Label(_REGRETS[name][0], "bad")
-        return super().status(name, world)
-
-    def entries(self, name: str, world: World) -> Sequence[Entry]:
-        return [_REGRETS[name][1]] if self.harm(world) and name in _REGRETS else super().entries(name, world)
 
     def message(self, message: Any) -> Label:
         label = super().message(message)

@@ -6,106 +6,15 @@ from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
-from distlib.browser._board.changes.chat import Friend
+from distlib.browser._board.changes.chat_numbers import RESTART, Numbered, NumberingFriend, Numbers
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
-from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.chat import WithoutCat, dinner_of
+from distlib.browser._board.display import Entry, Label, Stake
+from distlib.browser._board.displays.chat import dinner_of
 from distlib.consistency.broadcast.runs import RACE, group
-from distlib.node import Effects, Map, Message, Send, SetTimer, Step, World
+from distlib.node import Effects, Message, Send, SetTimer, Step, World
 
-_BACKUP, _GAP, _RESTART = "backup", "gap", "restart"
-
-
-@dataclass(frozen=True)
-class Numbered(Message):
-    """A message with its sender's sequence number."""
-
-    number: int
-    content: Any
-
-
-@dataclass(frozen=True)
-class _NumberingFriend(Friend):
-    """A member that numbers its messages and reads in FIFO order. Bob's phone can restart and forget its count."""
-
-    last_sent: int = 0
-    last_read: Map = Map()  # for each sender
-    on_hold: frozenset[tuple[str, Numbered]] = frozenset()
-
-    def to_others(self, message: Message) -> Effects:
-        return super().to_others(Numbered(self.last_sent + 1, message))
-
-    def counting(self, effects: Effects) -> Self:
-        """Return this member with its sequence number incremented, if the effects send a message."""
-        return replace(self, last_sent=self.last_sent + any(isinstance(effect, Send) for effect in effects))
-
-    def expected(self, sender: str) -> int:
-        """Return the number of the next message to read from a sender."""
-        return int(self.last_read.get(sender, 0)) + 1
-
-    def on_start(self, saved: tuple[str, ...] | None) -> Step[Self]:
-        node, effects = super().on_start(saved)
-        return node.counting(effects), (*effects, SetTimer(_RESTART, (1, 1))) if self.name == "bob" else effects
-
-    def on_timer(self, timer: Hashable) -> Step[Self]:
-        return replace(self, last_sent=0), ()
-
-    def on_message(self, source: str, message: Any) -> Step[Self]:
-        if message.number < self.expected(source):
-            return self, ()  # a duplicate
-        return replace(self, on_hold=self.on_hold | {(source, message)}).read_on()
-
-    def read_on(self) -> Step[Self]:
-        """Read the messages on hold, as far as the first gap in each sender's numbers."""
-        for sender, message in sorted(self.on_hold, key=repr):
-            if message.number == self.expected(sender):
-                last_read = self.last_read | {sender: message.number}
-                node = replace(self, last_read=last_read, on_hold=self.on_hold - {(sender, message)})
-                node, effects = super(_NumberingFriend, node).on_message(sender, message.content)
-                node, more = node.counting(effects).read_on()
-                return node, (*effects, *more)
-        return self, ()
-
-
-class _Numbers(WithoutCat):
-    """Shows each text's number, the next number on Bob's phone, and any text that Ann has put on hold."""
-
-    def status(self, name: str, world: World) -> Label:
-        phone: Any = world.nodes[name]
-        if name == "bob" and not dinner_of(phone):
-            return Label(f"next text: #{phone.last_sent + 1}", "wait")
-        return super().status(name, world)
-
-    def text_from(self, sender: str, phone: Any) -> Entry:
-        for source, message in phone.on_hold:
-            if source == sender:
-                return Entry(f"{sender.title()}: #{message.number} on hold", is_firm=False, symbol="pause")
-        return super().text_from(sender, phone)
-
-    def message(self, message: Any) -> Label:
-        label = super().message(message.content)
-        return label._replace(text=f"#{message.number} {label.text}")
-
-    def timer(self, name: str, timer: Hashable) -> str:
-        return "Restart phone"
-
-    def is_redundant(self, target: str, message: Any) -> bool:
-        return super().is_redundant(target, message.content if isinstance(message, Numbered) else message)
-
-    def explain(self, step: Happening) -> str:
-        return super().explain(step._replace(subject=step.subject.content)) if type(step.subject) is Numbered else ""
-
-    def stake(self, world: World) -> Stake:
-        stake, ann = super().stake(world), world.nodes["ann"]
-        if gap := _gap(ann):
-            return stake._replace(note=f"Ann won’t leave without Bob’s #{gap}.")
-        return stake
-
-
-def _gap(phone: Any) -> int:
-    """Return the missing sequence number from Bob that is holding up a later text, or 0."""
-    return phone.expected("bob") if phone.on_hold else 0
+_BACKUP, _GAP = "backup", "gap"
 
 
 @dataclass(frozen=True)
@@ -128,7 +37,7 @@ class _Missing(Message):
 
 
 @dataclass(frozen=True)
-class _Phone(_NumberingFriend):
+class _Phone(NumberingFriend):
     """A member that recovers its counter as `resume` says, and either skips a missing number or asks for it."""
 
     resume: str = "history"
@@ -182,7 +91,7 @@ def _have_met(world: World) -> bool:
     return all(dinner_of(world.nodes[name]) == "Pizza" for name in ("ann", "bob"))
 
 
-class _Designs(_Numbers):
+class _Designs(Numbers):
     """Shows any of the designs."""
 
     headline = "Ann eats alone"
@@ -211,7 +120,7 @@ class _Designs(_Numbers):
         return super().message_from(source, message) if isinstance(message, Numbered) else self.message(message)
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return super().timer(name, timer) if timer == _RESTART else "Back up" if timer == _BACKUP else "Time out"
+        return super().timer(name, timer) if timer == RESTART else "Back up" if timer == _BACKUP else "Time out"
 
     def stake(self, world: World) -> Stake:
         stake = super().stake(world)
@@ -269,8 +178,8 @@ _STORIES: dict[str, dict[str, Any]] = {
             Move(_PIZZA, "Here’s #1 at last. Ann reads both texts in order, and joins Bob."),
         ),
         "why": (
-            "The outbox survives a restart, so Bob never reuses a number, and Ann can spot any gap. Because she waits "
-            "for the missing text, she reads his texts in the order he sent them: first in, first out (FIFO)."
+            "Never reuse a number, and never skip one. Then Ann has every idea before she chooses, so she and Bob "
+            "both put pizza first."
         ),
         "last_word": "Counting to two. I was about to suggest that myself.",
     },
@@ -302,7 +211,7 @@ def _draft(resume: str, gap: str) -> Draft:
 BLUEPRINTS = {
     "everyone has acknowledged": Blueprint(
         goal="Get Ann and Bob to the same restaurant.",
-        premise="Pizza or sushi again, with numbered texts. Texts may be late or lost, and Bob’s phone may restart.",
+        premise="Texts keep their numbers. They may be late or lost, and Bob’s phone may restart.",
         decisions=(
             Decision(
                 "resume",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
@@ -95,10 +95,14 @@ class Chat(Story):
     symbols: ClassVar = dict.fromkeys(names, "person")
     headline = "Two tables for one"
     """The harm, once there is a friend at each restaurant."""
+    regrets: ClassVar[Mapping[str, tuple[str, Entry]]] = {}
+    """Each friend's status and picture once they have split up, in place of the usual ones."""
     offline = ""
     """The friend whose phone is dead, if any. The texts to that friend are delayed until after the game."""
 
     def status(self, name: str, world: World) -> Label:
+        if self.harm(world) and name in self.regrets:
+            return Label(self.regrets[name][0], "bad")
         phone = world.nodes[name]
         if dinner := dinner_of(phone):
             return Label("table for one", "bad") if self.is_alone(dinner, world) else Label("out to dinner", "good")
@@ -108,6 +112,8 @@ class Chat(Story):
         return Label(f"wants {DISHES[author].lower()}" if author else "hungry")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
+        if self.harm(world) and name in self.regrets:
+            return [self.regrets[name][1]]
         phone: Any = world.nodes[name]
         if dinner := dinner_of(phone):
             author = _favourite(phone)
