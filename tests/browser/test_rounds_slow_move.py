@@ -8,6 +8,7 @@ import pytest
 
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.browser._board.designs.slow_move import BLUEPRINTS
 from tests.browser.moves import guarantees_broken, note_and_win
 
 NAME = "a file moves slowly"
@@ -51,3 +52,11 @@ def test_the_word_count_catches_one_missing_edit_or_all_four(phrases):
 def test_the_word_count_misses_two_edits_that_cancel_out():
     assert count_after("truly", "sort of")[1]
     assert not count_after(*EDITS)[1]
+
+
+def test_only_holding_early_edits_and_checksumming_the_disk_gets_the_right_words_to_the_tutor():
+    designs = {design["keys"]: design for design in BLUEPRINTS[NAME].level(games.arguments(NAME))["designs"]}
+    assert [keys for keys, design in designs.items() if design["verdict"] == "holds"] == [("hold", "disk")]
+    assert designs["apply", "disk"]["harm"] == "The insult comes back"
+    assert designs["return", "disk"]["harm"] == "Round and round it goes"
+    assert designs["hold", "file"]["harm"] == designs["hold", "edit"]["harm"] == "The tutor is not amused"

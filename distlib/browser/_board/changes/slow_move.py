@@ -14,7 +14,7 @@ from distlib.browser._board.displays.slow_move import CarefulMove
 from distlib.browser._board.displays.story import Story
 from distlib.node import Message, Node, Save, Send, SetTimer, World
 
-_HOPS_IN_A_LOOP = 3  # there, back and there again
+HOPS_IN_A_LOOP = 3  # there, back and there again
 _PHRASES = ("My tutor is", "sort of", "truly", "an old bore", "a real genius")
 """Every phrase that Ann's essay can contain, in reading order."""
 _DRAFT, _FINAL = ("My tutor is", "sort of", "an old bore"), ("My tutor is", "truly", "a real genius")
@@ -51,6 +51,15 @@ class Edit(Message):
     phrase: str
     is_cut: bool = False
 
+    def applied_to(self, text: Sequence[str]) -> tuple[str, ...]:
+        """Return a text with this edit made."""
+        return in_reading_order({*text} - {self.phrase} if self.is_cut else {*text, self.phrase})
+
+
+def in_reading_order(phrases: set[str]) -> tuple[str, ...]:
+    """Return the text that consists of these phrases."""
+    return tuple(sorted(phrases, key=_PHRASES.index))
+
 
 @dataclass(frozen=True)
 class WordCount(Message):
@@ -73,8 +82,7 @@ class _CountingServer(Node[Any, Any]):
         return (self if saved is None else replace(self, text=saved)), ()
 
     def on_edit(self, server: str, phrase: str, is_cut: bool) -> Any:
-        kept = {*self.text} - {phrase} if is_cut else {*self.text, phrase}
-        text = tuple(sorted(kept, key=_PHRASES.index))
+        text = Edit(phrase, is_cut).applied_to(self.text)
         return replace(self, text=text), (Save(text), _REPORT)
 
     def on_timer(self, report: str) -> Any:
@@ -85,26 +93,27 @@ class _CountingServer(Node[Any, Any]):
 
 
 @dataclass(frozen=True)
-class _Author(Node[Any, Any]):
+class Author(Node[Any, Any]):
     """A client that has finished editing, and takes no further steps."""
 
     def on_start(self, saved: None) -> Any:
         return self, ()
 
 
-def _text(world: World, name: str) -> tuple[str, ...]:
+def text_of(world: World, name: str) -> tuple[str, ...]:
+    """Return the phrases in a server's copy of the essay."""
     server: Any = world.nodes[name]
     return tuple(server.text)
 
 
 def _final_version_is_kept(world: World) -> bool:
     """One of the servers has the essay as Ann last saved it."""
-    return any(_text(world, name) == _FINAL for name in SERVERS)
+    return any(text_of(world, name) == _FINAL for name in SERVERS)
 
 
 def no_forwarding_loop(world: World) -> bool:
     """No save goes back and forth between the servers."""
-    return _hops(world) < _HOPS_IN_A_LOOP
+    return _hops(world) < HOPS_IN_A_LOOP
 
 
 def _hops(world: World) -> int:
@@ -116,7 +125,7 @@ def _with_four_edits_in_flight() -> dict[str, Any]:
     old, new = _CountingServer(_FINAL), _CountingServer(_DRAFT)
     edits = (Edit("an old bore", is_cut=True), Edit("truly"), Edit("sort of", is_cut=True), Edit("a real genius"))
     return {
-        "nodes": {"s1": old, "s2": new, "client": _Author()},
+        "nodes": {"s1": old, "s2": new, "client": Author()},
         "start": {
             "s1": (old, (Save(_FINAL), *(Send("s2", edit) for edit in edits))),
             "s2": (new, (Save(_DRAFT), _REPORT)),
@@ -172,7 +181,7 @@ class _Looping(Forwarded):
         return super().explain(step)
 
 
-class _Counted(Story):
+class Counted(Story):
     """Shows both copies of the essay, word for word."""
 
     goal = "Make Ann hand in the wrong words."
@@ -183,14 +192,14 @@ class _Counted(Story):
 
     def status(self, name: str, world: World) -> Label:
         if name == "client":
-            return Label("will hand in the new copy" if _text(world, "s1") else "has handed it in")
-        words = _word_count(_text(world, name))
+            return Label("will hand in the new copy" if text_of(world, "s1") else "has handed it in")
+        words = _word_count(text_of(world, name))
         return Label(f"{words} words" if words else "now a fish tank")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == "client":
-            return [Entry(f"“{' '.join(_text(world, 's2'))}”", symbol="page")]
-        phrases = [Entry(phrase, shade=_PHRASES.index(phrase)) for phrase in _text(world, name)]
+            return [Entry(f"“{' '.join(text_of(world, 's2'))}”", symbol="page")]
+        phrases = [Entry(phrase, shade=_PHRASES.index(phrase)) for phrase in text_of(world, name)]
         return phrases or [Entry("A guppy", shade=1, symbol="fish")]
 
     def disk(self, name: str, saved: Any) -> str:
@@ -206,8 +215,8 @@ class _Counted(Story):
 
     def stake(self, world: World) -> Stake:
         if self.harm(world):
-            return Stake(f"Ann hands in “{' '.join(_text(world, 's2'))}”.", "bad")
-        if _text(world, "s2") == _FINAL:
+            return Stake(f"Ann hands in “{' '.join(text_of(world, 's2'))}”.", "bad")
+        if text_of(world, "s2") == _FINAL:
             return Stake("It worked: the new copy has all four edits.")
         return Stake("Ann is waiting for the word counts to match.", "wait")
 
@@ -215,10 +224,10 @@ class _Counted(Story):
         return "" if _final_version_is_kept(world) else "Right length, wrong essay"
 
     def explain(self, step: Happening) -> str:
-        own = _word_count(_text(step.before, "s1"))
+        own = _word_count(text_of(step.before, "s1"))
         match step.subject:
             case Edit():
-                return f"The new copy now reads “{' '.join(_text(step.after, 's2'))}”."
+                return f"The new copy now reads “{' '.join(text_of(step.after, 's2'))}”."
             case WordCount() if not own:
                 return "Guppies can’t count."
             case WordCount(words=words) if words != own:
@@ -257,14 +266,14 @@ _SHORTCUTS = (
         boast="No more bouncing. And hold back any edit you like: I count every word.",
         last_word="Seven words out, seven in. I don’t read them, I’m not nosy.",
         star=0,
-        rule="Once the word counts match, the old server wipes its disk, and Ann hands in the new server’s copy.",
+        rule="The old server stays in charge until the word counts match. Then Ann hands in the new copy.",
         so_far="Ann made four edits after her rude draft had moved. The old server saved and forwarded them.",
         why=(
             "“An old bore” and “a real genius” are both three words long, so the count couldn’t tell them apart. "
             "Real systems compare a checksum, a number that depends on what the text says, not just its length."
         ),
         hint="One missing edit changes the count. What about two?",
-        display=_Counted(),
+        display=Counted(),
         arguments=_with_four_edits_in_flight(),
     ),
 )

@@ -1,179 +1,257 @@
-"""The blueprint for a move that turns no save away: what each server does with a save while the file is in flight."""
+"""The blueprint for moving an essay that is being edited: what to do with an early edit, and what to checksum."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
+from zlib import crc32
 
-from distlib.browser._board.changes.essay import TrustingClient, runs
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.changes.slow_move import Forward, Forwarded, ForwardingServer, no_forwarding_loop
+from distlib.browser._board.changes.slow_move import HOPS_IN_A_LOOP, Author, Counted, Edit, in_reading_order, text_of
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
-from distlib.browser._board.display import Label
-from distlib.browser._board.displays.essay import disks_with_essay, sharding
-from distlib.node import Send, World
+from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.node import Message, Node, Save, Send, World
+
+_CUT, _ADD = Edit("an old bore", is_cut=True), Edit("a real genius")
+_DRAFT, _FINAL = ("My tutor is", _CUT.phrase), ("My tutor is", _ADD.phrase)
+
+
+def _checksum(*phrases: str) -> int:
+    return 100 + crc32(" ".join(phrases).encode()) % 900
+
+
+_EXPECTED = {"file": _checksum(*_DRAFT), "edit": _checksum(_ADD.phrase), "disk": _checksum(*_FINAL)}
+"""The checksum that the old server waits for, for each thing that the servers might check."""
 
 
 @dataclass(frozen=True)
-class _OpenServer(ForwardingServer):
-    """An old server that keeps accepting writes after it has sent the chunk, and forwards each of them as well."""
+class _File(Message):
+    """Old server to new server: the essay as it was when the move began."""
 
-    has_sent_chunk: bool = False
-
-    def on_give(self, directory: str, move: int, target: str) -> Any:
-        _, effects = super().on_give(directory, move, target)
-        return _OpenServer(self.copy, has_sent_chunk=True), effects[1:]  # without the Save that freezes it
-
-    def on_write(self, client: str, word: str) -> Any:
-        node, effects = super().on_write(client, word)
-        return node, (*effects, Send("s2", Forward(word))) if self.has_sent_chunk and node != self else effects
-
-
-class _PromisingServer(ForwardingServer):
-    """An old server that acknowledges a write as it forwards it."""
-
-    def on_write(self, client: str, word: str) -> Any:
-        node, effects = super().on_write(client, word)
-        promise = Send(client, sharding.Answer(((client, word),)))
-        return node, effects if self.copy.state == sharding.SERVES else (*effects, promise)
-
-
-class _HastyServer(ForwardingServer):
-    """A new server that saves a write even if the chunk hasn't arrived."""
-
-    def on_forward(self, source: str, word: str, hops: int) -> Any:
-        node = replace(self, copy=self.copy._replace(state=sharding.SERVES))
-        return ForwardingServer.on_forward(node, source, word, hops)
+    text: tuple[str, ...]
 
 
 @dataclass(frozen=True)
-class _QueueingServer(ForwardingServer):
-    """A new server that queues a write until the chunk has arrived."""
+class _Bounced(Message):
+    """An edit that has been sent back. It has travelled between the servers `hops` times."""
 
-    queued: str | None = None
-
-    def on_forward(self, source: str, word: str, hops: int) -> Any:
-        if self.copy.state == sharding.SERVES:
-            return super().on_forward(source, word, hops)
-        return replace(self, queued=word), ()
-
-    def on_take(self, server: str, move: int, text: Any) -> Any:
-        node, installing = super().on_take(server, move, text)
-        if not self.queued:
-            return node, installing
-        node, writing = replace(node, queued=None).on_write("client", self.queued)
-        return node, (*installing, *writing)
+    edit: Edit
+    hops: int
 
 
-class _Handover(Forwarded):
-    """Shows what the new server does with a save that arrives before the file."""
+@dataclass(frozen=True)
+class _Checksum(Message):
+    """New server to old server: the checksum of whatever the design checks."""
+
+    value: int
+
+
+@dataclass(frozen=True)
+class _OldServer(Node[Any, Any]):
+    """A server that has saved and forwarded the edits, and deletes its copy when it gets the expected checksum."""
+
+    expected: int
+    text: tuple[str, ...] = _FINAL
+
+    def on_start(self, saved: Any) -> Any:
+        return (self if saved is None else replace(self, text=saved)), ()
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if isinstance(message, _Bounced):
+            return self, (Send(source, replace(message, hops=message.hops + 1)),)
+        return (replace(self, text=()), (Save(()),)) if message.value == self.expected else (self, ())
+
+
+@dataclass(frozen=True)
+class _NewServer(Node[Any, Any]):
+    """A server that applies the file and each edit once. `early` says what it does with an edit before the file."""
+
+    early: str
+    checks: str
+    text: tuple[str, ...] = ()
+    has_file: bool = False
+    held: frozenset[Edit] = frozenset()
+    applied: frozenset[Edit] = frozenset()
+
+    def on_start(self, saved: Any) -> Any:
+        return saved or self, ()
+
+    def on_message(self, source: str, message: Any) -> Any:
+        if isinstance(message, _File):
+            return (self, ()) if self.has_file else self._install(message.text)
+        edit, hops = (message.edit, message.hops) if isinstance(message, _Bounced) else (message, 1)
+        if edit in self.applied:
+            return self, ()
+        if self.has_file or self.early == "apply":
+            return self._apply({edit})
+        if self.early == "hold":
+            return replace(self, held=self.held | {edit}), ()
+        return self, (Send(source, _Bounced(edit, hops + 1)),)
+
+    def _install(self, draft: tuple[str, ...]) -> Any:
+        merged = replace(self, text=in_reading_order({*self.text, *draft}), has_file=True, held=frozenset())
+        node, effects = merged._apply({*self.held})
+        return node, (*effects, Send("s1", _Checksum(_checksum(*draft)))) if self.checks == "file" else effects
+
+    def _apply(self, edits: set[Edit]) -> Any:
+        text = self.text
+        for edit in edits:
+            text = edit.applied_to(text)
+        node = replace(self, text=text, applied=self.applied | edits)
+        sums = {"file": [], "edit": sorted(_checksum(edit.phrase) for edit in edits), "disk": [_checksum(*text)]}
+        reports = sums[self.checks] if self.has_file else []
+        return node, (Save(node), *(Send("s1", _Checksum(value)) for value in reports))
+
+
+def _is_handed_in(world: World) -> bool:
+    return not text_of(world, "s1")
+
+
+def _final_version_is_kept(world: World) -> bool:
+    """One of the servers has the essay as Ann last saved it."""
+    return _FINAL in (text_of(world, "s1"), text_of(world, "s2"))
+
+
+def _no_edit_is_undone(world: World) -> bool:
+    """A phrase that the new server has cut stays out of its copy."""
+    server: Any = world.nodes["s2"]
+    return _CUT not in server.applied or _CUT.phrase not in server.text
+
+
+def _no_edit_bounces(world: World) -> bool:
+    """No edit goes back and forth between the servers."""
+    return all(getattr(message, "hops", 0) < HOPS_IN_A_LOOP for *_, message in world.in_flight)
+
+
+class _Checked(Counted):
+    """Shows both copies of the essay, and the checksum that the old server is waiting for."""
 
     triumph = "Saved in mid-move"
-    cause = "Ann has seen “Saved”, but no disk has her essay."
 
     def status(self, name: str, world: World) -> Label:
-        is_queued = getattr(world.nodes[name], "queued", None)
-        return Label("holding the save", "wait") if is_queued else super().status(name, world)
+        server: Any = world.nodes[name]
+        if name == "s1" and server.text:
+            return Label(f"expects checksum {server.expected}")
+        if name == "s2" and server.held:
+            return Label("holding an edit", "wait")
+        if name == "s2":
+            return Label("has the draft" if server.has_file else "expects the draft")
+        return super().status(name, world)
 
-    def outlook(self, world: World) -> tuple[str, str]:
-        new_server: Any = world.nodes["s2"]
-        if "s2" not in disks_with_essay(world):
-            return super().outlook(world)
-        if new_server.copy.move:
-            return "The essay is safe on the new disk.", "good"
-        return "The blank file is still on its way.", "wait"
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        if name == "s1" or text_of(world, "s2"):
+            return super().entries(name, world)
+        return [Entry("Nothing yet", is_firm=False, symbol="blank")]
+
+    def disk(self, name: str, saved: Any) -> str:
+        return super().disk(name, getattr(saved, "text", saved))
+
+    def message(self, message: Any) -> Label:
+        match message:
+            case _File():
+                return Label("Rude draft", symbol="parcel")
+            case _Checksum(value):
+                return Label(f"Checksum {value}")
+            case _Bounced(edit):
+                return super().message(edit)._replace(tone="wait")
+        return super().message(message)
+
+    def explain(self, step: Happening) -> str:
+        return ""  # every move has a note in its script
+
+    def stake(self, world: World) -> Stake:
+        if _is_handed_in(world):
+            return Stake(f"Ann hands in “{' '.join(text_of(world, 's2'))}”.", "bad" if self.harm(world) else "good")
+        if not _no_edit_bounces(world):
+            return Stake("Each server passes the edit to the other.", "bad")
+        if not _no_edit_is_undone(world):
+            return Stake("The copies can never match, so Ann can’t hand in.", "bad")
+        return Stake("Ann is waiting for the checksums to match.", "wait")
+
+    def harm(self, world: World) -> str:
+        if not _final_version_is_kept(world):
+            return "The tutor is not amused"
+        if not _no_edit_bounces(world):
+            return "Round and round it goes"
+        return "" if _no_edit_is_undone(world) else "The insult comes back"
 
 
 class _Attack(NamedTuple):
-    """The engineer's moves once the blank file has left, and what the board says about their result."""
+    """The engineer's moves, and what the board says about their result."""
 
     moves: Sequence[Move]
     why: str
     last_word: str
 
 
-_FILE_LEAVES = Move("deliver directory>s1")
-_SAVE, _FORWARDED, _FILE = "deliver client>s1 Write", "deliver s1>s2 Forward", "deliver s1>s2 Take"
-_IS_FORWARDED = Move(_SAVE, "The old server is frozen, so it forwards the save, and promises Ann nothing.")
-_IS_LOST = Move("lose s1>s2 Forward", "The engineer loses the forwarded copy of the save.")
+_FILE, _CHECKSUM = "deliver s1>s2 _File", "deliver s2>s1 _Checksum"
+_CUTTING, _ADDING = (f"deliver s1>s2 Edit(phrase {edit.phrase}" for edit in (_CUT, _ADD))
+_IT_MATCHES = Move(_CHECKSUM, "The checksums match, so the old server wipes its disk. In go the fish.")
 
-_LEFT_BEHIND = _Attack(
-    (
-        Move(_SAVE, "The old server saves the essay, tells Ann that it’s safe, and forwards a copy."),
-        _IS_LOST,
-        Move("deliver s1>client"),
-        Move(_FILE, "The file arrives, still blank."),
-        Move("deliver s2>directory"),
-        Move("deliver directory>s1 Drop", "The old server wipes its disk, and the only copy of the essay with it."),
+_ATTACKS = {
+    "file": _Attack(
+        (Move(_FILE, "The engineer delays both edits. The draft arrives, perfect in every rude detail."), _IT_MATCHES),
+        why="The draft arrives intact, but its checksum says nothing about the edits that are still in flight.",
+        last_word="Not one letter was damaged. That’s rather the problem.",
     ),
-    why=(
-        "If the forwarded copy is lost, only the old disk has the essay, and that disk gets wiped. "
-        "Ann has already seen “Saved”, so she never retries."
+    "edit": _Attack(
+        (
+            Move(_FILE, "The draft arrives."),
+            Move(_ADDING, "Ann’s last edit overtakes her first, and the new server sends its checksum."),
+            _IT_MATCHES,
+        ),
+        why="The last edit can overtake an earlier one, so the old disk is wiped while the cut is still in flight.",
+        last_word="A bore and a genius. I call that a balanced essay.",
     ),
-    last_word="I did forward it. I never said it would arrive.",
-)
-_EMPTY_PROMISE = _Attack(
-    (Move(_SAVE, "The old server forwards the save, and tells Ann “Saved”."), _IS_LOST, Move("deliver s1>client")),
-    why=(
-        "If the forwarded save is lost, no disk has the essay. "
-        "The old server has already told Ann “Saved”, so she never retries."
+    "return": _Attack(
+        (
+            Move(_CUTTING, "The engineer delays the draft, so the new server sends the edit back."),
+            Move("deliver s2>s1", "The old server forwards every edit, so off it goes again."),
+        ),
+        why="The old server forwards every edit, so an early one bounces between the servers until the draft arrives.",
+        last_word="I could watch this all day. In fact, I intend to.",
     ),
-    last_word="“Saved”, “posted”… they’re very similar words.",
-)
-_LOOP = _Attack(
-    (
-        _IS_FORWARDED,
-        Move(_FORWARDED, "The engineer delays the file, so the new server sends the save back."),
-        Move("deliver s2>s1", "The old server is still frozen, so it forwards the save again."),
+    "apply": _Attack(
+        (
+            Move(_CUTTING, "The cut arrives first. There’s nothing to cut yet, so that was easy. Done!"),
+            Move(_FILE, "Here comes the draft, insult and all. The cut has already been used up."),
+        ),
+        why="An early cut finds nothing to cut, and then the draft brings the insult. The copies will never match.",
+        last_word="Every envelope arrived. I merely chose the order.",
     ),
-    why="Until the file arrives, neither server will keep the save, so it bounces between them, as in round 2.",
-    last_word="I could watch this all day. In fact, I intend to.",
-)
-_OVERWRITTEN = _Attack(
-    (
-        _IS_FORWARDED,
-        Move(_FORWARDED, "The new server doesn’t wait for the file. It saves the essay, and tells Ann that it’s safe."),
-        Move("deliver s2>client"),
-        Move(_FILE, "Here is the file at last! The new server installs it, blank, right over Ann’s essay."),
+    "hold": _Attack(
+        (
+            Move(_ADDING, "The engineer delays the draft. Nothing bounces, because the new server holds the edit."),
+            Move(_FILE, "The draft arrives. The new server applies the edit, and sends the checksum of its disk."),
+            Move(_CHECKSUM, "No match, because the cut is missing. The old server keeps its copy."),
+            Move(_CUTTING, "The engineer gives in. Out goes the insult, and the checksum changes."),
+            Move(f"{_CHECKSUM}(value {_EXPECTED['disk']}", _IT_MATCHES.note),
+        ),
+        why=(
+            "An edit waits for the draft that it changes. The old disk is wiped only once both disks have the same "
+            "checksum, so a missing edit shows up. Check the result, not the envelopes."
+        ),
+        last_word="Top marks for Ann, a home for the fish, and nothing for me.",
     ),
-    why="The new server saves the essay, and then installs the late blank file right over it.",
-    last_word="I didn’t lose a single envelope. I just took my time with one.",
-)
-_FOILED = _Attack(
-    (
-        _IS_FORWARDED,
-        Move(_FORWARDED, "Your old trick: the save arrives before the blank file. But the new server holds it."),
-        Move(_FILE, "The new server installs the file, writes the essay into it, and only then replies to Ann."),
-        Move("deliver s2>client"),
-        Move("deliver s2>directory", "The move is complete, so the old server is told to delete its copy."),
-        Move("deliver directory>s1 Drop", "The old server wipes its disk, which held only a blank page."),
-    ),
-    why=(
-        "The new server holds the save until the file arrives, so nothing bounces or gets overwritten. "
-        "Ann sees “Saved” only once the new disk has her essay, so if an envelope is lost, she retries."
-    ),
-    last_word="She thinks the Wi-Fi was slow for a moment. All that work, and no credit.",
-)
-
-_OLD_SERVERS = {"accept": _OpenServer, "promise": _PromisingServer, "forward": ForwardingServer}
-_NEW_SERVERS = {"return": ForwardingServer, "queue": _QueueingServer, "save": _HastyServer}
-_ATTACKS_ON_OLD = {"accept": _LEFT_BEHIND, "promise": _EMPTY_PROMISE}
-_ATTACKS_ON_NEW = {"return": _LOOP, "queue": _FOILED, "save": _OVERWRITTEN}
+}
+"""The engineer's attacks, keyed by the option that each exploits. The attack on "hold" fails."""
 
 
-def _draft(late: str, early: str) -> Draft:
-    attack = _ATTACKS_ON_OLD.get(late, _ATTACKS_ON_NEW[early])
-    nodes = runs.chunk(server=_OLD_SERVERS[late]) | {"s2": _NEW_SERVERS[early](), "client": TrustingClient()}
+def _draft(early: str, checks: str) -> Draft:
+    attack = _ATTACKS[early if checks == "disk" else checks]
+    old = _OldServer(_EXPECTED[checks])
+    sent = (Send("s2", message) for message in (_File(_DRAFT), _CUT, _ADD))
+    claims = {"nothing lost": _final_version_is_kept, "no loop": _no_edit_bounces, "edits last": _no_edit_is_undone}
     return Draft(
-        display=_Handover(),
+        display=_Checked(),
         arguments={
-            "nodes": nodes,
-            "start": {"directory": nodes["directory"].on_timer("move")},  # the network can still delay this order
-            "always": {"nothing lost": sharding.nothing_lost, "no loop": no_forwarding_loop},
+            "nodes": {"s1": old, "s2": _NewServer(early, checks), "client": Author()},
+            "start": {"s1": (old, (Save(_FINAL), *sent))},
+            "always": claims,
         },
-        so_far="The blank file has just left, and Ann’s save is about to reach the old server.",
-        script=(_FILE_LEAVES, *attack.moves),
+        so_far="The old server has sent Ann’s rude draft, and then her two edits.",
+        script=attack.moves,
         why=attack.why,
         last_word=attack.last_word,
     )
@@ -181,41 +259,39 @@ def _draft(late: str, early: str) -> Draft:
 
 BLUEPRINTS = {
     "a file moves slowly": Blueprint(
-        goal="Keep a “Saved” essay safe, and stop saves from bouncing.",
-        premise="The engineer can delay, duplicate or lose any envelope. Ann retries until she sees “Saved”.",
+        goal="Move Ann’s essay, with all of her edits.",
+        premise="The old server sends her draft, and then forwards each edit. They can arrive in any order.",
         decisions=(
-            Decision(
-                "late",
-                "What does the old server do?",
-                (
-                    Option("accept", "Save it, and forward a copy", "Write to the old disk, and say “Saved”.", "disk"),
-                    Option("promise", "Forward it, and say “Saved”", "Ann doesn’t have to wait for a disk.", "bolt"),
-                    Option("forward", "Forward it, and say nothing", "Ann waits to hear from the new server.", "send"),
-                ),
-                (
-                    Panel("@s1 package", "8:58. The old server sends Ann’s file, still blank."),
-                    Panel("tropical-fish hourglass-not-done", "Its disk isn’t wiped yet. The fish must wait."),
-                    Panel("ann/worried envelope", "8:59. Ann’s save reaches the old server."),
-                ),
-            ),
             Decision(
                 "early",
                 "What does the new server do?",
                 (
-                    Option("return", "Send an early save back", "The old server still has a copy of the file.", "undo"),
-                    Option("queue", "Hold an early save", "Ann waits until the blank file has arrived.", "pause"),
-                    Option(
-                        "save", "Write an early save to disk", "Say “Saved” now, and install the file later.", "page"
-                    ),
+                    Option("apply", "Apply an early edit now", "Tick it off, and add the draft when it comes.", "bolt"),
+                    Option("hold", "Hold an early edit", "Leave it unopened until the draft comes.", "pause"),
+                    Option("return", "Send an early edit back", "The old server has the whole essay.", "undo"),
                 ),
                 (
-                    Panel("snail package", "The blank file is taking the scenic route."),
-                    Panel("envelope @s2", "Ann’s forwarded save reaches the new server first."),
-                    Panel("ann/worried alarm-clock", "Thirty seconds to nine. Ann bites her nails."),
+                    Panel("snail package", "Ann’s draft sets off: “My tutor is an old bore”."),
+                    Panel("ann/worried scissors", "Ann thinks again, and cuts “an old bore”."),
+                    Panel("envelope @s2", "Her edit reaches the new server before the draft."),
+                ),
+            ),
+            Decision(
+                "checks",
+                "What should the new server checksum?",
+                (
+                    Option("file", "Checksum the draft on arrival", "It must match the draft that was sent.", "parcel"),
+                    Option("edit", "Checksum the last edit", "It must match the last edit that Ann made.", "page"),
+                    Option("disk", "Checksum the new disk", "It must match the old disk.", "disk"),
+                ),
+                (
+                    Panel("ann/happy memo", "Ann’s last edit adds “a real genius”."),
+                    Panel("abacus @s2", "A checksum is a number that changes if any word does."),
+                    Panel("@s1 tropical-fish", "One matching checksum, and the old disk is wiped."),
                 ),
             ),
         ),
         draft=_draft,
-        is_done=sharding.cleaned_up,
+        is_done=_is_handed_in,
     )
 }

@@ -161,7 +161,9 @@ class _SlowMove(_Deadline):
     )
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
     prelude = ("timer directory move", "deliver directory>s1")
-    opening = "Ann pressed Save just as her file began to move. If she gets no reply, she can ask for directions."
+    opening = (
+        "Ann pressed Save as her file began to move. Until she sees “Saved”, she obeys any directions that arrive."
+    )
     experiments = (
         Experiment(
             "Cold shoulder",
@@ -190,9 +192,9 @@ class _SlowMove(_Deadline):
             hint="New directions can’t change an envelope that Ann has already sent. How long can you delay one?",
             headline="The guppy ate my homework",
             why=(
-                "Ann addressed her save to the old server, but by the time you delivered it, the fish had moved in. "
-                "New directions can’t fix a message that is already in flight. "
-                "Engineers call an out-of-date address stale."
+                "Ann’s save arrived after the fish, so its address was out of date, or stale. "
+                "Only a server that stores the essay says “Saved”. "
+                "Until one does, Ann keeps her copy, and obeys any directions that arrive."
             ),
             last_word="It’s our new liquid-cooled storage.",
             on_loss="A lost save lands nowhere. It has to be delivered.",
@@ -201,7 +203,7 @@ class _SlowMove(_Deadline):
         Guarantee(
             "Once Ann finds the new server, she stays.",
             is_misdirected,
-            rule="Ann follows the librarian’s directions, and the librarian never switches back to the old server.",
+            rule="Ann obeys any directions that arrive. The librarian never switches back to the old server.",
             hint="Ann can ask twice. Must the answers arrive in order?",
             headline="Sent to the wrong door",
             why=(
@@ -213,7 +215,7 @@ class _SlowMove(_Deadline):
         ),
         Guarantee(
             "If a server says “Saved”, the essay is safe.",
-            rule="The old server stays frozen until the move is done. The new server installs the file only once.",
+            rule="Only a server that stores the essay says “Saved”. A frozen server stores nothing new.",
         ),
     )
     hint = "The essay could be left behind, overwritten or deleted too early. Can you make any of those happen?"
