@@ -131,7 +131,8 @@ class _Updating(Numbers):
         return False
 
     def explain(self, step: Happening) -> str:
-        old, new = step.before.nodes[step.name], step.after.nodes[step.name]
+        old: Any = step.before.nodes[step.name]
+        new = step.after.nodes[step.name]
         if step.subject == RESTART:
             news = "Bob’s phone restarts with 12 new emoji, and counts from #1 again."
             return f"{news} But “Got it” has already gone out as #2." if has_seen(old, "cat") else news
