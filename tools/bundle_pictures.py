@@ -29,7 +29,6 @@ EMOJI = {
     "blank": "blank-page",
     "bolt": "face-with-symbols-on-mouth",
     "check": "check-mark-button",
-    "chilli": "hot-pepper",
     "cross": "cross-mark",
     "crown": "crown",
     "cup": "hot-beverage",

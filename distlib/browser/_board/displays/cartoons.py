@@ -54,6 +54,8 @@ CARTOONS = {
     "The essay survives": "memo graduation-cap hundred-points",
     "Round and round it goes": "memo carousel-horse dizzy",
     "Right length, wrong essay": "abacus memo teacher",
+    "The tutor is not amused": "memo teacher anger-symbol",
+    "The insult comes back": "scissors boomerang memo",
     "Saved in mid-move": "delivery-truck memo hundred-points",
     "The guppy ate my homework": "memo tropical-fish graduation-cap",
     "Ann hands in the rude draft": "memo face-with-symbols-on-mouth teacher",
@@ -100,7 +102,7 @@ CARTOONS = {
     "Same texts, same table": "ann/happy clinking-glasses bob/happy",
     "Two tables for one": "pizza broken-heart sushi",
     "One text, counted twice": "speech-balloon parrot speech-balloon",
-    "Bob breathes fire": "hot-pepper fire fire-extinguisher",
+    "Twelve new emoji, no Ann": "pizza mobile-phone loudly-crying-face",
     # The fairground
     "Stranded on the Ferris wheel": "crescent-moon ferris-wheel dog-face",
     "A ghost on the Ferris wheel": "crescent-moon ghost ferris-wheel",

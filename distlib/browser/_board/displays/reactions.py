@@ -95,6 +95,8 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "Alice pays twice": [("Alice", "I like Bob, but not twice as much.")],
     "Round and round it goes": [("Ann", "My essay has travelled more than I have.")],
     "Right length, wrong essay": [("Ann", "“Truly”? It was politer before I edited it!")],
+    "The tutor is not amused": [("Ann", "At least the insult arrived without a single typo.")],
+    "The insult comes back": [("Ann", "I cut that! I remember enjoying it, and then cutting it.")],
     "Saved in mid-move": [("Ann", "That took a second longer than usual. Is something wrong?")],
     "It arrived before it left": [("Auditor", "I don’t have a form for time travel.")],
     "Stranded on the Ferris wheel": [
@@ -162,7 +164,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "The horse delivers pizza": [("Mayor", "Why does the back of my horse smell of pepperoni?")],
     "One whole horse": [("Mayor", "A head at one end and a tail at the other. I could weep.")],
     "One text, counted twice": [("Ann", "I did think that Bob was repeating himself.")],
-    "Bob breathes fire": [("Bob", "On the bright side, the phone is much faster now.")],
+    "Twelve new emoji, no Ann": [("Bob", "On the bright side, the phone is much faster now.")],
     "Bob is left outside": [("Bob", "If I press my ear to the door, I can hear the drums.")],
     "The gold is left in the street": [("Cat", "A nice man in a mask has offered to look after it.")],
     "The horse retires rich": [("Dan", "He’s sent a postcard. He has his own stable, with a pool.")],

@@ -44,8 +44,8 @@ TAKEAWAYS = {
     ),
     "a file moves slowly": Takeaway(
         "Moving live data",
-        "Databases often pause writes to a piece of data while it moves between servers, because a short wait is "
-        "better than a lost write. Users retry, as Ann did, or the new server queues their writes until it is ready.",
+        "Databases move live data as you moved Ann’s essay: copy it, apply the edits made since, and compare checksums "
+        "of both copies before deleting the old one. Checking the result, not each envelope, is an end-to-end check.",
     ),
     "vote, then save": Takeaway(
         "Write-ahead logging",
@@ -109,9 +109,9 @@ TAKEAWAYS = {
     ),
     "everyone has acknowledged": Takeaway(
         "Total-order broadcast",
-        "Your numbers keep each friend’s texts in order (FIFO), so no earlier idea can be missed. “Pizza beats sushi” "
-        "then ranks the ideas of different friends, the same way on every phone. Servers use those two steps to "
-        "apply updates in one agreed order, which is called total-order broadcast.",
+        "Ann saw “Sushi” first and Bob saw “Pizza” first, yet your design made both put pizza first. Replace the "
+        "friends with servers, and the ideas with updates. If each waits until nothing is missing, and sorts by the "
+        "same rule, all apply the updates in the same order. That’s total-order broadcast.",
     ),
     "an audit without locks": Takeaway(
         "Snapshot reads",
