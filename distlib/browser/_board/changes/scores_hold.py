@@ -117,8 +117,6 @@ class _Holding(Scores):
 
     def status(self, name: str, world: World) -> Label:
         node = node_of(name, world)
-        if name == "cache" and node.holder:
-            return Label(f"leased to {holder_of(world)}", "calm" if self._is_lease_in_flight(world) else "wait")
         if name not in FANS:
             return Label("very wrong", "bad") if name == "cache" and self.harm(world) else super().status(name, world)
         if node.state == "waiting":
@@ -126,9 +124,6 @@ class _Holding(Scores):
         if node_of("cache", world).pages and node.heard:
             return Label("has the score", "good") if node.heard == SCORE else Label("humming along")
         return Label("has the lease" if holder_of(world) == FANS[name] else "lease expired", "wait")
-
-    def _is_lease_in_flight(self, world: World) -> bool:
-        return ("cache", node_of("cache", world).holder, site.Miss()) in world.in_flight
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         node = node_of(name, world)

@@ -12,7 +12,7 @@ from distlib.browser._board.changes.scores_hold import ERROR, ON_HOLD
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores import Leased
 from distlib.browser._board.displays.scores_nodes import runs, site
-from distlib.browser._board.displays.scores_story import FANS, Scores, node_of, scoreboard
+from distlib.browser._board.displays.scores_story import FANS, Scores, holder_of, node_of, scoreboard
 from distlib.node import CancelTimer, Message, Node, Send, World
 
 OLD, NEW = "1–1", "2–1"
@@ -175,7 +175,7 @@ class Live(Scores):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "cache" and node.holder:
-            return Label(f"lease {node.lease}: {FANS[node.holder]}", "wait")
+            return Label(f"lease {node.lease}: {FANS[node.holder]}")
         if name == "cache" and not is_fresh(world):
             return Label("stale", "bad")
         if name in FANS and node.state == "served" and node.score == OLD:
@@ -195,7 +195,7 @@ class Live(Scores):
             case _Goal():
                 return Label("Goal!", "good", f"forget {OLD}")
             case _Grant():
-                return Label(f"Lease {message.lease}", detail="call the reporter", symbol="lock")
+                return Label(f"Lease {message.lease}", detail="call the reporter", symbol="ticket")
             case Fetch():
                 return Label("Phone call", detail=f"lease {message.lease}", symbol="phone")
             case Fill():
@@ -227,11 +227,11 @@ class Live(Scores):
             case _Goal():
                 return f"Ann may have fetched the old score, so the scoreboard cancels lease {old.lease}."
             case Fill() if step.is_ignored:
-                return f"{fan} doesn’t hold the lease, so the scoreboard refuses the score."
+                return f"No lease is in {fan}’s name, so the scoreboard refuses the post."
             case Fill(lease=lease) if lease != old.lease:
                 return f"Wrong lease, but the right name, so the post goes up. That uses up lease {old.lease}."
             case Fill():
-                return f"{fan} holds the lease, so the scoreboard posts {new.pages}."
+                return f"The lease is in {fan}’s name, so the scoreboard posts {new.pages}."
             case site.Get() if new.lease > old.lease:
                 return f"It has no score, so it sends {fan} a new lease: number {new.lease}."
             case site.Get() if old.pages:
@@ -264,7 +264,15 @@ class _Stale(Live):
             return [Entry(f"“It’s {NEW}, you useless plank!”", shade=4, symbol="bolt")]
         if name == "r2" and (score := node_of("cache", world).pages):
             return [Entry(f"{OLD}. Yawn.", shade=1, symbol="bench") if score == OLD else _CHEER]
+        if name == "cache" and not node_of(name, world).pages:
+            holder = holder_of(world)
+            text = f"Accepts posts signed “{holder}”" if holder else "Accepts no posts"
+            return [Entry(text, shade=2, symbol="check" if holder else "cross")]
         return super().entries(name, world)
+
+    def message(self, message: Any) -> Label:
+        label = super().message(message)
+        return label._replace(detail=f"signed Ann, lease {message.lease}") if isinstance(message, Fill) else label
 
     def harm(self, world: World) -> str:
         return "" if is_fresh(world) else f"Stuck at {OLD}"
@@ -293,9 +301,9 @@ _SHORTCUTS = (
     ON_HOLD,
     Change(
         title="Keep up with the goals",
-        boast="Only Ann calls now, so who needs hold music or a timer? And no old scores!",
+        boast="No old scores here. I check the name on every post!",
         last_word="Right fan, wrong lease. I never forget a face, only a number.",
-        rule="“Goal!” wipes the scoreboard and cancels the lease. Only a fan who holds a lease may post.",
+        rule="“Goal!” wipes the scoreboard and cancels the lease. Posts must bear the holder’s name.",
         so_far=f"Ann has sent in {OLD}. Then somebody scored! Bob is only watching this round.",
         hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
         why=(

@@ -223,7 +223,7 @@ class Leased(Scores):
     prelude = ("timer r1 come", "deliver r1>cache", "deliver cache>r1", "deliver r1>database", "timer r2 come")
     opening = "Ann has the lease, so it’s her turn to call. Bob wants a turn too."
     stand_ins = WITH_LEASE
-    timers: ClassVar = {**Scores.timers, "page 1": "Skip 10 seconds"}
+    timers: ClassVar = {**Scores.timers, "page 1": "Let 10 seconds pass"}
     experiments = (
         Experiment(
             "Pickpocket",

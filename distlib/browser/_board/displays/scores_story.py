@@ -72,7 +72,7 @@ class Scores(Story):
     normal = "When nothing fails, Ann calls the reporter and posts the score on the scoreboard, where Bob finds it."
     top = ("r1", "r2")
     names: ClassVar = {**FANS, "cache": "Scoreboard", "database": "Reporter"}
-    symbols: ClassVar = dict.fromkeys((*FANS, "database"), "person")
+    symbols: ClassVar = {**dict.fromkeys((*FANS, "database"), "person"), "cache": "scoreboard"}
     timers: ClassVar = {
         "come": "Ask for the score",
         "patience": "Go for pizza",
@@ -109,10 +109,9 @@ class Scores(Story):
         """Return what a fan, the scoreboard or the reporter is doing."""
         node = node_of(name, world)
         if name == "cache" and (holder := holder_of(world)):
-            # The "wait" tone makes the board hang a padlock on the card of the fan that the label names.
-            return Label(f"leased to {holder}", "wait" if has_called(node.holder, world) else "calm")
+            return Label(f"leased to {holder}")
         if name == "cache":
-            return Label("filled" if node.pages else "blank page")
+            return Label("filled" if node.pages else "blank")
         if name == "database":
             return (Label("knows the score"), Label("on the phone"), Label("missing the match", "bad"))[
                 len(node.running)
@@ -122,6 +121,10 @@ class Scores(Story):
         if is_fetching(name, world):
             return Label(f"has the {self.permit}" if holder_of(world) == FANS[name] else "calling", "wait")
         return _STATES.get(node.state) or _WAITING[name]
+
+    def figure(self, name: str, world: World) -> str:
+        """Return the digits of a blank scoreboard."""
+        return "?–?" if name == "cache" and not node_of(name, world).pages else ""
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Return a picture of what a node is doing, as far as that node knows."""
@@ -145,7 +148,7 @@ class Scores(Story):
         labels = {
             site.Get: Label("Score, please", symbol="question"),
             site.Hit: Label(f"It’s {SCORE}", "good"),
-            site.Miss: Label(f"The {self.permit}", symbol="lock"),
+            site.Miss: Label(f"The {self.permit}", symbol="ticket"),
             site.Wait: Label("Wait", "bad"),
             site.Fetch: Label("Phone call", symbol="phone"),
             site.Cancel: Label("Hang up", symbol="ban"),
