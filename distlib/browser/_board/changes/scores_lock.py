@@ -7,25 +7,15 @@ from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.scores import PAGE
-from distlib.browser._board.changes.scores_ladder import LADDER
+from distlib.browser._board.changes.scores import PAGE, Heartbeat, Ping, Reporter
+from distlib.browser._board.changes.scores_redial import REDIAL
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.scores_nodes import site
 from distlib.browser._board.displays.scores_story import CHAIR, FANS, SCORE, Scores, holder_of, node_of
-from distlib.node import CancelTimer, Message, Node, Send, World
+from distlib.node import CancelTimer, Node, Send, World
 from distlib.runtimes.trace import Kind
 
 _CHECK = site.timer("check", 1.0)
-
-
-@dataclass(frozen=True)
-class _Ping(Message):
-    """The cache's check on the lock's holder."""
-
-
-@dataclass(frozen=True)
-class _Heartbeat(Message):
-    """A reader's reply to a check."""
 
 
 @dataclass(frozen=True)
@@ -45,24 +35,11 @@ class _Reader(Node[Any, Any]):
         match message:
             case site.Miss() if self.state != "gone":
                 return replace(self, state="calling"), (Send("database", site.Fetch(PAGE)),)
-            case _Ping() if self.state == "calling":
-                return self, (Send(source, _Heartbeat()),)
+            case Ping() if self.state == "calling":
+                return self, (Send(source, Heartbeat()),)
             case site.Row() if self.state == "calling":
                 return replace(self, state="served"), (Send("cache", site.Fill(PAGE)), CancelTimer("patience"))
         return self, ()
-
-
-@dataclass(frozen=True)
-class _Database(Node[Any, Any]):
-    """A database that answers immediately."""
-
-    running: ClassVar = ()
-
-    def on_start(self, saved: Any) -> Any:
-        return self, ()
-
-    def on_fetch(self, reader: str, page: str) -> Any:
-        return self, (Send(reader, site.Row(page)),)
 
 
 @dataclass(frozen=True)
@@ -79,7 +56,7 @@ class _Cache(Node[Any, Any]):
     def on_timer(self, name: Hashable) -> Any:
         if self.check == "sent":
             return _Cache(holder=_other(self.holder)).on_start(None)
-        return replace(self, check="sent"), (Send(self.holder, _Ping()), _CHECK)
+        return replace(self, check="sent"), (Send(self.holder, Ping()), _CHECK)
 
     def on_message(self, source: str, message: Any) -> Any:
         if isinstance(message, site.Fill):
@@ -95,7 +72,7 @@ def _trusts_no_stuck_holder(world: World) -> bool:
     """The cache never leaves its lock with a reader that is waiting for a result that can no longer arrive."""
     cache = node_of("cache", world)
     is_trusted = cache.check == "answered" and node_of(cache.holder, world).state == "calling"
-    return not is_trusted or any(not isinstance(message, _Ping | _Heartbeat) for *_, message in world.in_flight)
+    return not is_trusted or any(not isinstance(message, Ping | Heartbeat) for *_, message in world.in_flight)
 
 
 class _Checking(Scores):
@@ -141,8 +118,8 @@ class _Checking(Scores):
         labels = {
             site.Miss: Label("The phone", symbol="phone"),
             site.Fetch: Label("Who’s winning?", symbol="question"),
-            _Ping: Label("Still there?", symbol="question"),
-            _Heartbeat: Label("Still here!", "good", symbol="heart"),
+            Ping: Label("Still there?", symbol="question"),
+            Heartbeat: Label("Still here!", "good", symbol="heart"),
         }
         return labels.get(type(message)) or super().message(message)
 
@@ -159,17 +136,17 @@ class _Checking(Scores):
                 return f"{holder} hasn’t replied, so the scoreboard sends {holder_of(step.after)} a spare phone."
             case "check":
                 return f"The scoreboard wants a sign of life from {holder}."
-            case site.Miss() | site.Row() | _Ping() if node.state == "gone":
+            case site.Miss() | site.Row() | Ping() if node.state == "gone":
                 return "Ann is fast asleep, so nothing happens."
             case site.Miss():
                 return f"{fan} calls the reporter."
-            case _Ping() if node.state == "calling":
+            case Ping() if node.state == "calling":
                 return f"{fan} is on the phone, and says so."
-            case _Ping() if node.state == "served":
+            case Ping() if node.state == "served":
                 return f"{fan} has finished with the phone, and doesn’t reply."
-            case _Ping():
+            case Ping():
                 return f"{fan} has no phone, and can’t reply without one."
-            case _Heartbeat():
+            case Heartbeat():
                 return f"What a relief! {fan} may keep the phone." if fan == holder else "That reply comes too late."
             case site.Fetch():
                 return "The reporter picks up, and sends the answer."
@@ -202,7 +179,7 @@ CHECKS = Change(
     ),
     display=_Checking(),
     arguments={
-        "nodes": {"r1": _Reader(may_leave=True), "r2": _Reader(), "cache": _Cache(), "database": _Database()},
+        "nodes": {"r1": _Reader(may_leave=True), "r2": _Reader(), "cache": _Cache(), "database": Reporter()},
         "messages": "multiset",
         "losses": 1,
         "timers": {"cache": 4, "r1": 1},
@@ -211,4 +188,4 @@ CHECKS = Change(
     },
 )
 
-CHANGES: dict[str, tuple[Change, ...]] = {"a page for two": (CHECKS, LADDER)}
+CHANGES: dict[str, tuple[Change, ...]] = {"a page for two": (CHECKS, REDIAL)}
