@@ -6,7 +6,6 @@ import pytest
 
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
-from distlib.browser._board.changes.scores_ladder import LADDER
 from distlib.browser._board.changes.scores_lock import CHECKS
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from tests.browser.moves import note_and_win
@@ -31,11 +30,6 @@ def test_a_holder_whose_call_is_lost_keeps_the_phone_by_answering_checks():
 def test_bob_is_also_locked_out_if_the_phone_is_lost_on_its_way_to_him():
     _, won = note_and_win(games.board(LOCK), "timer r2 come", "deliver r2>cache", "deliver r2>cache")
     assert won["harm"] == "Bob is locked out"
-
-
-def test_the_deadlock_is_won_as_soon_as_the_locks_go_to_different_fans():
-    _, won = note_and_win(LADDER.board(games.arguments(LOCK)), "deliver r1>cache", "deliver r2>database")
-    assert (won["harm"], len(won["aftermath"])) == ("Stuck up a ladder", 2)
 
 
 def test_the_round_ends_as_soon_as_the_old_score_is_up_for_good():

@@ -78,7 +78,7 @@ CARTOONS = {
     "The score is “Please hold”": "telephone violin musical-notes",
     "The goal that never was": "soccer-ball goal-net red-question-mark",
     "Bob gets to cheer": "soccer-ball trophy party-popper",
-    "Stuck up a ladder": "mobile-phone ladder spider-web",
+    "No, you hang up!": "mobile-phone spider-web telephone",
     "Alive, but useless": "thumbs-up mobile-phone spider-web",
     "Bob queues behind Bob": "bob/suspicious hourglass-not-done bob/happy",
     "Pestering pays": "mobile-phone trophy soccer-ball",

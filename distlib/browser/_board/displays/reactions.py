@@ -114,7 +114,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
     "The score is “Please hold”": [("Bob", "Come on, Hold! I’ve supported them since I was a boy.")],
     "The goal that never was": [("Bob", "Still 1–1. Why is the whole street singing?")],
     "Bob gets to cheer": [("Bob", "Goal! And only slightly after the neighbours.")],
-    "Stuck up a ladder": [("Reporter", "“You first.” “No, you first.” That was three seasons ago.")],
+    "No, you hang up!": [("Bob", "They’ve been ringing each other for three seasons. It must be love.")],
     "Alive, but useless": [("Bob", "Three seasons without a score, but everybody is in excellent health.")],
     "Two holidays, one Alice": [
         ("Alice", "Lovely. I’ll send myself a postcard."),

@@ -62,8 +62,8 @@ TAKEAWAYS = {
     "a page for two": Takeaway(
         "Locks",
         "The phone is a lock: one fan fetches the score while the others wait. ZooKeeper frees a lock when its "
-        "holder’s heartbeats stop, but that won’t help a fan who is stuck up a ladder. A live holder must retry lost "
-        "requests, and take its locks in the same order as everybody else.",
+        "holder’s heartbeats stop, but that won’t help if the holder is alive and stuck. Retry lost requests, and "
+        "never let two machines wait for each other.",
     ),
     "a page for two, for a while": Takeaway(
         "Leases",
