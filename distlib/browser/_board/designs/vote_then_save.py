@@ -143,7 +143,7 @@ def _draft(order: str, recovery: str) -> Draft:
 BLUEPRINTS = {
     "vote, then save": Blueprint(
         goal="Parade one whole horse, with no pizza.",
-        premise="The “Job done” bug is fixed. Robots can crash, messages can be slow, and the mayor may give up.",
+        premise="Rusty can crash, and still delivers pizza. If a yes is slow, the mayor may call the parade off.",
         decisions=(
             Decision(
                 "order",
@@ -160,7 +160,7 @@ BLUEPRINTS = {
             ),
             Decision(
                 "recovery",
-                "What does Rusty do?",
+                "What does Rusty do after a crash?",
                 (
                     Option("go", "On restart, join the parade", "A promise is a promise, so off it trots.", "pony"),
                     Option("hold", "On restart, ask and sit idle", "No pizzas until the mayor answers.", "pause"),

@@ -218,12 +218,12 @@ class _VoteThenSave(Horse):
     title = "Vote, then save"
     plays_on = True
     story = (
-        "Two robots share a horse costume, and the mayor shouts “Go!” once both have said yes. A robot waits for a "
-        "late partner, but parades alone if that partner pulls out. Each says yes before saving its promise. "
+        "Two robots share a horse costume. Once both have said yes, the mayor starts the parade with “Go!” "
+        "Each robot says yes first, and then saves its promise. "
         "Asked “Still on?”, a robot with no saved promise assumes it never agreed, and pulls out."
     )
-    goal = "Get only one robot to parade, as half a horse."
-    on_loss = "A lost message only delays the parade. Sparky has to pull out for good."
+    goal = "Start the parade with half a horse, or none."
+    on_loss = "A lost message only makes a robot late. Sparky has to pull out for good."
     normal = "Both robots say yes, the mayor shouts “Go!”, and the village gets a whole horse."
     boast = "Two robots, one horse costume. Even a crash won’t stop this parade."
     last_word = "It would have worked if they hadn’t talked to each other."
@@ -265,9 +265,6 @@ class _VoteThenSave(Horse):
     )
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return f"Check on {_PARTNERS[name]}" if name in ROBOTS else ""
-
-    def action(self, name: str, timer: Hashable, world: World) -> str:
         return "Ask Sparky “Still on?”" if name == RUSTY else ""  # Rusty never forgets, so Sparky needs no button
 
     def explain(self, step: Happening) -> str:
