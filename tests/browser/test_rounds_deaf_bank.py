@@ -2,7 +2,7 @@
 
 from distlib.browser._board import games
 from distlib.browser._board.changes.deaf_bank import CHANGES
-from tests.browser.moves import note_and_win
+from tests.browser.moves import guarantees_broken, last_frame, note_and_win
 
 NAME = "a deaf bank"
 SHREDDER, ONE_DESK = CHANGES[NAME]
@@ -60,3 +60,24 @@ def test_the_letters_wait_in_the_order_in_which_alice_wrote_them():
 def test_a_second_ready_is_told_why_it_draws_no_second_go_ahead():
     note, _ = play(BIG, BIG_READY, BIG_GO_AHEAD, BIG, BIG_READY, change=SHREDDER)
     assert "won’t say “Go ahead” twice" in note
+
+
+def test_ready_is_stale_only_if_the_manager_cancels_while_it_is_in_flight():
+    order, ready = "deliver coordinator>p1 Prepare", "deliver p1>coordinator Vote"
+    board, cancel = games.board(NAME), "timer coordinator"
+    assert not guarantees_broken(NAME, order, ready)
+
+    def broken_by_ready(*keys):
+        last = last_frame(board, *board.display.prelude, *keys)
+        move = next(move for move in board.scene(last["run"])["moves"] if move["key"].startswith(ready))
+        return [each["number"] for each in move.get("breaks", ())]
+
+    assert broken_by_ready(cancel, CANCEL, order) == []  # the attack on the first guarantee
+    assert broken_by_ready(order, cancel, CANCEL) == [1]
+
+
+def test_every_round_shows_only_alice_and_the_manager_and_offers_no_crash():
+    for board in (games.board(NAME), *(change.board(games.arguments(NAME)) for change in CHANGES[NAME])):
+        level = board.level()
+        assert {node["id"] for node in level["opening"]["nodes"]} - {*level["offstage"]} == {"coordinator", "p1"}
+        assert level["opening"]["crashes"] is None

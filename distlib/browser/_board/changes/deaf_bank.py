@@ -6,26 +6,16 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.changes.payments import voting
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.banks import OPENING, state_of, tpc
-from distlib.browser._board.displays.deaf_bank import (
-    ALICE,
-    BOB,
-    CARDS,
-    MANAGER,
-    PENNIES,
-    Card,
-    PizzaOrder,
-    ignores_decision,
-)
+from distlib.browser._board.displays.deaf_bank import ALICE, CARDS, MANAGER, PENNIES, Card, PizzaOrder, ignores_decision
 from distlib.node import Map, Message, Save, Send, World
 from distlib.puzzles import banks as mistakes
 
 _TOTAL = "total"
 """The log entry that holds the sum of the payments that a bank has forgotten."""
-_BIG, _SMALL = "t1", "t2"
-_PIZZAS = {_BIG: 100, _SMALL: 1}
+BIG, SMALL = "t1", "t2"
+_PIZZAS = {BIG: 100, SMALL: 1}
 """The number of pizzas in the order that Alice cancels, and in the one that replaces it."""
 
 
@@ -38,27 +28,35 @@ class _TidyBank(mistakes.DeafBank):  # type: ignore[misc]
         return replace(node, log=log), (cancellation, Save(log))
 
 
-def _times_done(name: str, world: World) -> int:
-    """Return how many times a participant has carried out his half of the order."""
-    node: Any = world.nodes[name]
-    return int(abs(node.balance() - OPENING))
+def _after_ordering() -> dict[str, Any]:
+    """Return a game in which Alice's order is in flight to a bank that shreds its records."""
+    alice = tpc.Coordinator((MANAGER,))
+    return {
+        "nodes": {ALICE: alice, MANAGER: _TidyBank()},
+        "start": {ALICE: alice.on_begin("customer", BIG, Map({MANAGER: -1}))},
+    }
+
+
+def _times_paid(world: World) -> int:
+    """Return how many times the manager has paid for the order."""
+    manager: Any = world.nodes[MANAGER]
+    return int(OPENING - manager.balance())
 
 
 def _pays_once(world: World) -> bool:
     """Check that Alice pays at most once."""
-    return _times_done(MANAGER, world) <= 1
+    return _times_paid(world) <= 1
 
 
 class _Tidy(PizzaOrder):
     goal = "Make Alice pay twice."
 
     def card(self, name: str, world: World) -> Card:
-        if not _times_done(name, world):
+        if name == ALICE:
+            return super().card(name, world)
+        if not _times_paid(world):
             status, picture = super().card(name, world)
-            is_filed = name == MANAGER and state_of(name, world)
-            return status, picture._replace(text="Order on file", symbol="page") if is_filed else picture
-        if name == BOB:
-            return CARDS[BOB][tpc.COMMITTED]
+            return status, picture._replace(text="Order on file", symbol="page") if state_of(name, world) else picture
         if self.harm(world):
             return Label("a job well done", "good"), Entry("$2,000 paid", shade=4, symbol=PENNIES)
         if state_of(name, world):
@@ -74,8 +72,8 @@ class _Tidy(PizzaOrder):
             return ""
         if isinstance(step.subject, tpc.Decision):
             ending = ", and shreds the order" if _pays_once(step.after) else " all over again"
-            return f"He sends Alice’s money to Bob{ending}."
-        if not before and _times_done(MANAGER, step.before):
+            return f"He pays for the pizzas{ending}."
+        if not before and _times_paid(step.before):
             return "“Ah, a new order!” He counts out another $1,000."
         if before and isinstance(step.subject, tpc.Prepare):
             return "This order is still on file, so he spots the duplicate and doesn’t count again."
@@ -87,7 +85,7 @@ class _Tidy(PizzaOrder):
     def stake(self, world: World) -> Stake:
         if self.harm(world):
             return Stake("One $1,000 order has cost Alice $2,000.", "bad")
-        if not _times_done(MANAGER, world):
+        if not _times_paid(world):
             return Stake("Alice hasn’t paid yet.")
         if state_of(MANAGER, world):
             return Stake("Alice has paid, and the bank is ready to pay again!", "wait")
@@ -111,19 +109,24 @@ class _OneDeskBank(tpc.Bank):  # type: ignore[misc]
         return self.settle(*self.in_doubt(), state) if self.in_doubt() else (self, ())
 
 
-def _after_a_change_of_mind() -> dict[str, Any]:
+def after_a_change_of_mind(bank: Any, coordinator: Any = tpc.Coordinator) -> dict[str, Any]:
     """Return a game in which Alice has replaced a big order with a small one, and the bank has heard nothing yet."""
-    alice, bob = tpc.Coordinator((MANAGER, BOB)), tpc.Bank()
-    alice, big = alice.on_begin("customer", _BIG, Map({MANAGER: -_PIZZAS[_BIG], BOB: _PIZZAS[_BIG]}))
-    alice, small = alice.on_begin("customer", _SMALL, Map({MANAGER: -_PIZZAS[_SMALL], BOB: _PIZZAS[_SMALL]}))
-    alice, cancellation = alice.on_timer(_BIG)
-    alice, _ = alice.on_vote(BOB, _SMALL, "yes")
-    baker, (save, *_) = bob.on_prepare(ALICE, _SMALL, _PIZZAS[_SMALL])
-    letters = [each for each in (*big, *cancellation, *small) if isinstance(each, Send) and each.target == MANAGER]
+    alice, big = coordinator((MANAGER,)).on_begin("customer", BIG, Map({MANAGER: -_PIZZAS[BIG]}))
+    alice, small = alice.on_begin("customer", SMALL, Map({MANAGER: -_PIZZAS[SMALL]}))
+    alice, cancellation = alice.on_timer(BIG)
+    letters = [each for each in (*big, *cancellation, *small) if isinstance(each, Send)]
     return {
-        "nodes": {ALICE: tpc.Coordinator((MANAGER, BOB)), MANAGER: _OneDeskBank(), BOB: bob},
-        "start": {ALICE: (alice, (Save(alice.log), *letters)), BOB: (baker, (save,))},
+        "nodes": {ALICE: coordinator((MANAGER,)), MANAGER: bank},
+        "start": {ALICE: (alice, (Save(alice.log), *letters))},
     }
+
+
+def alice_with_one_pizza(world: World) -> Card:
+    """Return Alice's card once she has replaced her big order with a small one."""
+    state = tpc.states(world).get(SMALL, {}).get(ALICE, "")
+    status, picture = CARDS[ALICE][state]
+    texts = {"": "Wants one pizza", tpc.COMMITTED: "Dinner for one"}
+    return status, picture._replace(text=texts.get(state, picture.text))
 
 
 def _order(name: str, state: str, world: World) -> str:
@@ -137,7 +140,7 @@ def _price(order: str) -> str:
 
 def _never_pays_for_the_big_order(world: World) -> bool:
     """Check that the bank never pays for the order that Alice has cancelled."""
-    return bool(tpc.states(world)[_BIG].get(MANAGER) != tpc.COMMITTED)
+    return bool(tpc.states(world)[BIG].get(MANAGER) != tpc.COMMITTED)
 
 
 class _OneDesk(PizzaOrder):
@@ -145,23 +148,14 @@ class _OneDesk(PizzaOrder):
 
     goal = "Make Alice pay $1,000 for one pizza."
 
-    def status(self, name: str, world: World) -> Label:
-        if name != ALICE or self.harm(world):
-            return super().status(name, world)
-        decisions = {tpc.COMMITTED: Label("has said “Go ahead”", "good"), tpc.ABORTED: Label("has given up")}
-        return decisions.get(tpc.states(world).get(_SMALL, {}).get(ALICE), Label("“Just the one!”"))
-
     def card(self, name: str, world: World) -> Card:
-        state = tpc.states(world)[_SMALL].get(name)
-        if name == BOB:
-            status, picture = CARDS[BOB][state]
-            texts = {tpc.IN_DOUBT: "One small pizza", tpc.COMMITTED: "Dinner for one"}
-            return status, picture._replace(text=texts.get(state, picture.text))
+        if name == ALICE:
+            return alice_with_one_pizza(world)
         if order := _order(name, tpc.IN_DOUBT, world):
             return Label("desk is full"), Entry(f"On his desk: {_price(order)}", shade=3, symbol=PENNIES)
         if not _never_pays_for_the_big_order(world):
             return Label("a job well done", "good"), Entry("$1,000 paid", shade=4, symbol=PENNIES)
-        if state == tpc.COMMITTED:
+        if _order(name, tpc.COMMITTED, world):
             return Label("money sent", "good"), Entry("$10 paid", shade=2, symbol="check")
         return Label("doing the crossword"), Entry("Empty desk", is_firm=False, symbol="page")
 
@@ -169,7 +163,7 @@ class _OneDesk(PizzaOrder):
         label = super().message(message)
         if isinstance(message, tpc.Prepare):
             return label._replace(text=f"Order: {_price(message.transfer)}")
-        if isinstance(message, tpc.Decision) and message.transfer == _BIG:
+        if isinstance(message, tpc.Decision) and message.transfer == BIG:
             return label._replace(text="Cancel that")
         is_yes = isinstance(message, tpc.Vote) and message.answer == "yes"
         return label._replace(text=f"{_price(message.transfer)} ready") if is_yes else label
@@ -177,10 +171,7 @@ class _OneDesk(PizzaOrder):
     def explain(self, step: Happening) -> str:
         if step.name == MANAGER:
             return _explain_desk(step)
-        if step.name == BOB:
-            is_sold = _order(BOB, tpc.COMMITTED, step.after)
-            return "He delivers one small pizza." if is_sold else "The pigeons get the pizza."
-        if step.subject.transfer == _BIG:
+        if step.subject.transfer == BIG:
             return "“I cancelled that one!” Alice will only say “Go ahead” when her $10 is ready."
         if step.is_ignored:
             return "Alice has already made up her mind."
@@ -194,14 +185,14 @@ class _OneDesk(PizzaOrder):
     def stake(self, world: World) -> Stake:
         if self.harm(world):
             return Stake("Alice approved $10, and the bank paid $1,000.", "bad")
-        small = tpc.states(world)[_SMALL]
+        small = tpc.states(world).get(SMALL, {})
         if small.get(MANAGER) == tpc.COMMITTED:
             return Stake("Alice has paid $10, which is the right price.")
         if small.get(MANAGER) == tpc.ABORTED:
             return Stake("“Cancel” has hit the wrong order!", "wait")
         if small.get(ALICE) == tpc.ABORTED:
             return Stake("Both orders are off.")
-        if tpc.states(world)[_BIG].get(MANAGER) == tpc.ABORTED:
+        if tpc.states(world)[BIG].get(MANAGER) == tpc.ABORTED:
             return Stake("The manager remembers that the $1,000 order is off.")
         return Stake("Alice is waiting to hear “$10 ready”." if ALICE not in small else "Alice has approved $10.")
 
@@ -219,7 +210,7 @@ def _explain_desk(step: Happening) -> str:
     if not on_desk:
         return "His desk is empty, so this falls on deaf ears."
     if step.subject.state == tpc.COMMITTED:
-        return f"He pays the order on his desk, and Bob gets {_price(on_desk)}."
+        return f"He pays the order on his desk: {_price(on_desk)}."
     if on_desk != step.subject.transfer:
         return "Alice meant the $1,000 order, but he can’t tell. He bins the $10 one."
     return f"He sweeps the {_price(on_desk)} order off his desk."
@@ -230,7 +221,7 @@ _DEAF_BANK = (
         title="Shred the paperwork",
         star=0,
         rule="On “Go ahead”, the manager pays the order on file. Then he shreds it, to save space.",
-        so_far="Bob is ready again. Alice’s order for the money is on its way to the bank.",
+        so_far="Alice wants 100 pizzas again, and this time she means it.",
         hint="Resend duplicates a letter that you have delivered. When would an old order look new to him?",
         needs_resend=True,
         why=(
@@ -241,7 +232,7 @@ _DEAF_BANK = (
         last_word="We have no record of charging her twice. Or once.",
         display=_Tidy(),
         arguments={
-            **voting(tpc.Coordinator, _TidyBank, counted=[BOB]),
+            **_after_ordering(),
             "always": {"paid once": _pays_once},
             "crashes": 0,
             "timers": 0,
@@ -261,7 +252,7 @@ _DEAF_BANK = (
         last_word="In fairness, it came with a free dip.",
         display=_OneDesk(),
         arguments={
-            **_after_a_change_of_mind(),
+            **after_a_change_of_mind(_OneDeskBank()),
             "always": {"cancelled order unpaid": _never_pays_for_the_big_order},
             "crashes": 0,
             "timers": 0,

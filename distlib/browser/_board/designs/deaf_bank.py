@@ -6,22 +6,26 @@ from collections.abc import Hashable
 from dataclasses import dataclass, replace
 from typing import Any
 
+from distlib.browser._board.changes.deaf_bank import BIG, SMALL, after_a_change_of_mind, alice_with_one_pizza
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.banks import OWNERS, state_of, tpc
-from distlib.browser._board.displays.deaf_bank import ALICE, MANAGER, WASTED_WORK, Card, PizzaOrder
-from distlib.browser._board.displays.payments import REQUEST
+from distlib.browser._board.displays.banks import OPENING, state_of, tpc
+from distlib.browser._board.displays.deaf_bank import ALICE, MANAGER, PENNIES, WASTED_WORK, Card, PizzaOrder
 from distlib.node import Message, Save, Send, SetTimer, World
-from distlib.puzzles import tpc as chapter
 
 _EXPIRY = "expiry"
 """The name of the timer with which a bank forgets a cancelled order."""
+_NEXT = "next"
+"""The log entry that makes a bank refuse the next new order, whatever its ID."""
+_NUMBERS = {BIG: "#1", SMALL: "#2"}
 
 
 @dataclass(frozen=True)
 class _Receipt(Message):
     """A ghost message, which only tells the invariant that a bank has received an abort."""
+
+    transfer: str
 
 
 class _Coordinator(tpc.Coordinator):  # type: ignore[misc]
@@ -35,6 +39,7 @@ class _Coordinator(tpc.Coordinator):  # type: ignore[misc]
 class _Bank(tpc.Bank):  # type: ignore[misc]
     """A bank whose `early` and `forget` are the keys of the chosen options."""
 
+    opening: int = 2 * OPENING
     early: str = "disk"
     forget: str = "never"
 
@@ -44,15 +49,19 @@ class _Bank(tpc.Bank):  # type: ignore[misc]
             return node, effects
         if transfer not in self.log and self.early == "reply":
             node, effects = self, (Send(source, tpc.Vote(transfer, "no")),)
-        if transfer not in self.log and self.early == "memory":
-            effects = ()
+        if transfer not in self.log and self.early == "next":
+            node, effects = self.settle(_NEXT, state)
         if transfer in node.log and self.forget == "timeout":
             effects = (*effects, SetTimer(_EXPIRY, self.timeout))
-        return node, (*effects, Send(source, _Receipt()))
+        return node, (*effects, Send(source, _Receipt(transfer)))
 
     def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
+        if _NEXT in self.log and transfer not in self.log:
+            log = (self.log - {_NEXT}) | {transfer: self.log[_NEXT]}
+            refusal = Send(coordinator, tpc.Vote(transfer, "no"))
+            return replace(self, log=log), (Save(log), refusal)  # type: ignore[call-arg]
         node, effects = super().on_prepare(coordinator, transfer, amount)
-        if self.forget == "refusal":
+        if self.forget == "refusal" and transfer in self.log:
             node, erasure = node._forget_aborts()
             return node, (*effects, *erasure)
         return node, effects
@@ -66,8 +75,8 @@ class _Bank(tpc.Bank):  # type: ignore[misc]
 
 
 def _wastes_no_work(world: World) -> bool:
-    """Check that the manager is never prepared once he has received an abort."""
-    return not (state_of(MANAGER, world) == tpc.IN_DOUBT and (MANAGER, ALICE, _Receipt()) in world.in_flight)
+    """Check that the manager never prepares the big order once he has received its abort."""
+    return not (state_of(MANAGER, world) == tpc.IN_DOUBT and (MANAGER, ALICE, _Receipt(BIG)) in world.in_flight)
 
 
 class _ListeningManager(PizzaOrder):
@@ -76,26 +85,31 @@ class _ListeningManager(PizzaOrder):
     triumph = "The crossword gets finished"
 
     def card(self, name: str, world: World) -> Card:
-        if name == MANAGER and self.harm(world):
+        if name == ALICE:
+            return alice_with_one_pizza(world)
+        if self.harm(world):
             return WASTED_WORK
-        if name != MANAGER or state_of(name, world) != tpc.ABORTED:
-            return super().card(name, world)
-        if world.saved[name]:
+        log: Any = world.saved[name] or {}
+        if _NEXT in log:
+            return Label("on guard"), Entry("Note: “Refuse the next one”", shade=2, symbol="ban")
+        if SMALL in log and log[SMALL].state == tpc.IN_DOUBT:
+            return Label("ready with #2", "good"), Entry("$10 in pennies", shade=3, symbol=PENNIES)
+        if BIG in log:
             return Label("knows it’s off", "good"), Entry("Note: “#1 is off”", shade=2, symbol="tombstone")
-        return Label("knows it’s off", "good"), Entry("In his head: “#1 is off”", is_firm=False, symbol="memory")
+        return Label("no orders"), super().card(name, world)[1]
 
     def message(self, message: Any) -> Label:
         label = super().message(message)
-        if isinstance(message, tpc.Prepare):
-            return label._replace(text="Order #1")
-        return label._replace(text=f"{label.text} #1") if isinstance(message, tpc.Decision) else label
+        if not isinstance(message, tpc.Prepare | tpc.Decision | tpc.Vote):
+            return label
+        text = "Order" if isinstance(message, tpc.Prepare) else label.text
+        return label._replace(text=f"{text} {_NUMBERS[message.transfer]}")
 
     def timer(self, name: str, timer: Hashable) -> str:
         return "Wait a day" if (name, timer) == (MANAGER, _EXPIRY) else ""
 
     def is_redundant(self, target: str, message: Any) -> bool:
-        is_refusal = isinstance(message, tpc.Vote) and message.answer == "no"
-        return (target == ALICE and not is_refusal) or super().is_redundant(target, message)
+        return isinstance(message, _Receipt | tpc.Ask) or super().is_redundant(target, message)
 
     def explain(self, step: Happening) -> str:
         return ""  # every step that is shown has a scripted note
@@ -111,11 +125,9 @@ class _ListeningManager(PizzaOrder):
         return Stake("The manager doesn’t know that order #1 is off.", "wait")
 
 
-_SO_FAR = (Move(REQUEST), Move("deliver coordinator>p2 Prepare"), Move("timer coordinator"))
-_BOB_CANCELS = Move("deliver coordinator>p2 Decision")
-_ABORT, _PREPARE = "deliver coordinator>p1 Decision", "deliver coordinator>p1 Prepare"
+_ABORT = "deliver coordinator>p1 Decision"
+_PREPARE, _PREPARE_SMALL = (f"deliver coordinator>p1 Prepare(transfer {order}" for order in (BIG, SMALL))
 _SAVED = Move(_ABORT, "“Cancel” arrives first, and he writes down its order number.")
-_CRASH = Move("crash p1", "For a bank manager, that means a nap.")
 _COUNTS = Move(_PREPARE, "“Ah, an order!” He rolls up his sleeves and counts every last penny.")
 
 _ENDINGS: dict[str, dict[str, Any]] = {
@@ -131,18 +143,17 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "last_word": "Your bank talks, but it still doesn’t listen.",
     },
-    "memory": {
+    "next": {
         "script": (
-            Move(_ABORT, "“Cancel” arrives first, and he makes a mental note."),
-            _CRASH,
-            Move("start p1", "The manager wakes up refreshed, and his mind is a blank."),
+            Move(_ABORT, "“Cancel” arrives first, so he gets ready to refuse the next order."),
+            Move(_PREPARE_SMALL, "The engineer lets order #2 overtake #1. The manager refuses the wrong one."),
             _COUNTS,
         ),
         "why": (
-            "A crash wiped the manager’s mental note while order #1 was still in flight. When the order arrived, it "
-            "looked brand new."
+            "Order #2 overtook order #1, so the manager refused the pizza that Alice wanted. Then he counted out "
+            "$1,000 for the ones that she didn’t."
         ),
-        "last_word": "My bank was deaf. Yours listens beautifully, and has amnesia.",
+        "last_word": "Right answer, wrong order. In both senses.",
     },
     "refusal": {
         "script": (
@@ -171,13 +182,13 @@ _ENDINGS: dict[str, dict[str, Any]] = {
     "never": {
         "script": (
             _SAVED,
-            _CRASH,
-            Move("start p1", "The manager wakes up and finds his note."),
-            Move(_PREPARE, "Your old trick: order #1 arrives late. Its number is on his note, so he refuses."),
+            Move(_PREPARE, "Your first trick: order #1 arrives late. Its number is on his note, so he refuses."),
+            Move(_PREPARE, "Your second trick: a duplicate. The note is still there, so he refuses again."),
+            Move(_PREPARE_SMALL, "Order #2 isn’t on his note, so he counts out $10."),
         ),
         "why": (
-            "A written note survives a crash, so it’s still there to stop order #1. The manager can’t know when the "
-            "last duplicate will arrive, so he must keep the note forever. Such a note is called a tombstone."
+            "The note names order #1, so it stops that order and no other. The manager can’t know when the last "
+            "duplicate will arrive, so he keeps the note. A record of something cancelled is called a tombstone."
         ),
         "last_word": "A record of an order that never happened? More paperwork! I love it.",
     },
@@ -186,18 +197,15 @@ _ENDINGS: dict[str, dict[str, Any]] = {
 
 
 def _draft(early: str, forget: str) -> Draft:
-    nodes = chapter.banks(2, coordinator=_Coordinator, bank=_Bank)
-    for bank in OWNERS:
-        nodes[bank] = replace(nodes[bank], early=early, forget=forget, others=())
     ending = _ENDINGS[forget if early == "disk" else early]
     return Draft(
         display=_ListeningManager(),
         arguments={
-            "nodes": nodes,
+            **after_a_change_of_mind(_Bank(early=early, forget=forget), _Coordinator),
             "always": {"all or nothing": tpc.all_or_nothing, "no wasted work": _wastes_no_work},
         },
-        so_far="Alice has cancelled order #1. The order and her “Cancel” are both on their way to the bank.",
-        script=(*_SO_FAR, _BOB_CANCELS, *ending["script"]),
+        so_far="Alice has cancelled order #1 ($1,000), and sent order #2 ($10) instead.",
+        script=ending["script"],
         why=ending["why"],
         last_word=ending["last_word"],
     )
@@ -206,19 +214,19 @@ def _draft(early: str, forget: str) -> Draft:
 BLUEPRINTS = {
     "a deaf bank": Blueprint(
         goal="After “Cancel”, the manager never starts on that order.",
-        premise="The engineer can delay or duplicate any letter, and crash the manager, which wipes his memory.",
+        premise="Every letter now carries an order number. The engineer can delay or duplicate any of them.",
         decisions=(
             Decision(
                 "early",
-                "What does he do with it?",
+                "What does he do with “Cancel #1”?",
                 (
-                    Option("memory", "Remember “#1 is off”", "No money has moved, so skip the paperwork.", "memory"),
+                    Option("next", "Refuse the next order", "The cancelled order must be just behind.", "shield"),
                     Option("disk", "Write down “#1 is off”", "File a note on an order he has never seen.", "page"),
                     Option("reply", "Tell Alice “I refuse #1”", "Answer immediately, and keep no record.", "send"),
                 ),
                 (
-                    Panel("alice/happy pizza", "Alice posts order #1: $1,000 for 100 pizzas."),
-                    Panel("alice/sheepish bread", "She’d rather have toast, and posts “Cancel #1”."),
+                    Panel("alice/happy money-bag", "Alice posts order #1: $1,000 for 100 pizzas."),
+                    Panel("alice/sheepish pizza", "Too many! She posts “Cancel #1”, then order #2: one pizza."),
                     Panel("envelope @p1", "“Cancel #1” reaches the manager first."),
                 ),
             ),
@@ -238,6 +246,6 @@ BLUEPRINTS = {
             ),
         ),
         draft=_draft,
-        is_done=tpc.all_committed,
+        is_done=lambda world: tpc.states(world).get(SMALL, {}).get(MANAGER) == tpc.COMMITTED,
     )
 }
