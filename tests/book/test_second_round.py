@@ -138,7 +138,7 @@ def test_a_run_that_a_duplicate_can_still_win_is_not_called_over(page):
     press(board, "round 2")
     expect(board.locator(".db-title")).to_contain_text("Round 2")
     press(board, "deliver coordinator>p1 Prepare", "deliver p1>coordinator")
-    press(board, "deliver coordinator>p2 Decision", "deliver coordinator>p1 Decision")
+    press(board, "deliver coordinator>p1 Decision")
     expect(board.locator(".db-note")).to_contain_text("you can still duplicate an earlier message")
 
 
