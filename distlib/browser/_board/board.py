@@ -31,7 +31,7 @@ from distlib.browser._board.recovery import Recovery
 from distlib.browser._board.scene import Json, Painter
 from distlib.browser.game import MOST_STATES_AT_ONCE, Ahead, Game, Step, WithoutFaults, _say_boot
 from distlib.figures.wording import words
-from distlib.node import CancelTimer, Choose, Node, ReadClock, World
+from distlib.node import CancelTimer, Choose, Node, ReadClock, SetTimer, World
 from distlib.runtimes.explorer.state_space import FIELD, Move
 from distlib.runtimes.explorer.transitions import Reading, _Pick
 from distlib.runtimes.explorer.world_view import HistoryIsReadError
@@ -292,7 +292,7 @@ class Board(Game):
             assert move.reaction is not None
             own = next((step for step in crashes if step.move.reaction is move.reaction), None)
             if step := own or by_result.get(self.space.apply(state, move)):
-                done = sum(place < move.reaction.applied for place in _listed(_script(move)))
+                done = sum(place < move.reaction.applied for place in self._listed(step.name, _script(move)))
                 disk = self.display.disk(step.name, move.reaction.local.saved)
                 cut = {"done": done, "step": step.letters, "disk": disk, "isBorrowed": own is None}
                 cut |= self._achievements(self._happening(state, move, step.state))
@@ -320,7 +320,7 @@ class Board(Game):
         """Return the lines of a handler's to-do list."""
         effects: list[Json] = [
             {"kind": "other", "text": _branch(each)} if _is_branch(each) else self.painter.effect(name, each)
-            for each in (script[place] for place in _listed(script))
+            for each in (script[place] for place in self._listed(name, script))
         ]
         saves = [effect for effect in effects if effect["kind"] == "save"]
         for earlier, later in pairwise(saves):
@@ -329,6 +329,12 @@ class Board(Game):
             if effect["kind"] == "timer" and self.space.rules.timers == 0:
                 effect["isIdle"] = True
         return effects
+
+    def _listed(self, name: str, script: Sequence[Any]) -> list[int]:
+        """Return the positions of a to-do list's effects. Bookkeeping is listed only if a crash before it matters."""
+        hidden = SetTimer if name in self.display.without_timers else ()
+        matters = [not (_is_bookkeeping(each) or isinstance(each, hidden)) for each in script]
+        return [place for place in range(len(script)) if matters[place] or place == len(script) - 1]
 
     def _happening(self, before: int, move: Move, after: int) -> Happening:
         """Return a move between two states as a `Happening`."""
@@ -469,12 +475,6 @@ def _script(move: Move) -> tuple[Any, ...]:
 
 def _is_cut(move: Move) -> bool:
     return move.event is not Kind.CRASH and move.reaction is not None and move.reaction.crashed
-
-
-def _listed(script: Sequence[Any]) -> list[int]:
-    """Return the positions of the effects on a to-do list. Bookkeeping is listed only if a crash before it matters."""
-    last = len(script) - 1
-    return [place for place, each in enumerate(script) if place == last or not _is_bookkeeping(each)]
 
 
 def _is_bookkeeping(happening: Any) -> bool:

@@ -195,6 +195,8 @@ class Display:
     """The nodes that get no card, because the `prelude` ends their part. Messages to them must be redundant."""
     without_plug: Sequence[str] = ()
     """The nodes whose cards get no plug, because crashing them would only distract. No win or medal may need it."""
+    without_timers: Sequence[str] = ()
+    """The nodes whose to-do lists don't mention starting a timer, because the player can never fire it."""
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the nodes to play with. They must behave as the given ones do, but may record more for the display."""

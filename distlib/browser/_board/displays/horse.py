@@ -228,6 +228,7 @@ class _VoteThenSave(Horse):
     boast = "Two robots, one horse costume. Even a crash won’t stop this parade."
     last_word = "It would have worked if they hadn’t talked to each other."
     without_plug = (MAYOR, RUSTY)
+    without_timers = (SPARKY,)
     prelude = (REQUEST, "deliver coordinator>p1 Prepare", "deliver p1>coordinator Vote")
     opening = "Rusty has promised to be the tail. The mayor will shout “Go!” if Sparky agrees to be the head."
     experiments = (
