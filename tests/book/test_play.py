@@ -465,7 +465,7 @@ def test_the_legend_explains_how_to_lose_a_message_only_if_one_is_in_flight(page
 
 def test_the_legend_mentions_resend_even_in_a_round_that_is_won_without_it(page):
     page.goto("/book/puzzles.html")
-    expect(board_of(page, "a bank times out").locator(".db-key")).to_contain_text("Resend duplicates a message.")
+    assert "Resend duplicates a message." in board_of(page, "a bank times out").locator(".db-key").inner_text()
 
 
 def test_a_round_that_opens_without_mail_says_how_to_deliver_the_first_envelope(page):
@@ -473,7 +473,7 @@ def test_a_round_that_opens_without_mail_says_how_to_deliver_the_first_envelope(
     board = board_of(page, "back from the dead")
     board.locator(".db-opening").wait_for()
     expect(board.locator(".db-note")).not_to_contain_text("Tap an envelope")
-    press(board, "timer")
+    board.get_by_role("button", name="Sync").first.click()
     expect(board.locator(".db-note")).to_contain_text("Tap an envelope to deliver it.")
 
 

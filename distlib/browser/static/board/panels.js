@@ -276,9 +276,9 @@
     return mayResend ? el(".facts.quiet", {}, say("quietButResend")) : el(".remark", {}, say("exhausted"));
   };
 
-  /* Return whether the player's first move has sent the first messages of a round that opened without any. */
-  const isFirstMail = ({ run: { frames, start, now }, movesMade }) =>
-    movesMade === 1 && now.event.kind === "timer" && now.flying.length > 0 && !frames[start].flying.length;
+  /* Return whether a button has just sent the first messages of a puzzle, whose opening couldn't say how to deliver them. */
+  const isFirstMail = ({ level, run: { frames, start, now } }) =>
+    !level.isChange && now.event.kind === "timer" && now.flying.length > 0 && frames.slice(start, -1).every(({ flying }) => !flying.length);
 
   const commentary = (game) => {
     const { run, level, view } = game;

@@ -14,7 +14,7 @@ dsBoard.WORDS = {
   reachable: "Still possible",
   unreachable: "Now impossible",
   atRisk: "Everything now depends on what’s in flight.",
-  nearlyWon: "Nearly there! A message in flight could still undo it.",
+  nearlyWon: "Nearly there! A message in flight could still undo the damage.",
   noDanger: "Your goal is out of reach in this run.",
   crashesLeft: "Crashes left: {count}",
 
