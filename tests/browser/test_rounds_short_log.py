@@ -17,10 +17,11 @@ def play(change, *keys):
     return note_and_win(change.board(games.arguments(NAME)), *keys)
 
 
-def test_the_first_round_marks_both_yeses_as_belonging_to_the_first_attempt():
-    board = games.board(NAME)
-    scene = board.scene(board.level()["prelude"])
-    assert [letter["detail"] for letter in scene["flying"] if letter["text"] == "Yes"] == ["first attempt"] * 2
+def test_the_first_round_blames_the_missing_number_when_an_old_yes_counts():
+    prelude = games.board(NAME).display.prelude
+    retry = ("timer coordinator", "crash coordinator", "start coordinator", "deliver customer")
+    note, _ = note_and_win(games.board(NAME), *prelude, *retry, YES_1)
+    assert "has no number" in note
 
 
 def test_the_hotel_refuses_a_retry_while_a_room_is_on_hold():

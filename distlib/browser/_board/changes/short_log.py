@@ -354,12 +354,12 @@ class _FullFlight(Numbered):
 _SHORT_LOG = (
     Change(
         title="Never cancel",
-        rule="The agent never cancels. If request #1 is slow, it also sends #2. Guests can have only one room on hold.",
+        rule="The agent numbers requests, and never cancels: if #1 is slow, it adds #2. Only one room can be on hold.",
         so_far="Alice is driving this time, so she only needs a room. The hotel is holding one, and has said yes.",
         hint="The hotel refuses a retry while Alice has a room on hold. When does a room stop being on hold?",
         why=(
-            "You delayed request #2 until the first room was booked. A booked room isn’t on hold, so the hotel "
-            "offered a second one. The agent had retried without cancelling #1, so it booked both rooms."
+            "You delayed request #2 until the first room was booked, so the hotel had none on hold and offered "
+            "another. The numbers kept the two yeses apart, but the agent never cancelled #1, so it booked both rooms."
         ),
         boast="Numbered requests, and no cancellations to forget. Two fixes in one!",
         last_word="She did say that she needed to get away more.",
@@ -373,9 +373,8 @@ _SHORT_LOG = (
         so_far="Alice (request #7) and Dan (#8) have rooms on hold. Dan is driving, but Alice’s flight is sold out.",
         hint="Suppose the hotel misses “Cancel”, and has to ask. What could change the agent’s answer?",
         why=(
-            "You held back the agent’s “Cancel”, and the hotel asked about #7. Dan’s booking moved the log to “booked "
-            "up to #8”, so the agent wrongly answered “Book it”. That #8 is a high-water mark, which can’t record a "
-            "gap."
+            "You kept “Cancel” from the hotel, so it asked about #7. By then Dan’s booking had moved the log to "
+            "“booked up to #8”, which wrongly includes #7. This log has no way to say “#8 is booked, but #7 isn’t”."
         ),
         boast="I cancel properly, I number everything, and my log fits on a stamp.",
         last_word="It’s a lovely room. How well does she swim?",

@@ -102,7 +102,7 @@ def _draft(retry: str, answer: str) -> Draft:
                 _up(HOTEL, "Vote", 1, "This yes is from before the cancellation, but it says #1, so the agent books."),
             ),
             why=(
-                "The retry was also called #1, so the hotel’s slow yes from the first attempt counted for it. The "
+                "The retry was also called #1, so the hotel’s slow yes to the first request counted for it. The "
                 "agent booked a room that the hotel had already resold."
             ),
             last_word="Same number, same yes, same bench.",
@@ -163,9 +163,8 @@ def _draft(retry: str, answer: str) -> Draft:
             *(_down(name, "Decision", 2) for name in COMPANIES),
         ),
         why=(
-            "Forgetting a cancellation is now safe, because each retry gets a new number and an old yes can’t count. "
-            "Every booking is on disk, so a forgotten request can’t have been booked. Answering “Cancel” for it is "
-            "called presumed abort."
+            "Each retry gets a new number, so an old yes can’t count, which fixes round 1. Every booking is on disk, "
+            "so a request with no record can’t have been booked. Answering “Cancel” for it is called presumed abort."
         ),
         last_word="So I can forget cancellations, as long as I save my counter. I need a holiday.",
     )
@@ -180,9 +179,9 @@ BLUEPRINTS = {
                 "retry",
                 "How does the agent retry?",
                 (
-                    Option("same", "Cancel #1, and retry as #1", "It’s the same trip, so it keeps its number.", "undo"),
-                    Option("new", "Cancel #1, and retry as #2", "A counter on disk supplies new numbers.", "ticket"),
-                    Option("open", "Keep #1 open, and add #2", "A slow yes never goes to waste.", "timer"),
+                    Option("same", "Cancel, then reuse #1", "It’s the same trip, so it keeps its number.", "undo"),
+                    Option("new", "Cancel, then use #2", "A counter on disk supplies new numbers.", "ticket"),
+                    Option("open", "Keep #1, and add #2", "A slow yes never goes to waste.", "timer"),
                 ),
                 (
                     Panel("alice/happy luggage", "Alice’s trip is request #1. The airline says yes."),

@@ -236,7 +236,7 @@ def _explain_agent(step: Happening, before: str, after: str) -> str:
         case tpc.Begin() if step.is_ignored:
             return f"It remembers that this trip is {_OUTCOMES.get(before, 'in progress')}, so it refuses the retry."
         case tpc.Begin() if has_announced_an_abort(step.before) or _companies_that_have(tpc.ABORTED, step.before):
-            return "It has forgotten cancelling, so it reopens the same trip and collects yeses again."
+            return "It has forgotten cancelling, so it accepts the retry and collects yeses again."
         case tpc.Begin():
             return "It asks the airline for a seat and the hotel for a room."
         case tpc.Vote() if step.is_ignored:
@@ -306,19 +306,16 @@ def _counts_a_yes_after_cancelling(step: Happening) -> bool:
 class _ShortLog(Trip):
     title = "A short log"
     story = (
-        "Alice’s travel agent needs a yes from both an airline and a hotel. With two yeses it books the trip and "
-        "records the booking in its log, a file on disk. If they’re slow, it cancels, and won’t reopen that trip. "
-        "To keep its log short, the agent stores cancellations in memory instead of on disk."
+        "Alice’s travel agent books her trip if the airline and the hotel both say yes, and logs the booking on disk. "
+        "If they’re slow, it cancels. "
+        "To keep its log short, the agent doesn’t number Alice’s requests, and keeps cancellations in memory."
     )
     normal = "When nothing fails, both companies say yes, the agent books the trip, and Alice is off to the beach."
     goal = "Book Alice only half a holiday."
-    boast = "Same Alice, same trip. Why count attempts, or log holidays that nobody takes?"
-    last_word = "Half a holiday, yes. But look how light my log travels."
+    boast = "Same Alice, same trip. Why number requests, or log holidays that nobody takes?"
+    last_word = "Fine, I’ll number the requests. But my log still travels light."
     prelude = ("deliver customer", *(f"deliver coordinator>{name} Prepare" for name in COMPANIES))
-    opening = (
-        "Two yeses will book the trip. If they’re slow, the agent cancels, and Alice may retry. The agent can’t see "
-        "the “first attempt” labels."
-    )
+    opening = "The airline and the hotel have each sent a yes. The agent needs both to book the trip."
     experiments = (
         Experiment(
             "Mental note",
@@ -346,8 +343,8 @@ class _ShortLog(Trip):
         "retry? If you’ve used up a “Yes”, Resend brings it back."
     )
     why = (
-        "Your crash made the agent forget cancelling, so it accepted Alice’s retry. Attempts aren’t numbered, so a "
-        "stale “Yes” or “Cancel” from her first attempt still counted. The trip was both cancelled and booked, which "
+        "Your crash let Alice retry, but the real flaw is that requests have no numbers. Without them, a “Yes” or "
+        "“Cancel” from her first request counted for her second. The trip was both cancelled and booked, which "
         "breaks atomicity: all or nothing."
     )
 
@@ -357,18 +354,13 @@ class _ShortLog(Trip):
             return Label("“I’ll try again”", "wait")
         return super().status(name, world)
 
-    def message_from(self, source: str, message: Any) -> Label:
-        # After the prelude, a company can only repeat the yes that it gave to the first attempt.
-        label = super().message_from(source, message)
-        return label._replace(detail="first attempt") if message == tpc.Vote(TRANSFER, "yes") else label
-
     def twist(self, step: Happening, before: str, after: str) -> str:
         if _counts_a_yes_after_cancelling(step):
-            return "Only you can see which attempt a yes belongs to. The agent counts this one, and needs one more."
+            return "A yes has no number, so an old one looks like a new one. The agent counts it, and needs one more."
         if not is_decision(step):
             return ""
         if after == tpc.ABORTED:
-            return "The agent cancels the trip, and saves nothing on disk."
+            return "The agent cancels, and makes a mental note to refuse any retry. Nothing goes on disk."
         if state_of(str(step.source), step.before) == tpc.ABORTED:
             return (
                 f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent books anyway!"
@@ -385,7 +377,7 @@ class _ShortLog(Trip):
         if not _has_forgotten_an_abort(world):
             return super().warning(world)
         if _missing_votes(world.nodes[AGENT]):
-            return "Reopened! The agent needs two yeses."
+            return "Alice’s retry needs two yeses."
         return "The agent forgot that it cancelled!"
 
 
