@@ -133,7 +133,7 @@ _FILE_ARRIVES = Move(
     _BLANK_FILE, "The new server installs the blank file, takes charge of it and replies “Got the file”."
 )
 _RESENT = (
-    Move(_SAVE, "The old server saves the essay and sends the file again. Now it needs a new “Got the file”."),
+    Move(_SAVE, "The old server saves the essay, tells Ann “Saved” and sends the file again."),
     Move(_SAVED),
 )
 _REDIRECTED = (
@@ -147,7 +147,7 @@ _REDIRECTED = (
 
 _OVERTAKEN = _Attack(
     (
-        Move(_SAVE, "The old server saves the essay, replies to Ann and forwards her save."),
+        Move(_SAVE, "The old server saves the essay, tells Ann “Saved” and forwards her save."),
         Move(_SAVED),
         Move(
             "deliver s1>s2 Forwarded",
@@ -158,8 +158,8 @@ _OVERTAKEN = _Attack(
     ),
     cause="The forwarded save came too early, and the old server wiped the only copy.",
     why=(
-        "The forwarded save can get lost, or arrive before there is a file to put it in. "
-        "The old server still hears “Got the file” for the blank file, and wipes the only copy of the essay."
+        "The old server said “Saved” before the new one had the essay, and the forwarded save arrived too early to "
+        "be kept. “Got the file” meant only the blank file, but the old server wiped its disk."
     ),
     last_word="I didn’t lose a thing. I gave her essay express delivery.",
 )
@@ -259,9 +259,9 @@ BLUEPRINTS = {
                 "late_save",
                 "What does the old server do?",
                 (
-                    Option("resend", "Accept it, and resend the file", "The second file holds Ann’s essay.", "page"),
+                    Option("resend", "Say “Saved”, resend the file", "The second file holds Ann’s essay.", "page"),
                     Option("refuse", "Refuse the save", "Ann has to try the new server instead.", "lock"),
-                    Option("forward", "Accept it, and forward the save", "Her essay follows the blank file.", "send"),
+                    Option("forward", "Say “Saved”, forward the save", "Her save follows the blank file.", "send"),
                 ),
                 (
                     Panel("@s1 package", "11:58. The old server sends Ann’s file, still blank."),

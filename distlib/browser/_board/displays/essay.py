@@ -271,11 +271,11 @@ class _EagerMove(TrustedSave):
     title = "A file moves"
     plays_on = True
     story = (
-        "Ann is saving her essay. Tonight, a technician is moving her file to a new server. "
-        "If Ann gets no reply, she asks the technician which server to use. "
+        "Ann is saving her essay while a technician moves her file to a new server. "
         "Ann sees “Saved” only after a server has written her essay to its disk."
     )
-    opening = "Ann has pressed Save. Tap her envelope to deliver it."
+    prelude = ("timer directory",)
+    opening = "Ann’s save and the technician’s order are racing to the old server."
     boast = "“Saved” means it’s on disk, and my disks never fail. Good luck."
     last_word = "The essay was perfectly safe until I put the only copy in the post."
     scenery = "study"
@@ -306,10 +306,10 @@ class _EagerMove(TrustedSave):
     )
 
     def outlook(self, world: World) -> tuple[str, str]:
-        """Say so if the move can no longer put the essay at risk."""
+        """Say so if the file has left without the essay, but don't suggest what to do instead."""
         is_blank = any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight)
         if is_blank and not disks_with_essay(world):
-            return "Losing a blank file won’t hurt Ann. Try “Undo”.", "wait"
+            return "A blank file has left. Ann still has to save.", "wait"
         return super().outlook(world)
 
 
