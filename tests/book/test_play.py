@@ -287,7 +287,7 @@ def test_the_essay_is_gone_only_once_the_player_has_lost_its_envelope(page: Page
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-file-moves]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver client>s1", "timer directory", "deliver directory>s1", "deliver s1>client")
+    press(board, "deliver client>s1", "deliver directory>s1", "deliver s1>client")
     press(board, "deliver s1>s2")  # the claim was violated, but the game goes on and the essay arrives
     expect(board.locator(".db-stake")).to_contain_text("new disk")
     press(board, "undo")
@@ -322,7 +322,7 @@ def test_the_only_copy_of_the_essay_cannot_be_resent_once_it_is_lost(page):
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-file-moves]")
     board.scroll_into_view_if_needed()
-    press(board, "deliver client>s1", "timer directory", "deliver directory>s1", "lose s1>s2", "resend")
+    press(board, "deliver client>s1", "deliver directory>s1", "lose s1>s2", "resend")
     expect(board.locator(".db-options b")).to_have_text(["Send the file", "Save essay"])
     board.get_by_role("button", name="Never mind").click()
     press(board, "deliver s1>client")
@@ -342,7 +342,7 @@ def test_wrongly_saying_that_nobody_can_break_it_says_so_and_keeps_the_moves(pag
     page.goto("/book/puzzles.html")
     board = page.locator("[data-boards=a-file-moves]")
     board.scroll_into_view_if_needed()
-    press(board, "timer directory", "deliver directory>s1")
+    press(board, "deliver directory>s1")
     assert not board.locator("[data-do=declare]").count()  # an attack must fail first
     press(board, "deliver client>s1", "deliver s1>s2", "deliver s2>directory", "timer client")
     press(board, "deliver client>directory", "deliver directory>client", "deliver client>s2", "deliver s2>client")

@@ -39,8 +39,9 @@ TAKEAWAYS = {
     ),
     "a file moves": Takeaway(
         "Shard migration",
-        "A shard is one piece of a system’s data, like Ann’s file. A shard can be lost while it moves, so "
-        "the old server keeps its copy until the new one acknowledges that the data is safely on disk.",
+        "A shard is one piece of a system’s data, like Ann’s file. To move one safely, the old server refuses writes "
+        "and keeps its copy until the new one acknowledges it. The new server ignores late duplicates, which would "
+        "overwrite newer work.",
     ),
     "a file moves slowly": Takeaway(
         "Moving live data",
@@ -92,8 +93,8 @@ TAKEAWAYS = {
     "a short log": Takeaway(
         "Presumed abort",
         "Like the travel agent, many real coordinators avoid a disk write by not logging aborts (cancellations). That "
-        "is safe only if messages from a forgotten attempt can’t count in a new one, so each attempt needs a fresh "
-        "transaction ID.",
+        "is safe only if messages from a forgotten request can’t count for its retry, so each retry gets a new "
+        "number, called a transaction ID.",
     ),
     "a lock with fencing tokens": Takeaway(
         "Fencing tokens",
