@@ -145,13 +145,13 @@ class _ThreePhases(GoldRun):
             case _ if step.kind is Kind.TIMER:
                 return f"{teller} hasn’t heard “Stand by”, assumes that the job is off, and goes to lunch."
             case _PreCommit() if before == tpc.ABORTED:
-                return f"{teller} is at lunch and sends no OK, so head office can’t say “Go”. Your old trick fails."
+                return f"{teller} is at lunch and sends no OK, so head office won’t say “Go”."
             case _PreCommit() if before == tpc.IN_DOUBT:
                 return f"{teller} answers “OK”, and will now start work at noon instead of going to lunch."
             case _Ready() if not before and after == tpc.COMMITTED:
                 return "That’s two OKs, so it says “Go”."
             case tpc.Vote() if not step.is_ignored and _has_warned(step.after):
-                return "That’s two yeses, but it sends “Stand by” first, to check that both tellers are still there."
+                return "That’s two yeses, so it sends “Stand by”. It will say “Go” once both tellers answer “OK”."
         return ""
 
 
@@ -187,7 +187,7 @@ class _Withdrawal(Request):
                 return "It crosses out her yes, and lets her go."
             if _is_crossed_out(step.before):
                 return "It has already crossed out her yes."
-            return "Her yes hasn’t arrived, so there’s nothing to cross out, and she must stay. Your old trick fails."
+            return "Her yes hasn’t arrived, so there’s nothing to cross out, and she must stay."
         if step.source == CAT and _is_crossed_out(step.before):
             return "Your duplicate looks just like a new yes, so it counts!"
         if step.source == DAN and _is_crossed_out(step.before):
@@ -202,15 +202,15 @@ def _is_crossed_out(world: World) -> bool:
 _A_BANK_TIMES_OUT = (
     Change(
         title="Warn the tellers first",
-        rule="A teller who gets “Stand by” starts work at noon, assuming that “Go” is on its way.",
-        so_far="Both have said yes. Before “Go”, head office now sends “Stand by”, and waits for two OKs.",
+        rule="At noon, a teller who has heard “Stand by” starts work. A teller who hasn’t goes to lunch.",
+        so_far="Both tellers have said yes. Head office now sends “Stand by” before it says “Go”.",
         why=(
-            "Only one teller got “Stand by” in time, so at noon one started work and the other went to lunch. This "
-            "protocol, three-phase commit, is safe only if messages arrive on time."
+            "Only one teller got “Stand by” in time, so at noon one started work and the other went to lunch. The "
+            "extra message didn’t help, because a teller who acts on a timeout is still guessing."
         ),
-        hint="What does a teller do at noon with “Stand by”, and without it? Must both tellers get it?",
-        boast="Fixed it in the lift. A teller at lunch can’t say “OK”, so there’s no “Go”.",
-        last_word="My protocol moved the gold. Nobody specified where to.",
+        hint="You decide who hears “Stand by” before noon. Must it be both tellers?",
+        boast="Fixed it in the lift. Before “Go”, I check that nobody has left for lunch.",
+        last_word="One teller out of two did the job. At my university, that was a pass.",
         star=0,
         display=_ThreePhases(),
         arguments={
@@ -227,7 +227,7 @@ _A_BANK_TIMES_OUT = (
             "Head office crossed out Cat’s yes and let her leave, but it kept the job open. Your duplicate of her yes "
             "looked like a new one, so head office said “Go”."
         ),
-        hint="You can resend any message that has arrived. Can head office tell a duplicate from a new yes?",
+        hint="Deliver Cat’s yes first, so that you can resend it. Can head office tell a duplicate from a new yes?",
         needs_resend=True,
         boast="Two yeses mean “Go”, and nobody leaves without permission. It’s watertight.",
         last_word="I crossed that yes out! Who has time to check whether it came back?",
