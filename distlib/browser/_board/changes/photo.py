@@ -211,8 +211,7 @@ class _FileNames(Photo):
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
         if node.files:
-            symbol = "photo" if len(node.files) == 1 else "page"  # two snapshots would cover the names
-            return [Entry(file, shade=1, symbol=symbol) for file in node.files]
+            return [Entry(file, shade=1, symbol="photo") for file in node.files]
         if node.tombstones:
             return [Entry(_ORIGINAL, symbol="tombstone")]
         return [Entry("No photo", is_firm=False, symbol="ban")]

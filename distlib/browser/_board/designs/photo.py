@@ -133,7 +133,7 @@ class _Numbers(Photo):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "a" and node.record == "count":
-            return Label("blocks #1 and #2" if node.count == len(_ALBUM) else f"blocks #1 to #{node.count}", "good")
+            return Label(f"lets in only #{node.count + 1} and up", "good")
         return Label(f"blocks {_listed(node.tombstones)}", "good") if node.tombstones else Label("no tombstone")
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
@@ -227,12 +227,12 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_DUPLICATE, "The duplicate is still #1, which the laptop already has."),
             _HELD,
             *_DELETED,
-            Move(f"timer a {_THUMB}", "Ann deletes #2 as well. The phone keeps only its count: 2 photos so far."),
-            Move(_OLD_SYNC, "The old sync arrives. The phone accepts only #3 and up, so it turns #1 away."),
+            Move(f"timer a {_THUMB}", "Ann deletes #2 as well. The phone keeps only its count: 2 photos taken."),
+            Move(_OLD_SYNC, "The old sync arrives. The phone lets in only #3 and up, so it turns #1 away."),
         ),
         "why": (
-            "Copies keep their numbers, so the phone can block every photo up to its count. That count, called a "
-            "high-water mark, replaces only the phone’s tombstones. The laptop has room to keep its own."
+            "Copies keep their numbers, so the phone can refuse any #1 or #2 without a tombstone. Photos that Ann "
+            "keeps are already on the phone, and stay there. The count is called a high-water mark."
         ),
         "last_word": "Beaten by the number 2. It doesn’t even take twelve bytes.",
     },
@@ -281,7 +281,7 @@ BLUEPRINTS = {
                         "Bin each one when the laptop says “Deleted it too”.",
                         "link",
                     ),
-                    Option("count", "Keep only a count: 2 photos", "From now on, accept only #3 and up.", "ticket"),
+                    Option("count", "Keep a count of photos taken", "Ann took 2, so let in only #3 and up.", "ticket"),
                     Option("newest", "Keep the newest tombstone", "Block #2, which Ann deleted last.", "tombstone"),
                 ),
                 (

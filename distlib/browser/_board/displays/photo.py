@@ -50,12 +50,12 @@ class Photo(Story):
     title = "Back from the dead"
     story = (
         "Ann has taken a party photo that she already regrets. “Sync” copies it between her phone and her laptop. "
-        "The phone is nearly full, so it tidies up whenever it syncs. "
+        "The phone is nearly full, so it tidies up before each sync. "
         "Deleting a photo leaves a “tombstone”: a tiny note that stops old copies from coming back."
     )
     goal = "Make Ann’s deleted photo return to her phone."
     prelude = ("timer a update", "timer a gossip", "deliver a>b")
-    opening = "Both devices have Ann in a lampshade. Her phone is nearly full, so it tidies up whenever it syncs."
+    opening = "Both devices have Ann in a lampshade. Her phone is nearly full, so it tidies up before each sync."
     top: Sequence[str] = ("b",)
     normal = "Ann deletes the photo, and the tombstone turns the laptop’s old copy away."
     normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
@@ -81,7 +81,7 @@ class Photo(Story):
     )
     hint = "The tombstone blocks the laptop’s copy. Does it matter which device syncs first?"
     why = (
-        "You made the phone sync, so it tidied its tombstone away without telling the laptop. It then "
+        "You made the phone tidy its tombstone away before the laptop had seen it. The phone then "
         "mistook the laptop’s old copy for a new photo. Engineers call this zombie data."
     )
     boast = "Deleted means deleted. Nobody will ever see Ann in that lampshade again."
@@ -144,7 +144,7 @@ class Photo(Story):
             case "update":
                 return "The phone swaps the photo for a tombstone: “Ann deleted this. Don’t let it back in.”"
             case "gossip" if old.data != new.data:
-                return "The phone tidies the tombstone away. Twelve bytes saved! Then it syncs what’s left: nothing."
+                return "The phone bins the tombstone first. Twelve bytes saved! That leaves nothing to sync."
             case "gossip" if new.data.value:
                 return f"The {self.device(step)} sends a copy of the photo, lampshade and all."
             case "gossip":
@@ -189,6 +189,10 @@ class Photo(Story):
 
 class _TidyPhone(Photo):
     """Shows round 1's phone, which drops its tombstone at the start of the next sync."""
+
+    def timer(self, name: str, timer: Hashable) -> str:
+        """Return a button's label, which on the phone names both things that a sync does."""
+        return "Tidy and sync" if (name, timer) == ("a", "gossip") else super().timer(name, timer)
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Show the phone's empty sync, because the button says that it will sync."""
