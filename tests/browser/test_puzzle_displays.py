@@ -227,7 +227,7 @@ def test_the_photo_button_says_whether_it_takes_or_deletes_the_photo():
     phones = [scene["nodes"][0] for scene in tour("back from the dead").scenes]
     labels = {(phone["entries"][0]["text"], timer["text"]) for phone in phones for timer in phone["timers"]}
     actions = {("No photo", "Take a photo"), ("party.jpg", "Delete it")}
-    assert {pair for pair in labels if pair[1] not in ("Sync", "")} == actions
+    assert {pair for pair in labels if pair[1] not in ("Tidy and sync", "")} == actions
 
 
 def test_a_crash_during_start_up_is_told_in_the_words_of_the_story():

@@ -74,9 +74,9 @@ TAKEAWAYS = {
     ),
     "a bank times out": Takeaway(
         "Blocking",
-        "The gold run is two-phase commit: head office is the coordinator, and the tellers are databases. A timeout "
-        "doesn’t reveal the decision, so a database that has voted yes must wait for it. This blocking is the "
-        "protocol’s best-known weakness.",
+        "The gold run is two-phase commit: head office asks, then decides. The real tellers are databases, which "
+        "block after a yes until they hear the decision. Adding “Stand by” makes it three-phase commit, which avoids "
+        "the wait but is safe only if messages arrive on time.",
     ),
     "everybody in doubt": Takeaway(
         "In-doubt transactions",
