@@ -1,4 +1,4 @@
-"""The box office's design round has to fix the livelock as well as the forgotten promise."""
+"""The box office's design round has to keep the promise on disk for as long as Bob may rely on it."""
 
 from distlib import explore
 from distlib.browser._board import games
@@ -7,19 +7,17 @@ from distlib.browser._board.designs.puzzles import BLUEPRINTS
 NAME = "a promise in memory"
 
 
-def test_waiting_leaves_the_livelock_and_a_leader_ends_it():
-    harms = {design["keys"]: design["harm"] for design in BLUEPRINTS[NAME].level(games.arguments(NAME))["designs"]}
-    assert harms["before", "wait"] == "The seat stays empty"
-    assert harms["before", "leader"] == "One seat, one ticket"
+def test_only_a_promise_that_is_saved_first_and_kept_until_the_sale_holds():
+    designs = BLUEPRINTS[NAME].level(games.arguments(NAME))["designs"]
+    assert [design["keys"] for design in designs if design["verdict"] == "holds"] == [("before", "sold")]
 
 
-def test_ann_can_replace_bob_but_no_number_of_timeouts_restarts_the_duel():
-    draft = dict(BLUEPRINTS[NAME].drafts())["before", "leader"]
-    claims = {
-        "timers": {"p": 4, "q": 4},
-        "always": {"slip 3 is the last": lambda world: world.saved["a1"].promised <= 3},
-        "sometimes": {"Ann books with slip 3": lambda world: world.saved["a1"].accepted == (3, "x")},
+def test_the_winning_design_can_always_sell_the_seat_even_after_three_crashes():
+    draft = dict(BLUEPRINTS[NAME].drafts())["before", "sold"]
+    harder = {
+        "crashes": {"a1": 3},
+        "eventually_possible": {"sold": BLUEPRINTS[NAME].is_done},
     }
-    found = explore(**{**games.arguments(NAME), **draft.arguments, **claims})
+    found = explore(**{**games.arguments(NAME), **draft.arguments, **harder}, repair=True)
     assert not found.violations
-    assert found.witnesses
+    assert not found.stuck

@@ -8,12 +8,11 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.seat import FANS, MISSED_OUT, Seat
+from distlib.browser._board.displays.seat import Seat
 from distlib.consistency.paxos.mistakes import UnsavedPromiseAcceptor
-from distlib.consistency.paxos.protocol import Accept, Acceptor, Prepare, Promise, Proposal, Proposer
-from distlib.consistency.paxos.reasons import agreement
+from distlib.consistency.paxos.protocol import Promise, Proposal, Proposer
 from distlib.consistency.paxos.runs import synod
-from distlib.node import Map, Message, Send, Step, World
+from distlib.node import Message, Save, Send, Step, World
 from distlib.runtimes.trace import Kind
 
 FREE = (0, "")
@@ -21,7 +20,7 @@ BOBS_BALLOT = 2
 
 
 @dataclass(frozen=True)
-class CheckingOffice(UnsavedPromiseAcceptor):
+class _CheckingOffice(UnsavedPromiseAcceptor):
     """An acceptor that never replaces the value that it has saved."""
 
     has_refused_slip: bool = False
@@ -34,7 +33,7 @@ class CheckingOffice(UnsavedPromiseAcceptor):
 
 def slip_is_honoured(world: World) -> bool:
     """The box office never refuses a booking that comes with a slip."""
-    return not any(office.has_refused_slip for office in world.of(CheckingOffice))
+    return not any(office.has_refused_slip for office in world.of(_CheckingOffice))
 
 
 @dataclass(frozen=True)
@@ -43,14 +42,14 @@ class _Question(Message):
 
 
 @dataclass(frozen=True)
-class _Reminder(Message):
+class Reminder(Message):
     """A proposer's reply, with the ballot for which it holds a promise, or 0 if it holds none."""
 
     ballot: int
 
 
 @dataclass(frozen=True)
-class _AskingOffice(CheckingOffice):
+class _AskingOffice(_CheckingOffice):
     """An acceptor that recovers its promise from Bob, and serves no request until he replies."""
 
     is_closed: bool = False
@@ -59,23 +58,65 @@ class _AskingOffice(CheckingOffice):
         return replace(saved or self, is_closed=True), (Send("q", _Question()),)
 
     def on_message(self, source: str, message: Message) -> Step[Self]:
-        if not isinstance(message, _Reminder):
+        if not isinstance(message, Reminder):
             return (self, ()) if self.is_closed else super().on_message(source, message)
         return replace(self, promised=message.ballot, is_closed=False) if self.is_closed else self, ()
 
 
-class _RemindingApp(Proposer):
+class RemindingApp(Proposer):
     """A proposer that tells a restarted acceptor which promise it holds."""
 
     def on_message(self, source: str, message: Message) -> Step[Self]:
         if isinstance(message, _Question):
-            return self, (Send(source, _Reminder(self.ballot if source in self.promises else 0)),)
+            return self, (Send(source, Reminder(self.ballot if source in self.promises else 0)),)
         return super().on_message(source, message)
 
 
-def _slip_is_sent() -> dict[str, Any]:
+@dataclass(frozen=True)
+class _Signature(Message):
+    """A proposer's acknowledgement of a promise."""
+
+
+@dataclass(frozen=True)
+class SavingOffice(_AskingOffice):
+    """An acceptor that still asks Bob after a crash, but keeps its promise on disk until he acknowledges it."""
+
+    is_on_disk: bool = False
+
+    def on_prepare(self, proposer: str, ballot: int) -> Step[Self]:
+        node, reply = super().on_prepare(proposer, ballot)
+        if not reply or self.accepted != FREE:
+            return node, reply
+        node = replace(node, is_on_disk=True)
+        return node, (Save(node), *reply)
+
+    def on_message(self, source: str, message: Message) -> Step[Self]:
+        if isinstance(message, _Signature):
+            return self.erase_promise()
+        if isinstance(message, Reminder) and self.is_on_disk:
+            return replace(self, is_closed=False), ()
+        return super().on_message(source, message)
+
+    def erase_promise(self) -> Step[Self]:
+        """Remove the promise from the disk. A closed office also forgets it, and relies on Bob's reply."""
+        if not self.is_on_disk or self.accepted != FREE:
+            return self, ()
+        node = replace(self, is_on_disk=False, promised=0 if self.is_closed else self.promised)
+        return node, (Save(replace(node, promised=0, is_closed=False)),)
+
+
+class SigningApp(RemindingApp):
+    """A proposer that acknowledges the promise of a free seat."""
+
+    def on_promise(self, acceptor: str, ballot: int, accepted: Proposal) -> Step[Self]:
+        node, booking = super().on_promise(acceptor, ballot, accepted)
+        signs = booking and ballot == BOBS_BALLOT and accepted == FREE
+        return node, (Send(acceptor, _Signature()), *booking) if signs else booking
+
+
+def _slip_is_sent(office: type[_AskingOffice], app: type[RemindingApp]) -> dict[str, Any]:
     """Return a game that starts with Ann's booking and Bob's slip in flight."""
-    nodes: dict[str, Any] = synod(acceptors=1, acceptor=_AskingOffice, proposer=_RemindingApp)
+    nodes: dict[str, Any] = synod(acceptors=1, acceptor=office, proposer=app)
     start = {
         "p": nodes["p"].on_promise("a1", 1, FREE),
         "q": (nodes["q"], ()),
@@ -84,55 +125,7 @@ def _slip_is_sent() -> dict[str, Any]:
     return {"nodes": nodes, "start": start, "always": {"slip is honoured": slip_is_honoured}}
 
 
-@dataclass(frozen=True)
-class Refusal(Message):
-    """An acceptor's notice that it has promised a ballot higher than this one."""
-
-    ballot: int
-
-
-class _CarefulOffice(Acceptor):
-    """A correct acceptor. Until it has accepted a value, it sends a `Refusal` if a proposal's ballot is too low."""
-
-    def on_accept(self, proposer: str, ballot: int, value: str) -> Step[Self]:
-        if self.accepted != FREE:
-            return self, ()
-        if ballot < self.promised:
-            return self, (Send(proposer, Refusal(ballot)),)
-        return super().on_accept(proposer, ballot, value)
-
-
-class PersistentApp(Proposer):
-    """A proposer that retries with a higher ballot when it is refused, and stops once the seat has been sold."""
-
-    def on_refusal(self, acceptor: str, ballot: int) -> Step[Self]:
-        return replace(self, promises=Map()).on_start(ballot) if ballot == self.ballot else (self, ())
-
-    def on_promise(self, acceptor: str, ballot: int, accepted: Proposal) -> Step[Self]:
-        if accepted != FREE:  # there is only one acceptor, so its value has been chosen
-            return replace(self, chosen=accepted[1]), ()
-        return super().on_promise(acceptor, ballot, accepted)
-
-
-def _refused(world: World) -> set[str]:
-    """Return the fans whose bookings have been refused while the seat was empty."""
-    return {target for _, target, message in world.in_flight if isinstance(message, Refusal)}
-
-
-def no_duel(world: World) -> bool:
-    """The two fans never both have a refusal in flight."""
-    return _refused(world) != {"p", "q"}
-
-
-def _both_get_slips() -> dict[str, Any]:
-    """Return a game that starts with Ann's booking and Bob's request for a slip in flight."""
-    nodes: dict[str, Any] = synod(acceptors=1, acceptor=_CarefulOffice, proposer=PersistentApp)
-    office, (save, _) = nodes["a1"].on_prepare("p", 1)
-    start = {"p": nodes["p"].on_promise("a1", 1, FREE), "a1": (office, (save,))}
-    return {"nodes": nodes, "start": start, "always": {"agreement": agreement, "no duel": no_duel}}
-
-
-class CheckingSeat(Seat):
+class _CheckingSeat(Seat):
     """Shows Bob being turned away with his slip."""
 
     def status(self, name: str, world: World) -> Label:
@@ -152,7 +145,7 @@ class CheckingSeat(Seat):
         return "" if slip_is_honoured(world) else "Bob is left outside"
 
 
-class _AskingSeat(CheckingSeat):
+class _AskingSeat(_CheckingSeat):
     """Shows the box office's question and Bob's answer."""
 
     goal = "Get Ann seated, and Bob’s slip refused."
@@ -164,7 +157,7 @@ class _AskingSeat(CheckingSeat):
     def message(self, message: Any) -> Label:
         if isinstance(message, _Question):
             return Label("Got a slip?")
-        if isinstance(message, _Reminder):
+        if isinstance(message, Reminder):
             return Label("I have a slip" if message.ballot else "I have no slip")
         return super().message(message)
 
@@ -185,7 +178,7 @@ class _AskingSeat(CheckingSeat):
             if app.promises:
                 return "Bob has his hold slip, and says so."
             return "Bob hasn’t heard anything yet, and truthfully says so."
-        if isinstance(step.subject, _Reminder):
+        if isinstance(step.subject, Reminder):
             if step.is_ignored:
                 return "It already has Bob’s answer."
             if office.promised > 1:
@@ -196,103 +189,45 @@ class _AskingSeat(CheckingSeat):
         return super().explain(step)
 
 
-def _holder(ballot: int) -> str:
-    """Return the fan to whom a slip with this number is issued."""
-    return "Ann" if ballot % 2 else "Bob"
-
-
-class DuellingSeat(Seat):
-    """Shows the number on each slip, and which slip is the newest."""
-
-    goal = "Get both fans’ bookings refused."
-
-    def status(self, name: str, world: World) -> Label:
-        office: Any = world.saved["a1"]
-        buyer = _holder(office.accepted[0]) if office.accepted != FREE else ""
-        if name == "a1":
-            return Label("sold out") if buyer else Label(f"holding it for {_holder(office.promised)}", "wait")
-        if self.harm(world):
-            return Label("booking refused", "bad")
-        if buyer:
-            return Label("seat confirmed", "good") if buyer == self.name(name) else Label("has missed out")
-        fan: Any = world.nodes[name]
-        return Label("trying to book", "wait") if fan.promises else Label("wants a slip")
-
-    def seat(self, world: World) -> Sequence[Entry]:
-        office: Any = world.nodes["a1"]
-        if office and office.accepted == FREE:
-            return [Entry("Still empty", shade=4 if self.harm(world) else 3, symbol="bench")]
-        return super().seat(world)
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        fan: Any = world.nodes[name]
-        office: Any = world.saved["a1"]
-        if name == "a1":
-            return self.seat(world)
-        if office.accepted[0] == fan.ballot:
-            return [Entry("Has a ticket", shade=2, symbol="ticket")]
-        if office.accepted != FREE:
-            return [MISSED_OUT]
-        if not fan.promises:
-            return [FANS[name]]
-        if fan.ballot < office.promised:
-            return [Entry(f"Slip {fan.ballot} is void", is_firm=False, symbol="heartbreak")]
-        return [Entry(f"Slip {fan.ballot}", symbol="page")]
-
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
-        return None  # it always matches the disk
+class SavingSeat(_AskingSeat):
+    """Shows the promise on the disk, and Bob's signature."""
 
     def disk(self, name: str, saved: Any) -> str:
-        return super().disk(name, saved) or (f"newest slip: {saved.promised}" if name == "a1" and saved else "")
+        return super().disk(name, saved) or ("promise to Bob" if name == "a1" and saved and saved.is_on_disk else "")
 
     def message(self, message: Any) -> Label:
-        match message:
-            case Prepare():
-                return Label("Hold it for me?")
-            case Promise():
-                return Label(f"Slip {message.ballot}" if message.accepted == FREE else "Seat is taken")
-            case Accept():
-                return Label(f"Book with slip\N{NO-BREAK SPACE}{message.ballot}", "wait")
-            case Refusal():
-                return Label("Sorry, no")
-        return super().message(message)
+        return Label("Signature") if isinstance(message, _Signature) else super().message(message)
 
     def explain(self, step: Happening) -> str:
-        office: Any = step.before.saved["a1"]
-        if step.kind in (Kind.CRASH, Kind.START):
-            if office.accepted != FREE:
-                return super().explain(step)
-            return f"Your old trick fails, because the promise to {_holder(office.promised)} is safe on disk."
-        fan = _holder(step.subject.ballot)
+        saved: Any = step.before.saved["a1"]
+        is_on_disk = saved.is_on_disk and saved.accepted == FREE
+        if self.harm(step.after):
+            return "“Lovely signature, sir, but you told us that you had no slip.”"
+        if step.kind is Kind.CRASH and is_on_disk:
+            return "The promise is safe on disk."
+        if step.kind is Kind.START and is_on_disk:
+            return "It finds the promise on its disk. As always, it stays closed until Bob replies."
         match step.subject:
-            case _ if step.name == "a1" and office.accepted != FREE:
-                return f"The seat is already {_holder(office.accepted[0])}’s, so this changes nothing."
-            case Accept(ballot) if ballot < office.promised:
-                return f"Slip {office.promised} has cancelled slip {ballot}, so {fan}’s booking gets a “no”."
-            case Accept():
-                return f"{fan}’s slip is still the newest, so {fan} gets the seat."
-            case _ if step.is_ignored:
-                return "This message has already been dealt with."
-            case Prepare(ballot):
-                return f"It saves a promise to {fan}, and sends slip {ballot}. That cancels slip {office.promised}."
-            case Promise(_, accepted) if accepted == FREE:
-                return f"{fan} sends a booking with the slip attached. What could go wrong?"
-            case Refusal():
-                return f"{fan} won’t take no for an answer, and asks for a new slip."
-        return f"{fan} will have to hum along at home."
+            case _Signature() if is_on_disk:
+                return "Bob has his slip and can speak for himself, so it erases the promise from the disk."
+            case _Signature():
+                return "There’s no promise on the disk to erase."
+            case Reminder(0) if not step.is_ignored:
+                if is_on_disk:
+                    return "Your old trick fails. The promise is still on disk, so it goes on keeping Ann out."
+                return "There’s no promise on the disk, so it takes Bob’s word for it."
+            case Reminder() if not step.is_ignored:
+                return "It reopens, and keeps its promise to Bob."
+            case Promise() if not step.is_ignored:
+                return "Bob signs for his slip with a flourish, and sends his booking."
+        return super().explain(step)
 
-    def stake(self, world: World) -> Stake:
-        office: Any = world.saved["a1"]
-        if self.harm(world):
-            return Stake("Now Bob will ask again. This can go on all night.", "bad")
-        if office.accepted != FREE:
-            return Stake(f"The seat is {_holder(office.accepted[0])}’s alone.")
-        if _refused(world):
-            return Stake("One booking refused, and one to go.", "wait")
-        return Stake("One seat left, and two fans.")
+
+class _SignedSeat(SavingSeat):
+    """Shows Bob being turned away with a slip that he has signed for."""
 
     def harm(self, world: World) -> str:
-        return "" if no_duel(world) else "The seat stays empty"
+        return super().harm(world) and "Signed, sealed, refused"
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
@@ -310,22 +245,22 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
             so_far="The box office has promised Bob that it will refuse Ann’s booking when it arrives.",
             display=_AskingSeat(),
-            arguments=_slip_is_sent(),
+            arguments=_slip_is_sent(_AskingOffice, RemindingApp),
         ),
         Change(
-            title="Do it by the book",
-            boast="Go on, pull the plug. I have a proof that it never sells a seat twice.",
-            last_word="The proof says “at most one ticket”. Zero is at most one.",
+            title="Make Bob sign for it",
+            boast="Slip in the post? The disk knows. Slip delivered? Bob knows. No gaps!",
+            last_word="Nobody lied this time either. I’m starting to dislike honest people.",
             star=0,
-            rule="Promises go on disk. A slip now promises less: the seat is yours until a newer slip is issued.",
-            so_far="Slips no longer last forever, in case a fan goes home. Ann gets them too, and is booking with one.",
-            hint="Bob’s slip can cancel Ann’s. What does Ann do when she hears “no”?",
+            rule="The office still asks Bob after a crash, but keeps the promise on disk until he signs for his slip.",
+            so_far="Bob’s slip is on its way. The box office will take his word only if its disk is empty.",
+            hint="Bob’s answer is true when he sends it. Must it still be true when it arrives?",
             why=(
-                "Each fan’s new slip cancelled the other’s before the booking arrived. This can repeat forever, and is "
-                "called livelock: everybody is busy, and nothing gets done."
+                "Bob’s signature overtook his “I have no slip”. The box office erased the promise from its disk, and "
+                "then believed an answer that was stale: true when sent, but false on arrival."
             ),
-            display=DuellingSeat(),
-            arguments=_both_get_slips(),
+            display=_SignedSeat(),
+            arguments=_slip_is_sent(SavingOffice, SigningApp),
         ),
     ),
 }

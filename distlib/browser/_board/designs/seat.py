@@ -1,193 +1,127 @@
-"""The box office's blueprint: when it saves a promise, and how it prevents a livelock."""
+"""The box office's blueprint: when it saves a promise, and when it erases it."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.changes.seat import (
     BOBS_BALLOT,
     FREE,
-    CheckingOffice,
-    CheckingSeat,
-    DuellingSeat,
-    PersistentApp,
-    Refusal,
-    no_duel,
+    Reminder,
+    RemindingApp,
+    SavingOffice,
+    SavingSeat,
+    SigningApp,
     slip_is_honoured,
 )
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
-from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.seat import FANS, Seat
-from distlib.consistency.paxos.protocol import Acceptor, Promise, Proposer
+from distlib.browser._board.display import Happening
+from distlib.consistency.paxos.protocol import Promise
 from distlib.consistency.paxos.reasons import agreement, chosen_values
 from distlib.consistency.paxos.runs import synod
-from distlib.node import Save, Send, SetTimer, Step, World
+from distlib.node import Message, Send, Step
 
 
 @dataclass(frozen=True)
-class _Office(CheckingOffice):
-    """An acceptor whose `save` and `duel` are the keys of the chosen options. It resends its promise on restarting."""
+class _Office(SavingOffice):
+    """An acceptor whose `save` and `erase` are the keys of the chosen options."""
 
     save: str = "before"
-    duel: str = "leader"
-
-    def on_start(self, saved: Any) -> Step[Any]:
-        if not saved or saved.promised == saved.accepted[0]:
-            return saved or self, ()
-        return saved, (Send("p" if saved.promised % 2 else "q", Promise(saved.promised, saved.accepted)),)
+    erase: str = "sold"
 
     def on_prepare(self, proposer: str, ballot: int) -> Step[Self]:
-        node, reply = super().on_prepare(proposer, ballot)
-        if not reply or self.save == "never":
-            return node, reply
-        return node, (Save(node), *reply) if self.save == "before" else (*reply, Save(node))
+        node, effects = super().on_prepare(proposer, ballot)
+        return node, effects if self.save == "before" else (*reversed(effects),)
 
-    def on_accept(self, proposer: str, ballot: int, value: str) -> Step[Self]:
-        if self.duel == "wait" and self.accepted == FREE and ballot < self.promised:
-            return self, (Send(proposer, Refusal(ballot)),)
-        if self.save == "never":
-            return super().on_accept(proposer, ballot, value)
-        return Acceptor.on_accept(self, proposer, ballot, value)
-
-
-class _PatientApp(PersistentApp):
-    """A proposer that waits for a second after a refusal before it retries with a higher ballot."""
-
-    def on_refusal(self, acceptor: str, ballot: int) -> Step[Self]:
-        return self, (SetTimer("pause", (1.0, 1.0)),) if ballot == self.ballot else ()
-
-    def on_timer(self, name: str) -> Step[Self]:
-        return super().on_timer(name) if name == "pause" else (self, ())
+    def on_message(self, source: str, message: Message) -> Step[Self]:
+        if message == Reminder(0) and self.is_closed and self.is_on_disk and self.accepted == FREE:
+            if self.erase == "denied":
+                return replace(self, promised=0, is_closed=False).erase_promise()
+            if self.erase == "sold":
+                return replace(self, is_closed=False), (Send(source, Promise(BOBS_BALLOT, FREE)),)
+        return super().on_message(source, message)
 
 
-class _ElectedApp(Proposer):
-    """A proposer that asks for a slip only on becoming the leader. Bob leads first, and a timeout promotes Ann."""
-
-    def on_timer(self, name: str) -> Step[Self]:
-        return super().on_timer(name) if self.ballot < BOBS_BALLOT else (self, ())
-
-
-class _ScriptedSeat(Seat):
+class _ScriptedSeat(SavingSeat):
     """Explains no steps, because every step that is shown has a scripted note."""
+
+    triumph = "One seat, one ticket"
 
     def explain(self, step: Happening) -> str:
         return ""
 
 
-class _LeadingSeat(_ScriptedSeat, DuellingSeat):
-    """Shows which fan is the leader."""
-
-    triumph = "One seat, one ticket"
-
-    def status(self, name: str, world: World) -> Label:
-        if name == "p" and chosen_values(world) == {"y"}:
-            return Label("had the older slip")
-        if name == "a1" or chosen_values(world):
-            return super().status(name, world)
-        if name == _leader(world):
-            return Label("the leader", "good")
-        return Label("waits her turn" if name == "p" else "replaced")
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        entries = super().entries(name, world)
-        if name == _leader(world) and entries == [FANS[name]]:
-            return [Entry("Asks for a slip", shade=1, symbol="crown")]
-        return entries
-
-    def timer(self, name: str, timer: Any) -> str:
-        return "Take over" if name == "p" else ""
-
-    def stake(self, world: World) -> Stake:
-        if chosen_values(world) == {"y"}:
-            return Stake("The promise to Bob was kept, and the seat is his.")
-        return super().stake(world)
-
-
-def _leader(world: World) -> str:
-    """Return the name of the fan that may ask for a slip."""
-    ann: Any = world.nodes["p"]
-    return "p" if ann.ballot > BOBS_BALLOT else "q"
-
-
-class _RefusingSeat(_ScriptedSeat, CheckingSeat):
-    """Shows Bob being turned away with his slip."""
-
-
-class _PausingSeat(_ScriptedSeat, DuellingSeat):
-    """Shows a duel in which the fans wait before they retry."""
-
-    def timer(self, name: str, timer: Any) -> str:
-        return "Ask again" if timer == "pause" else ""
-
-    def stake(self, world: World) -> Stake:
-        return Stake("The same duel, only slower.", "bad") if self.harm(world) else super().stake(world)
-
-
-_REQUEST, _SLIP = "deliver q>a1 Prepare", "deliver a1>q Promise"
+_REQUEST, _SLIP, _ANSWER = "deliver q>a1 Prepare", "deliver a1>q Promise", "deliver q>a1 Reminder"
 _ANNS_BOOKING, _BOBS_BOOKING = "deliver p>a1 Accept", "deliver q>a1 Accept"
-_BOB_BOOKS = Move(_SLIP, "Bob gets his slip, and sends his booking.")
-_BLANK_DISK = Move("start a1", "The disk says nothing about Bob, so the box office reopens to both fans.")
+_NO_SLIP = Move("deliver a1>q _Question", "Bob’s slip is still in flight, so he says that he has none.")
+_CRASH = (
+    Move(_REQUEST),
+    Move("crash a1", "The engineer pulls the plug, but the promise is on disk."),
+    Move("start a1", "The box office finds the promise, and asks Bob."),
+    _NO_SLIP,
+)
+_BOB_BOOKS = Move(_SLIP, "Now Bob gets his slip, and sends his booking.")
+_ANN_WINS = (
+    Move(_ANNS_BOOKING, "Nothing keeps Ann out, so it sells her the seat."),
+    Move(_BOBS_BOOKING, "The seat is sold, so Bob is turned away, slip and all."),
+)
 
 _ENDINGS: dict[str, dict[str, Any]] = {
     "after": {
         "script": (
             Move(_REQUEST, "The slip leaves, and the engineer pulls the plug before the promise is saved.", 1),
+            Move("start a1", "The disk is empty, so everything depends on Bob’s answer."),
+            _NO_SLIP,
+            Move(_ANSWER, "The box office believes him, and reopens to both fans."),
             _BOB_BOOKS,
-            _BLANK_DISK,
-            Move(_ANNS_BOOKING, "Nothing keeps Ann out now, so it sells her the seat."),
-            Move(_BOBS_BOOKING, "Bob’s booking comes with a slip, so it sells him the seat too."),
+            *_ANN_WINS,
         ),
         "why": (
-            "A crash can come after Bob’s slip has left, but before the promise is saved. The box office then forgets "
-            "to refuse Ann, and sells the seat to both fans."
+            "A crash can come after the slip has left, but before the promise is saved. While the slip is in flight, "
+            "neither the disk nor Bob knows about it."
         ),
         "last_word": "You left me one millisecond. I didn’t need all of it.",
     },
-    "never": {
+    "signed": {
         "script": (
-            Move(_REQUEST, "It sends the slip, and keeps the promise in memory."),
-            _BOB_BOOKS,
-            Move("crash a1", "The engineer pulls the plug, and the promise is gone."),
-            _BLANK_DISK,
-            Move(_ANNS_BOOKING, "It checks the disk, finds no sale, and sells Ann the seat."),
-            Move(_BOBS_BOOKING, "It checks the disk, finds Ann’s sale, and turns Bob away, slip and all."),
+            *_CRASH,
+            Move(_SLIP, "Now Bob gets his slip, signs for it and sends his booking."),
+            Move("deliver q>a1 _Signature", "The signature overtakes his answer, and the promise is erased."),
+            Move(_ANSWER, "The disk is empty, so the box office believes the stale answer."),
+            *_ANN_WINS,
         ),
         "why": (
-            "Checking prevents a second sale, but a crash still erases the promise. The box office can then sell Ann "
-            "the seat that it was holding for Bob."
+            "Once the promise is erased, the box office has only Bob’s word. His signature can overtake an older "
+            "“I have no slip”, which then lets Ann in."
         ),
-        "last_word": "Only one sale, I grant you. Will you tell Bob, or shall I?",
+        "last_word": "That’s my design! I’d know that hole anywhere.",
     },
-    "wait": {
+    "denied": {
         "script": (
-            Move(_REQUEST, "Bob’s slip 2 cancels Ann’s slip 1."),
+            *_CRASH,
+            Move(_ANSWER, "The box office believes him, and erases the promise."),
             _BOB_BOOKS,
-            Move(_ANNS_BOOKING, "Ann’s slip is void, so her booking gets a “no”."),
-            Move("deliver a1>p Refusal", "Ann waits politely. The engineer holds Bob’s booking, and waits too."),
-            Move("timer p pause", "One second later, Ann asks for a new slip."),
-            Move("deliver p>a1 Prepare", "Ann’s slip 3 cancels Bob’s slip 2."),
-            Move(_BOBS_BOOKING, "Only now does Bob’s booking arrive. It’s his turn to wait politely."),
+            *_ANN_WINS,
         ),
         "why": (
-            "A booking can take longer than any wait, so each fan’s new slip can still cancel the other’s, forever. "
-            "Waiting to retry, called backoff, only makes livelock less likely."
+            "Bob can’t tell a slip that was never sent from one that’s still in flight. His “I have no slip” can "
+            "erase a promise that he’s about to receive."
         ),
-        "last_word": "You can wait a second. I can wait two.",
+        "last_word": "You had it in writing, and you went with the gossip.",
     },
-    "leader": {
+    "sold": {
         "script": (
-            Move(_REQUEST, "It saves the promise, and the engineer pulls the plug before the slip leaves.", 1),
-            Move("start a1", "The box office finds the promise on its disk, and sends Bob his slip."),
-            Move(_ANNS_BOOKING, "Ann’s old slip is refused. She isn’t the leader, so she doesn’t ask for another."),
-            Move(_SLIP, "Bob sends his booking. However long it takes, his slip stays valid while he’s leader."),
-            Move(_BOBS_BOOKING, "Slip 2 is still the newest, so Bob gets the seat that he was promised."),
+            *_CRASH,
+            _BOB_BOOKS,
+            Move(_ANSWER, "The stale answer arrives, but the promise is still on disk. It just resends the slip."),
+            Move(_ANNS_BOOKING, "It keeps its promise, and turns Ann away."),
+            Move(_BOBS_BOOKING, "Bob gets the seat. Only now does the sale replace the promise on disk."),
         ),
         "why": (
-            "The promise is on disk before the slip leaves, so no crash can erase it. Only the leader asks for slips, "
-            "and the leader changes at most once, so the fans can’t keep cancelling each other’s slips."
+            "From before the slip leaves until the seat is sold, the promise is on disk, where no crash or stale "
+            "answer can touch it. Save a promise before you send it, and keep it as long as anyone may rely on it."
         ),
         "last_word": "So a promise only counts if it’s in writing. My lawyer did mention that.",
     },
@@ -196,62 +130,50 @@ _ENDINGS: dict[str, dict[str, Any]] = {
 
 
 def _game(office: _Office) -> dict[str, Any]:
-    """Return the arguments for a game in which Ann is booking with the first slip, and each fan can time out."""
-    is_elected = office.duel == "leader"
-    nodes: dict[str, Any] = {**synod(acceptors=1, proposer=_ElectedApp if is_elected else _PatientApp), "a1": office}
-    promised, effects = office.on_prepare("p", 1)
-    saves = tuple(effect for effect in effects if isinstance(effect, Save))
-    ann, booking = nodes["p"].on_promise("a1", 1, FREE)
-    timeout = (SetTimer("timeout", ann.timeout),) if is_elected else ()
-    start = {"p": (ann, (*booking, *timeout)), "a1": (promised, saves)}
-    return {"nodes": nodes, "start": start, "timers": {"p": 1, "q": 1}}
+    """Return the arguments for a game that starts with Ann's booking and Bob's request for a slip in flight."""
+    app = SigningApp if office.erase == "signed" else RemindingApp
+    nodes: dict[str, Any] = {**synod(acceptors=1, proposer=app), "a1": office}
+    start = {"p": nodes["p"].on_promise("a1", 1, FREE), "a1": (office, ())}
+    return {"nodes": nodes, "start": start, "always": {"agreement": agreement, "slip is honoured": slip_is_honoured}}
 
 
-def _draft(save: str, duel: str) -> Draft:
-    claims = {"agreement": agreement, "slip is honoured": slip_is_honoured, "no duel": no_duel}
-    decisive = duel if save == "before" else save
-    ending = _ENDINGS[decisive]
-    displays = {"after": _ScriptedSeat, "never": _RefusingSeat, "wait": _PausingSeat, "leader": _LeadingSeat}
-    bob = "Bob, the leader," if duel == "leader" else "Bob"
+def _draft(save: str, erase: str) -> Draft:
+    saves_first = save == "before"
     return Draft(
-        display=displays[decisive](),
-        arguments={**_game(_Office(save=save, duel=duel)), "always": claims},
-        so_far=f"Ann’s booking is in flight, and {bob} is asking for a slip.",
-        script=ending["script"],
-        why=ending["why"],
-        last_word=ending["last_word"],
+        display=_ScriptedSeat(),
+        arguments=_game(_Office(save=save, erase=erase)),
+        so_far="The promise is on disk, and Bob’s slip is on its way." if saves_first else "Bob is asking for a slip.",
+        **_ENDINGS[erase if saves_first else save],
     )
 
 
 _SAVES = (
     Option("after", "Send the slip, then save", "Bob gets his slip without waiting for the disk.", "send"),
     Option("before", "Save, then send the slip", "Bob waits until the promise is on disk.", "disk"),
-    Option("never", "Never save it, but check sales", "The box office won’t sell a seat that’s already sold.", "lens"),
 )
-_DUELS = (
-    Option("wait", "Wait before asking again", "A refused fan gives the other one second to book.", "timer"),
-    Option(
-        "leader", "Only a leader asks for slips", "Bob gets one try. If Ann’s timer runs out, she takes over.", "crown"
-    ),
+_ERASURES = (
+    Option("denied", "Erase it if Bob has no slip", "If he says so, the seat is free for Ann.", "person"),
+    Option("sold", "Erase it once Bob has booked", "If he says he has no slip, he gets another.", "ticket"),
+    Option("signed", "Erase it when Bob signs", "From then on, he can remind the box office.", "page"),
 )
 _PROMISE = (
     Panel("bob/happy chair", "Bob asks: “Hold the last seat for me?”"),
     Panel("@a1 memo", "The box office promises, and writes out his slip."),
     Panel("usher/silly electric-plug", "Any moment now, the usher may trip over the plug."),
 )
-_REFUSAL = (
-    Panel("bob/smug memo", "Bob gets slip 2, which cancels Ann’s."),
-    Panel("envelope snail", "His booking sets off, in no particular hurry."),
-    Panel("ann/suspicious -admission-tickets", "Ann’s booking is refused. She’d love a slip 3."),
+_DOUBT = (
+    Panel("@a1 floppy-disk", "After a crash, the disk says “promise to Bob”."),
+    Panel("bob/worried -memo", "Did the slip ever leave? Bob says he has none."),
+    Panel("ann/suspicious money-bag", "Ann is at the window, waving her money."),
 )
 
 BLUEPRINTS = {
     "a promise in memory": Blueprint(
-        goal="Sell the seat once: no forgotten promise, no livelock.",
-        premise="The box office can crash, and messages can be late. Bob may go quiet, but Ann never gives up.",
+        goal="Never refuse Bob’s slip.",
+        premise="The box office can crash at any moment. It then reads its disk, and asks Bob if he has a slip.",
         decisions=(
             Decision("save", "When is the promise saved?", _SAVES, _PROMISE),
-            Decision("duel", "Who may ask for a slip, and when?", _DUELS, _REFUSAL),
+            Decision("erase", "When is it erased from the disk?", _ERASURES, _DOUBT),
         ),
         draft=_draft,
         is_done=lambda world: bool(chosen_values(world)),
