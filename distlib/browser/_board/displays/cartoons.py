@@ -68,7 +68,7 @@ CARTOONS = {
     "Safe, but Bob has a veto": "coin stop-sign bob/smug",
     # The theatre
     "One seat, sold twice": "ann/suspicious chair bob/worried",
-    "The seat stays empty": "coat chair performing-arts",
+    "Signed, sealed, refused": "fountain-pen bob/worried door",
     "One seat, one ticket": "admission-tickets chair performing-arts",
     "Bob is left outside": "musical-notes door cloud-with-rain",
     # The match
