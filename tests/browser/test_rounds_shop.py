@@ -5,10 +5,12 @@ from __future__ import annotations
 from distlib import explore
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.browser._board.changes.script import Move, scripted_frames
+from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from tests.browser.moves import last_frame, note_and_win
 
 SHOP = "a shop and its warehouse"
-SWAPPING, REFUNDING = CHANGES[SHOP]
+REFUNDING, SWAPPING = CHANGES[SHOP]
 ORDER = ("timer shop swap", "timer shop swap", "timer shop pay")
 BIKE, COFFEE, SHIP = (f"deliver shop>warehouse {each}" for each in ("Pack(item bike)", "Pack(item coffee)", "Ship"))
 
@@ -28,13 +30,28 @@ def test_mia_gets_whichever_swap_arrives_last():
     assert mias_picture_after(*ORDER, COFFEE, BIKE, SHIP) == "A $2 bike"
 
 
-def test_reordering_alone_earns_no_refund():
-    assert not explore(**REFUNDING.arguments, timers=0).violations
+def test_a_retry_wins_nothing_once_refunds_are_gone():
+    note, won = note_and_win(SWAPPING.board(games.arguments(SHOP)), "timer shop pay", SHIP, "timer shop retry", SHIP)
+    assert "no refunds" in note
+    assert not won
+
+
+def test_a_crash_after_the_charge_no_longer_loses_the_order():
+    script = (Move("timer shop pay", crash_after=1), Move("start shop"))
+    *_, restart = scripted_frames(REFUNDING.board(games.arguments(SHOP)), script)
+    assert "finds a reminder" in restart["event"]["note"]
+    assert [envelope["to"] for envelope in restart["scene"]["flying"]] == ["warehouse"]
+
+
+def test_the_right_design_holds_even_if_the_network_duplicates_messages():
+    arguments = {**games.arguments(SHOP), **BLUEPRINTS[SHOP].draft("together", "repeat", "name").arguments}
+    del arguments["losses"]
+    assert not explore(**{**arguments, "messages": "set"}).violations
 
 
 def test_a_retry_earns_a_refund_only_if_its_answer_reaches_the_shop_first():
     board = REFUNDING.board(games.arguments(SHOP))
-    twice = ("deliver shop>warehouse", "timer shop", "deliver shop>warehouse")
+    twice = ("timer shop pay", "deliver shop>warehouse", "timer shop retry", "deliver shop>warehouse")
     shipped, sold_out = (f"deliver warehouse>shop Answer(is_shipped {each}" for each in ("yes", "no"))
     note, won = note_and_win(board, *twice, shipped, sold_out)
     assert "already had its answer" in note

@@ -1,231 +1,228 @@
-"""The shop's blueprint: when it saves a reminder to ship an order, and when it deletes that reminder."""
+"""The shop's blueprint, which has one decision for each round: the crash, the duplicate and the swaps."""
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from importlib import import_module
-from typing import Any
+from typing import Any, ClassVar, Self
 
+from distlib.browser._board.changes import shop_reminder as reminder
 from distlib.browser._board.changes.script import Move
+from distlib.browser._board.changes.shop import OTHER, PRICES, Pack, picture
+from distlib.browser._board.changes.shop_reminder import PAUSE_SECONDS, Answer, Books, books, is_sold, shipped
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.shop import BikeShop, outbox, with_phone
-from distlib.node import Save, Send, World
+from distlib.node import CancelTimer, Message, Node, Save, Send, SetTimer, Step, World
 
-lb: Any = import_module("distlib.transactions.log_based")
+_MOST_SWAPS = 2
 
 
 @dataclass(frozen=True)
-class _Shop(outbox.Shop):  # type: ignore[misc]
-    """A shop with an outbox, whose `save` and `delete` are the keys of the chosen options."""
+class Ship(Message):
+    """The shop's request that the warehouse ship an `item`, or else whatever is packed after this many `swaps`."""
+
+    item: str = ""
+    swaps: int = 0
+
+
+@dataclass(frozen=True)
+class _Shop(reminder.Shop):
+    """A shop with a reminder, refunds and swaps, whose `save` and `parcel` are the keys of the chosen options.
+
+    The model checker tries every delay, so a pause between swaps needs no code.
+    """
 
     save: str = "together"
-    delete: str = "shipped"
+    parcel: str = "name"
+    item: str = "coffee"
+    swaps: int = 0
 
-    def on_timer(self, again: str) -> Any:
-        node, effects = super().on_timer(again)
-        if self.delete != "sent" or not node.outbox:
-            return node, effects
-        node = replace(node, outbox=frozenset())
-        return node, (*effects, Save((node.orders, node.outbox)))
+    def on_start(self, saved: Books | None) -> Step[Self]:
+        node, effects = super().on_start(saved)
+        return node, effects if saved else (*effects, SetTimer("swap", PAUSE_SECONDS))
 
-    def on_order(self, customer: str, number: int) -> Any:
-        node, effects = super().on_order(customer, number)
-        if node is self:
-            return node, effects
-        both, confirmation = effects
-        writes = {
-            "after": (Save((node.orders, self.outbox)), both),
-            "together": (both,),
-            "before": (Save((self.orders, node.outbox)), both),
-        }
-        node, requests = node.on_timer("again")
-        return node, (*writes[self.save], *requests, confirmation)
+    def on_timer(self, timer: str) -> Step[Self]:
+        if timer == "retry":
+            return self.request()
+        return self._swap() if timer == "swap" else self._charge()
 
+    def _swap(self) -> Step[Self]:
+        node = replace(self, item=OTHER[self.item], swaps=self.swaps + 1)
+        report = () if self.parcel == "name" else (Send("warehouse", Pack(node.item)),)
+        again = (SetTimer("swap", PAUSE_SECONDS),) if node.swaps < _MOST_SWAPS else ()
+        return node, (*report, *again)
 
-class _PromptWarehouse(outbox.Warehouse):  # type: ignore[misc]
-    """A warehouse that acknowledges a request before it ships the order."""
-
-    def on_deliver(self, shop: str, order: str) -> Any:
-        node, effects = super().on_deliver(shop, order)
-        return node, tuple(sorted(effects, key=lambda effect: not isinstance(effect, Send)))
+    def _charge(self) -> Step[Self]:
+        request = Ship(self.item) if self.parcel == "name" else Ship(swaps=self.swaps)
+        node, effects = replace(self, books=Books(PRICES[self.item], request)).request()
+        first = () if self.save == "together" else (Save(Books(reminder=request)),)
+        return node, (*first, Save(node.books), *effects, CancelTimer("swap"))
 
 
-def _has_reminder(world: World) -> bool:
-    saved = world.saved["shop"]
-    return bool(saved and saved[1])
+@dataclass(frozen=True)
+class _Warehouse(Node[Any, Any]):
+    """A warehouse that ships an order once, and either refuses a duplicate or repeats its answer."""
+
+    repeats: bool = True
+    item: str = "coffee"
+    swaps: int = 0
+    shipped: str = ""
+
+    def on_start(self, saved: str | None) -> Step[Self]:
+        return replace(self, shipped=saved or ""), ()
+
+    def on_pack(self, shop: str, item: str) -> Step[Self]:
+        return replace(self, item=item, swaps=self.swaps + 1), ()
+
+    def on_ship(self, shop: str, item: str, swaps: int) -> Step[Self]:
+        if self.shipped:
+            return self, (Send(shop, Answer(self.repeats)),)
+        if swaps != self.swaps:
+            return self, ()
+        node = replace(self, shipped=item or self.item)
+        return node, (Save(node.shipped), Send(shop, Answer(is_shipped=True)))
 
 
-def _has_timed_out(name: str, world: World) -> bool:
-    """Return whether a node is Mia's phone and has timed out without a confirmation."""
-    return getattr(world.nodes[name], "shows_failure", False)
+def _is_paid_for(world: World) -> bool:
+    """Check that Mia has paid the price of whatever has been shipped."""
+    return not shipped(world) or PRICES[shipped(world)] == books(world).paid
 
 
 def _is_never_forgotten(world: World) -> bool:
-    """A confirmed order has been shipped or is still in the outbox. A request in flight can be lost."""
-    _, parcels = outbox.saved(world)
-    return not getattr(world.nodes["customer"], "taken", False) or bool(parcels) or _has_reminder(world)
+    """Check that the shop keeps a payment without a reminder only once the order has been shipped."""
+    return not is_sold(world) or bool(shipped(world))
 
 
-class _Reminders(BikeShop):
-    """Shows the reminder on the shop's disk, and the warehouse's reply."""
+class _Shopping(reminder.Refunding):
+    """Adds Mia's basket and the warehouse's parcel to the board of the round with refunds."""
 
     triumph = "One payment, one bike"
+    timers: ClassVar = {**reminder.Refunding.timers, "pay": "Charge Mia", "swap": "Let Mia swap"}
 
-    def __init__(self, reply: str) -> None:
-        self.reply = reply
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        node: Any = world.nodes[name]
+        if name == "shop" and node and not world.saved[name]:
+            return [picture(f"Basket: a {node.item}", node.item)]
+        if name == "warehouse" and node and node.swaps and not shipped(world):
+            return [picture(f"Parcel: a {node.item}", node.item)]
+        if name == "customer" and not _is_paid_for(world):
+            return [picture(f"A ${books(world).paid} {shipped(world)}", shipped(world))]
+        return super().entries(name, world)
 
-    def timer(self, name: str, timer: Hashable) -> str:
-        return "Time out and resend" if name == "shop" else super().timer(name, timer)
-
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        return "" if name == "shop" and not _has_reminder(world) else super().action(name, timer, world)
-
-    def disk(self, name: str, saved: Any) -> str:
-        if name != "shop" or not saved:
-            return super().disk(name, saved)
-        return " + ".join(text for text, orders in zip(("#1 paid", "reminder"), saved, strict=True) if orders)
-
-    def status(self, name: str, world: World) -> Label:
-        if not _has_timed_out(name, world):
-            return super().status(name, world)
-        _, parcels = outbox.saved(world)
-        return Label("out riding", "good") if parcels else Label("wants a bike", "wait")
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if _has_timed_out(name, world) and not self.harm(world):
-            _, *bikes = super().entries(name, world) or ()
-            return [Entry("“Timed out”", shade=3, symbol="timer"), *bikes]
-        if name != "shop" or not _has_reminder(world):
-            return super().entries(name, world)
-        return [Entry(self.disk(name, world.saved[name]).capitalize(), shade=3, symbol="page")]
-
-    def is_abandoned(self, world: World) -> bool:
-        return not _is_never_forgotten(world)
+    def beside_log(self, name: str, saved: Any) -> str | None:
+        return super().beside_log(name, saved) if saved else None
 
     def message(self, message: Any) -> Label:
-        return Label(self.reply, "good") if isinstance(message, outbox.Delivered) else super().message(message)
-
-    def is_redundant(self, target: str, message: Any) -> bool:
-        return False
+        if isinstance(message, Pack):
+            return Label(f"Pack a {message.item}", symbol="bike" if message.item == "bike" else "cup")
+        if isinstance(message, Ship):
+            return Label("Ship #1", detail=message.item and f"a {message.item}", symbol="parcel")
+        return super().message(message) if message.is_shipped else Label("Refused", "bad", symbol="ban")
 
     def explain(self, step: Happening) -> str:
         return ""  # every step that is shown has a scripted note
 
-    def outlook(self, world: World) -> tuple[str, str]:
-        orders, parcels = outbox.saved(world)
-        if parcels:
-            return "Mia has paid once, and has her bike.", "good"
-        if not orders:
-            return ("There’s a reminder, but no payment.", "wait") if _has_reminder(world) else super().outlook(world)
-        if _has_reminder(world):
-            return "Mia has paid, and the reminder is on disk.", "good"
-        return "Mia has paid, and the shop has no reminder.", "wait"
-
     def stake(self, world: World) -> Stake:
-        return (
-            Stake("No bike, and nothing left to resend.", "bad") if self.is_abandoned(world) else super().stake(world)
-        )
+        if self.harm(world):
+            return Stake("The shop has lost another bike.", "bad")
+        if is_sold(world):
+            return Stake("Mia has paid once, and has her bike.", "good")
+        return Stake("The shop awaits an answer." if books(world).reminder else "Mia is shopping.", "calm")
 
     def harm(self, world: World) -> str:
-        return "Paid for, never sent" if self.is_abandoned(world) else super().harm(world)
+        if _is_paid_for(world):
+            return super().harm(world)
+        return "One coffee, with pedals" if books(world).paid else "A free bike"
 
 
-_ORDER, _SHIP = "deliver customer>shop Order", "deliver shop>warehouse Deliver"
-_REPLY, _CONFIRMED = "deliver warehouse>shop Delivered", "deliver shop>customer Taken"
-_MIA_WAITS = Move(_CONFIRMED, "Mia reads “Confirmed”, and goes to wait by the door.")
+_SWAP, _PAY, _RETRY = (f"timer shop {timer}" for timer in ("swap", "pay", "retry"))
+_SHIP, _PACK, _ANSWER = "deliver shop>warehouse Ship", "deliver shop>warehouse Pack", "deliver warehouse>shop"
+_ANSWER_IS_LOST = (
+    Move(_SHIP, "Out goes the bike, and the warehouse answers “Shipped”."),
+    Move("lose warehouse>shop", "The engineer loses that answer."),
+    Move(_RETRY, "The reminder is still there, so the shop retries."),
+)
 
 _ENDINGS: dict[str, dict[str, Any]] = {
-    "after": {
-        "script": (
-            Move(_ORDER, "The shop charges Mia, and the engineer pulls the plug before the reminder is saved.", 1),
-            Move("start shop", "The shop finds no reminder, so it has nothing to send."),
-            Move("timer customer", "Mia’s phone times out and retries."),
-            Move(_ORDER, "Order #1 is already paid for, so the shop just confirms."),
-            _MIA_WAITS,
-        ),
-        "why": (
-            "A crash between the two writes leaves a payment with no reminder. Mia’s order then looks finished, so "
-            "her bike is never sent."
-        ),
-        "last_word": "You needed a reminder to write the reminder.",
-    },
     "before": {
         "script": (
-            Move(_ORDER, "The shop saves the reminder, and the engineer pulls the plug before Mia is charged.", 1),
+            Move(_PAY, "The shop saves the reminder, and the engineer pulls the plug before Mia is charged.", 1),
             Move("start shop", "The shop finds the reminder, and dutifully sends “Ship #1”."),
-            Move(_SHIP, "Out goes the bike. Mia sees no reason to retry."),
+            Move(_SHIP, "Out goes the bike. Mia sees no reason to mention the bill."),
         ),
         "why": (
             "A crash between the two writes leaves a reminder with no payment. The shop then ships a bike that Mia "
             "hasn’t paid for."
         ),
-        "last_word": "Free bikes! Even my shop never did that.",
+        "last_word": "Free bikes! Even my first shop never did that.",
     },
-    "sent": {
+    "refuse": {
         "script": (
-            Move(_ORDER, "The shop charges Mia, sends “Ship #1”, and deletes the reminder."),
-            Move("lose shop>warehouse", "The engineer loses “Ship #1”. With no reminder, the shop won’t resend it."),
-            _MIA_WAITS,
+            Move(_PAY, "The shop charges Mia, and sends “Ship #1”."),
+            *_ANSWER_IS_LOST,
+            Move(_SHIP, "The warehouse recognizes the duplicate, and refuses it."),
+            Move(_ANSWER, "“Refused” is the only answer that the shop has seen, so it refunds Mia."),
+        ),
+        "why": "If “Shipped” is lost, the shop hears only “Refused”, so it refunds a bike that Mia is already riding.",
+        "last_word": "That’s my “Sold out”, with worse manners.",
+    },
+    "pause": {
+        "script": (
+            Move(_SWAP, "The shop waits a minute, and Mia swaps back. The engineer is still holding “Pack a bike”."),
+            Move(_PAY, "Mia pays $2 for her coffee."),
+            Move(f"{_PACK}(item coffee)", "The newer swap arrives first."),
+            Move(_PACK, "The older swap arrives last, and in goes a bike."),
+            Move(_SHIP, "No swaps are missing, so out goes the bike."),
+        ),
+        "why": "The network can delay a message for longer than any pause, so an old swap can still arrive last.",
+        "last_word": "A whole minute? I can hold an envelope all day.",
+    },
+    "holds": {
+        "script": (
+            Move(_PAY, "Your old trick: the engineer pulls the plug right after Mia is charged.", 1),
+            Move("start shop", "The reminder is there. It names the bike, so there are no swaps to reorder."),
+            *_ANSWER_IS_LOST,
+            Move(_SHIP, "The warehouse recognizes the duplicate, and says “Shipped” again."),
+            Move(_ANSWER, "The shop keeps the $200, and deletes its reminder."),
         ),
         "why": (
-            "If the network loses “Ship #1” after the reminder is deleted, nothing tells the shop to resend it, so "
-            "Mia’s bike never comes."
-        ),
-        "last_word": "You trusted the network. I’m touched.",
-    },
-    "received": {
-        "script": (
-            Move(_ORDER, "The shop charges Mia, saves the reminder, and sends “Ship #1”."),
-            Move(_SHIP, "The warehouse replies “Got #1”, and the engineer pulls the plug before the bike leaves.", 1),
-            Move("start warehouse", "The warehouse restarts, and has never heard of order #1."),
-            Move(_REPLY, "The shop reads “Got #1”, and deletes its reminder."),
-            _MIA_WAITS,
-        ),
-        "why": (
-            "The warehouse can say “Got #1” and then crash before saving the order. The shop deletes its reminder, "
-            "so neither machine remembers Mia’s bike."
-        ),
-        "last_word": "It said it got the order. It never said it would keep it.",
-    },
-    "shipped": {
-        "script": (
-            Move(_ORDER, "Your old trick: the engineer pulls the plug right after Mia is charged.", 1),
-            Move("start shop", "This time the shop finds a reminder next to the payment, and sends “Ship #1”."),
-            Move(_SHIP, "The bike leaves, and the warehouse replies “Shipped #1”."),
-            Move(_REPLY, "Only now does the shop delete its reminder."),
-            Move("timer customer", "Mia’s phone still hasn’t heard back, so it retries."),
-            Move(_ORDER, "Order #1 is already paid for, so the shop just confirms."),
-            Move(_CONFIRMED, "“Confirmed” arrives. Mia is out riding her bike."),
-        ),
-        "why": (
-            "One write saves the payment and the reminder, so no crash can separate them. The shop then resends until "
-            "the bike has shipped, so no lost message matters. This is called a transactional outbox."
+            "Save the payment and the whole request in one write, and retry until you get an answer. This is called "
+            "a transactional outbox. It sends duplicates, so each must get the same answer."
         ),
         "last_word": "Her money, her order and her bike. Three out of three!",
     },
 }
-"""Each attack and its explanation, keyed by the option that determines the verdict."""
+"""Each attack and its explanation, keyed by the first faulty option."""
 
 
-def _draft(save: str, delete: str) -> Draft:
-    nodes = {**with_phone(lb.business()), "shop": _Shop(save=save, delete=delete)}
-    if delete == "received":
-        nodes["warehouse"] = _PromptWarehouse()
-    claims = {"one parcel each": outbox.one_parcel_each, "never forgotten": _is_never_forgotten}
+def _draft(save: str, duplicate: str, parcel: str) -> Draft:
+    fault = next((key for key in (save, duplicate, parcel) if key in _ENDINGS), "holds")
+    ending = _ENDINGS[fault]
+    packing = (Move(_PACK),) if parcel == "pause" and fault != "pause" else ()
+    nodes = {
+        "customer": reminder.Visitor(),
+        "shop": _Shop(save=save, parcel=parcel),
+        "warehouse": _Warehouse(repeats=duplicate == "repeat"),
+    }
+    claims = {
+        "one parcel each": _is_paid_for,
+        "keeps the payment": reminder.keeps_the_payment,
+        "never forgotten": _is_never_forgotten,
+    }
     return Draft(
-        display=_Reminders("Got #1" if delete == "received" else "Shipped #1"),
-        arguments={"nodes": nodes, "always": claims},
-        so_far="Mia has ordered a bike.",
-        **_ENDINGS[delete if save == "together" else save],
+        display=_Shopping(),
+        arguments={"nodes": nodes, "messages": "multiset", "losses": 1, "always": claims},
+        so_far="Mia has swapped her coffee for a bike.",
+        script=(Move(_SWAP), *packing, *ending["script"]),
+        why=ending["why"],
+        last_word=ending["last_word"],
     )
 
 
 BLUEPRINTS = {
     "a shop and its warehouse": Blueprint(
-        goal="Ship every confirmed order, and give away no bikes.",
-        premise="Either machine may crash, and messages may be lost. Retries are now safe.",
+        goal="Ship what Mia pays for.",
+        premise="The shop wants reminders, refunds and swaps. It must survive all three of your tricks.",
         decisions=(
             Decision(
                 "save",
@@ -233,30 +230,41 @@ BLUEPRINTS = {
                 (
                     Option("before", "Reminder, then payment", "No paid order is ever without a reminder.", "page"),
                     Option("together", "Save both in one write", "The reminder is stored with the $200.", "disk"),
-                    Option("after", "Payment, then reminder", "No unpaid order ever gets a reminder.", "shop"),
                 ),
                 (
                     Panel("mia/happy bicycle", "Mia orders a $200 bike."),
-                    Panel("dollar-banknote memo", "The shop must save her payment, and a reminder to ship."),
+                    Panel("dollar-banknote memo", "The shop must save her payment and a reminder."),
                     Panel("engineer/smug electric-plug", "The engineer is standing very close to the plug."),
                 ),
             ),
             Decision(
-                "delete",
-                "When should the shop delete the reminder?",
+                "duplicate",
+                "What should the warehouse answer?",
                 (
-                    Option("sent", "Delete it after sending", "The shop sends “Ship #1” just once.", "send"),
-                    Option("received", "Delete it on “Got #1”", "The shop waits for the quick reply.", "bolt"),
-                    Option("shipped", "Delete it on “Shipped #1”", "The shop waits for the slow reply.", "parcel"),
+                    Option("repeat", "Say “Shipped” again", "It ships nothing, but reports success.", "check"),
+                    Option("refuse", "Refuse a duplicate", "It ships nothing, and says so.", "ban"),
                 ),
                 (
-                    Panel("@shop memo", "While it has the reminder, the shop resends “Ship #1”."),
-                    Panel("@warehouse speech-balloon", "The warehouse reads it, and replies “Got #1”."),
-                    Panel("delivery-truck mia/happy", "Later it saves, ships, and says “Shipped #1”."),
+                    Panel("delivery-truck mia/happy", "Mia’s bike has been shipped."),
+                    Panel("@shop memo", "The shop retries. It refunds any order that fails."),
+                    Panel("@warehouse speech-balloon", "The warehouse spots the duplicate."),
+                ),
+            ),
+            Decision(
+                "parcel",
+                "How will it know what to pack?",
+                (
+                    Option("pause", "Pause between swaps", "Each swap gets a minute’s head start.", "timer"),
+                    Option("name", "Name the item in “Ship #1”", "The warehouse never hears of any swap.", "parcel"),
+                ),
+                (
+                    Panel("mia/happy bicycle", "Mia swaps her coffee for a bike."),
+                    Panel("mia/happy hot-beverage", "She swaps back, and pays $2."),
+                    Panel("@warehouse package", "The warehouse must fill her parcel."),
                 ),
             ),
         ),
         draft=_draft,
-        is_done=outbox.all_done,
+        is_done=is_sold,
     )
 }

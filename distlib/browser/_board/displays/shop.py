@@ -118,11 +118,11 @@ class BikeShop(Story):
             hint="The shop works through a to-do list. What if it crashes halfway, and then gets the order again?",
             headline="Paid for, never sent",
             why=(
-                "You crashed the shop after it charged Mia. When her retry arrived, the shop saw “#1 paid”, decided "
-                "that the job was done, and never asked for her bike. This is the dual-write problem."
+                "An order must be written on two disks: the shop’s and the warehouse’s. You crashed the shop after "
+                "the first write, so Mia’s retry looked like a finished job. This is the dual-write problem."
             ),
             last_word="We remembered to take her money. I always put the important step first.",
-            on_loss="You’ll fix lost messages in the final round. First, make the shop forget to ask for the bike.",
+            on_loss="Lost messages come in round 2. First, make the shop forget to ask for the bike.",
         ),
         Guarantee(
             "Mia never gets a bike without paying.",
@@ -148,7 +148,7 @@ class BikeShop(Story):
     )
     triumph = "No free bikes"
     boast = "One, two, three. Even a computer can count that far."
-    last_word = "We’ll fix lost orders in the final round. At least we’ve never lost a bike."
+    last_word = "I’ll fix lost orders for round 2. At least we’ve never lost a bike."
     scenery = "road"
     without_plug = ("customer",)
     names: ClassVar = {"customer": "Mia", "shop": "Shop", "warehouse": "Warehouse"}
