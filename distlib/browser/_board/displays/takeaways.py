@@ -35,7 +35,7 @@ TAKEAWAYS = {
         "The dual-write problem",
         "Like Mia’s shop, any service that saves a payment and then sends a message can crash between the two. The "
         "usual cure is your reminder, a transactional outbox: save the message together with the payment, resend it "
-        "until the work is saved or done (not merely received), and have the receiver ignore duplicates.",
+        "until it is answered, and have the receiver give a duplicate the same answer without redoing the work.",
     ),
     "a file moves": Takeaway(
         "Shard migration",
