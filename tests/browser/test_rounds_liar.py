@@ -45,7 +45,7 @@ def test_the_pony_wins_only_once_both_honest_voters_have_been_framed():
 
 def test_the_forgeries_are_buttons_on_mals_card_that_name_the_vote():
     flying = CHANGES[NAME][0].board(games.arguments(NAME)).scene("")["flying"]
-    assert {"Forge Ann’s “Pizza”", "Forge Bob’s “Pizza”"} <= {one["offer"] for one in flying if one["from"] == "liar"}
+    assert {"Vote “Pizza” as Ann", "Vote “Pizza” as Bob"} <= {one["offer"] for one in flying if one["from"] == "liar"}
 
 
 @pytest.mark.parametrize("check", ["serial", "week", "postmark"])
@@ -53,3 +53,12 @@ def test_only_a_signed_date_stops_a_replay(check):
     draft = dict(BLUEPRINTS[NAME].drafts())["three of four", check]
     found = explore(**{**games.arguments(NAME), **draft.arguments}, stop_at_violation=True)
     assert bool(found.violations) == (check != "week")
+
+
+def test_the_winning_replay_shows_that_both_quorums_need_the_same_honest_voter():
+    designs = BLUEPRINTS[NAME].level(games.arguments(NAME))["designs"]
+    (design,) = (design for design in designs if design["verdict"] == "holds")
+    cards = {card["id"]: card for card in design["attack"][-1]["scene"]["nodes"]}
+    assert [entry["text"] for entry in cards["a"]["entries"]] == ["Ann", "Mal", "Cat"]
+    assert [entry["text"] for entry in cards["b"]["entries"]] == ["Bob", "Mal", "Cat"]
+    assert cards["b"]["entries"][-1]["symbol"] == "ban"

@@ -93,6 +93,7 @@ class _Framing(Liar):
     """Shows Cat's count, the votes that the liar can write in any name, and the bans that they cause."""
 
     goal = "You’re Mal. Get Cat to buy you a pony."
+    hides_senders = True
 
     def status(self, name: str, world: World) -> Label:
         (cat,) = world.of(_Teller)
@@ -125,7 +126,7 @@ class _Framing(Liar):
             return ""
         if message.voter == "liar":
             return f"Vote for a {message.item}"
-        return f"Forge {VOTERS[message.voter]}’s “{message.item.title()}”"
+        return f"Vote “{message.item.title()}” as {VOTERS[message.voter]}"
 
     def message(self, message: Any) -> Label:
         return Label(f"{VOTERS[message.voter]}: {message.item.title()}", TONES[message.item], symbol=message.item)
@@ -309,17 +310,17 @@ CHANGES: dict[str, tuple[Change, ...]] = {
     "a majority with a liar": (
         Change(
             title="Ban two-faced voters",
-            rule="Anyone who votes two ways must be lying, so Cat bans them. A majority of the rest wins.",
+            rule="Cat keeps the only count, and bans anyone who votes two ways. A majority of the rest wins.",
             hint="The pony will never get a second vote. When is one vote a majority? What gets a voter banned?",
             why=(
                 "You made Ann and Bob look two-faced, so Cat banned them, leaving you as the majority. A ban is "
                 "safe only if each vote proves who sent it. That’s authentication."
             ),
             so_far=(
-                "Cat now keeps the only count. She trusts the name on a vote, but would never believe that Ann or Bob "
-                "wants a pony."
+                "Bob has had his pizza, so now he wants a bike too. Cat trusts the name on a vote, but would never "
+                "believe that Ann or Bob wants a pony."
             ),
-            boast="One count, and cheats get banned. Honest voters have nothing to fear.",
+            boast="I’ve hired Cat to catch cheats. Honest voters have nothing to fear.",
             last_word="On the bright side, it was unanimous.",
             star=2,
             display=_Framing(),

@@ -10,7 +10,7 @@ from distlib.browser._board.changes.liar import Sender
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Label, Stake
-from distlib.browser._board.displays.liar import BALLOTS, ITEMS, VOTERS, Liar, RememberingVoter, purchases
+from distlib.browser._board.displays.liar import ITEMS, VOTERS, Liar, RememberingVoter, purchases
 from distlib.fault_tolerance.byzantine.protocol import Vote, Voter, all_decided
 from distlib.node import Message, Send, Step, World
 
@@ -18,6 +18,8 @@ _CHOICES = {"a": "x", "b": "y", "c": "x"}
 """How each honest voter votes in this week's poll."""
 _ELECTIONS = {"two of three": ("ab", 2), "three of four": ("abc", 3), "all four": ("abc", 4)}
 """The honest voters and the quorum for each option."""
+_MOST_PLACES = 3
+"""The largest quorum whose votes fit side by side on a card. A larger one is shown as a tally."""
 _THIS_WEEK = 7
 _COUNTED, _WITHHELD = 1, 2
 """The serial numbers of a voter's old votes: one that was delivered at the time, and one that the liar kept back."""
@@ -88,6 +90,19 @@ def _has_lost(name: str, world: World) -> bool:
     return is_short and bool(purchases(world))
 
 
+def _backers(voter: Voter) -> list[str]:
+    """Return the names on the votes that a voter has counted for its own choice, with Cat's last."""
+    return [VOTERS[name] for name in ("a", "b", "liar", "c") if (name, voter.value) in voter.votes]
+
+
+def _both_need_cat(world: World) -> bool:
+    """Return whether each side is one vote short of a quorum, and has counted every vote but Cat's."""
+    return "c" in world.nodes and all(
+        len(_backers(voter)) == voter.quorum - 1 and {*dict(voter.votes)} == {"a", "b", "liar"}
+        for voter in world.of(Voter)
+    )
+
+
 class _SignedVotes(Liar):
     """Shows any of the designs."""
 
@@ -97,16 +112,26 @@ class _SignedVotes(Liar):
         self.top = ("liar", *_ELECTIONS[election][0][2:])
 
     def status(self, name: str, world: World) -> Label:
-        if _has_lost(name, world):
-            return Label("spends nothing", "good")
-        if name == "liar" and not purchases(world):
-            return Label("wants both")
-        return Label(f"voted “{BALLOTS[_CHOICES[name]]}”") if name == "c" else super().status(name, world)
+        node = world.nodes[name]
+        if isinstance(node, Voter):
+            item, missing = ITEMS[node.value], node.quorum - len(_backers(node))
+            if node.decided:
+                return Label(f"bought the {ITEMS[node.decided]}", "bad" if self.harm(world) else "good")
+            return Label(f"no {item}", "good") if _has_lost(name, world) else Label(f"needs {missing} more")
+        if name == "c":
+            return Label("both sides need her", "wait") if _both_need_cat(world) else Label("voted only “Bike”")
+        return super().status(name, world) if purchases(world) else Label("wants both")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        """Return one place for each vote in a quorum, with the names of the voters who have filled them."""
+        node = world.nodes[name]
+        if not isinstance(node, Voter) or node.quorum > _MOST_PLACES:
+            return super().entries(name, world)
+        shade = [*ITEMS].index(node.value)
+        places = [Entry(voter, shade=shade, symbol=ITEMS[node.value]) for voter in _backers(node)]
         if _has_lost(name, world):
-            return [Entry(f"Too few votes for a {ITEMS[_CHOICES[name]]}", shade=1, is_firm=False, symbol="ban")]
-        return super().entries(name, world)
+            return [*places, Entry("Cat", shade=3, is_firm=False, symbol="ban")]
+        return places + [Entry("…", is_firm=False, symbol="question")] * (node.quorum - len(places))
 
     def offer(self, source: str, target: str, message: Any) -> str:
         return "Send an old vote" if isinstance(message, _OldVote) else super().offer(source, target, message)
@@ -120,15 +145,17 @@ class _SignedVotes(Liar):
         stake = super().stake(world)
         if self.harm(world):
             return stake._replace(note="Ann and Bob both counted enough votes.")
+        if _both_need_cat(world):
+            return stake._replace(note="Mal is on both sides. Both need Cat too.", tone="wait")
         if not purchases(world):
             return stake._replace(note="Nothing has been bought.", tone="wait")
         if all(voter.decided or len(voter.votes) == len(world.nodes) for voter in world.of(Voter)):
-            return stake._replace(note="One coin, one bike, and no pizza for Mal.", tone="good")
+            return stake._replace(note="Both sides needed Cat, and she votes only once.", tone="good")
         return stake
 
 
 _MAL_FOR_BIKE, _MAL_FOR_PIZZA = "deliver liar>a Vote(value x", "deliver liar>b Vote(value y"
-_CAT_IS_LATE = "Ann and Cat vote “Bike”, and Bob votes “Pizza”. The engineer is delaying Cat’s vote to Bob."
+_CAT_IS_LATE = "Ann and Cat vote “Bike”, and Bob votes “Pizza”. The engineer is delaying Cat’s vote."
 _TRICKS = {
     "postmark": "Mal put this old vote in a new envelope with today’s date, so it counts.",
     "serial": "This vote never arrived last week, so it hasn’t been seen before, and it counts.",
@@ -197,9 +224,11 @@ def _draft(election: str, check: str) -> Draft:
             **protocol,
         )
     script = (
-        *(Move(f"deliver {key}") for key in ("a>b", "b>a", "c>a")),
-        Move(_MAL_FOR_BIKE, "That makes three votes, so she buys it."),
-        Move(_MAL_FOR_PIZZA, "Mal has voted both ways, and the pizza now needs just one more vote."),
+        Move("deliver a>b"),
+        Move("deliver b>a"),
+        Move(_MAL_FOR_BIKE, "That’s two votes for the bike: Ann and Mal."),
+        Move(_MAL_FOR_PIZZA, "That’s two for the pizza: Bob and Mal. Each side needs a third, and only Cat is left."),
+        Move("deliver c>a", "Cat takes the bike’s third place, so Ann buys it."),
     )
     if check in _TRICKS:
         return Draft(so_far=_CAT_IS_LATE, script=(*script, _replay("b", "c", check)), **_fooled(check), **protocol)
@@ -208,15 +237,11 @@ def _draft(election: str, check: str) -> Draft:
         script=(
             *script,
             _replay("b", "c", check, "Cat signed this vote with last week’s date, so Bob bins it."),
-            Move(
-                "deliver c>b",
-                "Cat’s real vote is “Bike”. The pizza can’t reach three votes, so only Ann spends the coin.",
-            ),
+            Move("deliver c>b", "Cat tells Bob what she told Ann, so the pizza’s third place stays empty."),
         ),
         why=(
-            "Any three votes include two of the three honest friends, so only one item can win: that’s a Byzantine "
-            "quorum. Signed dates keep old votes out. If Mal doesn’t vote, the other three must agree, or nothing is "
-            "bought."
+            "Any two groups of three share two voters, and only one can be Mal. The other is honest and won’t vote "
+            "both ways, so only one item can win. Such a group is called a Byzantine quorum."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design.",
         **protocol,
@@ -237,9 +262,9 @@ BLUEPRINTS = {
                     Option("all four", "All four votes", "Cat votes too. Everyone must agree.", "lock"),
                 ),
                 (
-                    Panel("ann/happy bob/suspicious", "Ann votes “Bike”, Bob “Pizza”. Both count the votes."),
-                    Panel("mal/smug envelope", "Mal tells each of them what they want to hear."),
-                    Panel("cat/happy ballot-box-with-ballot", "Cat, who never lies, offers to vote too."),
+                    Panel("ann/happy mal/smug", "Ann and Mal made a majority for the bike."),
+                    Panel("mal/smug bob/happy", "So did Mal and Bob, for pizza. Only the liar was in both."),
+                    Panel("cat/happy ballot-box-with-ballot", "Cat offers to vote too. She never votes both ways."),
                 ),
             ),
             Decision(

@@ -164,7 +164,7 @@ class Liar(Story):
         if self.harm(world):
             return Stake("Two majorities, and Mal is in both.", "bad", figures, tokens)
         if not bought:
-            return Stake("The coin will pay for only one of them.", "good", figures, tokens)
+            return Stake("Nothing has two votes yet.", "good", figures, tokens)
         (buyer, item), *others = bought.items()
         if others:
             return Stake(f"Both chose the {item}, so that’s all Mal gets.", "good", figures, tokens)
