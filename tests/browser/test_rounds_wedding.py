@@ -2,11 +2,12 @@
 
 from distlib.browser._board import games
 from distlib.browser._board.changes.puzzles import CHANGES
+from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from tests.browser.moves import last_frame
 
 NAME = "everybody in doubt"
 OLD_CANCELLATION = "deliver coordinator>p1 Decision(transfer t1, state aborted"
-REAPPLY = ("deliver coordinator>p2 Decision", "deliver p2>coordinator")
+REAPPLY = "deliver p2>coordinator"
 QUESTION, ANSWER = "deliver coordinator>p1 Prepare", "deliver p1>coordinator Vote"
 GOOD_NEWS = "deliver coordinator>p1 Decision(transfer t1, state committed"
 
@@ -18,12 +19,22 @@ def is_won_after(*keys):
 
 
 def test_a_cancellation_does_no_harm_before_ann_votes():
-    assert not is_won_after(*REAPPLY, OLD_CANCELLATION, QUESTION, ANSWER)
+    assert not is_won_after(REAPPLY, OLD_CANCELLATION, QUESTION, ANSWER)
 
 
 def test_a_cancellation_does_no_harm_once_ann_knows_that_she_is_married():
-    assert not is_won_after(*REAPPLY, QUESTION, ANSWER, GOOD_NEWS, OLD_CANCELLATION)
+    assert not is_won_after(REAPPLY, QUESTION, ANSWER, GOOD_NEWS, OLD_CANCELLATION)
 
 
 def test_the_first_weddings_cancellation_releases_ann_from_the_second():
-    assert is_won_after(*REAPPLY, QUESTION, OLD_CANCELLATION, ANSWER)
+    assert is_won_after(REAPPLY, QUESTION, OLD_CANCELLATION, ANSWER)
+
+
+def test_ann_waits_for_ever_unless_a_blank_register_cancels_and_letters_are_numbered():
+    designs = BLUEPRINTS[NAME].level(games.arguments(NAME))["designs"]
+    assert {design["keys"][1:]: design["verdict"] for design in designs if design["keys"][0] == "wait"} == {
+        ("cancel", "number"): "holds",
+        ("cancel", "ignore"): "idle",
+        ("quiet", "number"): "idle",
+        ("quiet", "ignore"): "idle",
+    }

@@ -21,7 +21,7 @@ class _Reapply(Message):
     """A participant's request to try an aborted transaction again, which also counts as its yes vote."""
 
 
-class _Partner(tpc.Bank):  # type: ignore[misc]
+class AskingPartner(tpc.Bank):  # type: ignore[misc]
     """A participant that asks only the coordinator for the decision."""
 
     def ask(self, transfer: str) -> Any:
@@ -34,18 +34,6 @@ class _PatientPartner(tpc.Bank):  # type: ignore[misc]
     def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
         node, effects = super().on_prepare(coordinator, transfer, amount)
         return node, tuple(effect for effect in effects if not isinstance(effect, SetTimer))
-
-
-@dataclass(frozen=True)
-class _HopefulPartner(_PatientPartner):
-    """A participant that answers the first abort by asking for a second attempt."""
-
-    has_reapplied: bool = False
-
-    def on_decision(self, source: str, transfer: str, state: str) -> Any:
-        if state == tpc.ABORTED and not self.has_reapplied:
-            return replace(self, has_reapplied=True), (Send(REGISTRAR, _Reapply()),)
-        return super().on_decision(source, transfer, state)
 
 
 @dataclass(frozen=True)
@@ -128,8 +116,7 @@ def _has_married_dan(world: World) -> bool:
 
 def _is_second_attempt(world: World) -> bool:
     """Return whether the coordinator has received Bob's request for a second attempt."""
-    bob: Any = world.nodes["p2"]
-    return bob.has_reapplied and ("p2", REGISTRAR, _Reapply()) not in world.in_flight
+    return ("p2", REGISTRAR, _Reapply()) not in world.in_flight
 
 
 def _has_one_husband(world: World) -> bool:
@@ -176,15 +163,13 @@ class _Rebound(Wedding):
     def twist(self, step: Happening, before: str, after: str) -> str:
         match step.name, step.subject:
             case "p1", tpc.Decision() if (before, after) == ("", tpc.ABORTED):
-                return "Ann grieves for a whole afternoon, and then marries Dan in Las Vegas. She owes Bob nothing."
+                return "Ann grieves for a whole afternoon, and marries Dan. Bob will never get her “I do” now."
             case "p1", tpc.Decision() if (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):
                 return "The letter doesn’t say which wedding is off. Ann flies to Las Vegas and marries Dan."
             case "p1", tpc.Prepare() if after == tpc.ABORTED:
                 return "Ann is on honeymoon with Dan, so she answers “I don’t”."
             case "p1", tpc.Decision(state=tpc.ABORTED) if after == tpc.COMMITTED:
                 return "Ann already knows that she has married Bob, so she ignores it."
-            case "p2", tpc.Decision() if after == tpc.IN_DOUBT:
-                return "Bob can’t take a hint. He says “I do” again, and applies for a second wedding."
             case _, _Reapply():
                 return "The registrar opens wedding 2. She has Bob’s “I do”, so she asks for Ann’s."
         return ""
@@ -206,15 +191,14 @@ class _Rebound(Wedding):
 
 
 def _after_cancellation() -> dict[str, Any]:
-    """Return a game in which the coordinator has aborted without Ann's vote, and every message arrives once."""
+    """Return a game in which the first attempt has aborted, Bob has asked for another, and messages arrive once."""
     game = voting(_ObligingRegistrar, _PatientPartner, counted=["p2"])
-    nodes, start = game["nodes"], game["start"]
+    start = game["start"]
     registrar, _ = start[REGISTRAR][0].decide(TRANSFER, tpc.ABORTED)
-    letters = (Send(name, tpc.Decision(TRANSFER, tpc.ABORTED)) for name in COUPLE)
-    start[REGISTRAR] = registrar, (Save(registrar.log), *letters)
+    start[REGISTRAR] = registrar, (Save(registrar.log), Send("p1", tpc.Decision(TRANSFER, tpc.ABORTED)))
     bob, effects = start["p2"]
-    start["p2"] = _HopefulPartner(**vars(bob)), effects
-    nodes |= {"p2": _HopefulPartner(**vars(nodes["p2"])), _DAN: _Bystander()}
+    start["p2"] = bob, (*effects, Send(REGISTRAR, _Reapply()))
+    game["nodes"][_DAN] = _Bystander()
     return {**game, "crashes": 0, "messages": "multiset", "always": {"all or nothing": _has_one_husband}}
 
 
@@ -234,13 +218,14 @@ _EVERYBODY_IN_DOUBT = (
         last_word="Bob can always unsubscribe.",
         star=1,
         display=_Presumption(),
-        arguments={**voting(_RomanticRegistrar, _Partner, counted=["p1"]), "always": {"consent": _has_consent}},
+        arguments={**voting(_RomanticRegistrar, AskingPartner, counted=["p1"]), "always": {"consent": _has_consent}},
     ),
     Change(
         title="Make it official",
-        rule="The registrar no longer guesses, and only she can cancel. “It’s off” frees Ann to make new plans.",
+        rule="No more guessing: only the registrar can cancel. After “It’s off”, Ann says “I do” only to Dan.",
         so_far=(
-            "Wedding 1 is off, because Ann never answered. Bob is still keen, but so is Dan. You can’t lose messages."
+            "Ann never got her “Do you?”, so wedding 1 is off. Bob can’t take a hint, and wants a wedding 2. You can’t "
+            "lose messages."
         ),
         why=(
             "You delayed the “It’s off” from wedding 1 until Ann had said “I do” to wedding 2. The letter didn’t say "

@@ -1,106 +1,118 @@
-"""The blueprint for the wedding: what a partner does with a note before saying “I do”, and while in doubt."""
+"""The blueprint for the wedding: what to make of a long silence, a blank register and a late cancellation."""
 
 from __future__ import annotations
 
 from collections.abc import Hashable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from distlib.browser._board.changes.payments import before_voting
+from distlib.browser._board.changes.in_doubt import AskingPartner
+from distlib.browser._board.changes.payments import AMOUNTS, before_voting
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.wedding import COUPLE, REGISTRAR, Wedding, those_who_are
-from distlib.node import Message, Send, SetTimer, World
+from distlib.node import Send, World
 
-_SILENCE = "silence"
-"""The timer with which a participant gives up on the coordinator."""
-
-
-@dataclass(frozen=True)
-class _HoldOn(Message):
-    """A participant's reply that it hasn't voted, but may still vote yes."""
+_EARLIER = "t0"
+"""The ID of the first wedding, whose cancellation is still on its way to Ann."""
 
 
 @dataclass(frozen=True)
-class _Partner(tpc.Bank):  # type: ignore[misc]
-    """A participant that answers an in-doubt peer by the `unvoted` policy before voting, and by `both` afterwards."""
+class _Partner(AskingPartner):
+    """A participant that treats a timeout by its `silence` policy, and an abort by its `letters` policy."""
 
-    unvoted: str = "refuse"
-    both: str = "wait"
+    silence: str = "wait"
+    letters: str = "number"
+
+    def on_timer(self, transfer: str) -> Any:
+        return self.settle(transfer, tpc.ABORTED) if self.silence == "deadline" else super().on_timer(transfer)
+
+    def on_decision(self, source: str, transfer: str, state: str) -> Any:
+        is_stale = transfer != TRANSFER if self.letters == "number" else state == tpc.ABORTED and self.in_doubt()
+        return (self, ()) if is_stale else self.settle(TRANSFER, state)
+
+
+@dataclass(frozen=True)
+class _Registrar(tpc.Coordinator):  # type: ignore[misc]
+    """A coordinator that follows its `blank` policy when asked about a transaction of which it has no record."""
+
+    blank: str = "cancel"
+    has_presumed_abort: bool = False
+    """A ghost field, which tells this abort from one that follows a timeout."""
 
     def on_ask(self, partner: str, transfer: str) -> Any:
-        if transfer in self.in_doubt():
-            return self._on_shared_doubt(transfer)
-        if transfer in self.log or self.unvoted == "refuse":
+        if transfer in self.missing or transfer in self.log:
             return super().on_ask(partner, transfer)
-        return self, (Send(partner, _HoldOn()),)
-
-    def _on_shared_doubt(self, transfer: str) -> Any:
-        if self.both == "withdraw":
-            node, effects = self.settle(transfer, tpc.ABORTED)
-            return node, (*effects, Send(REGISTRAR, tpc.Vote(transfer, "no")))
-        return self, (SetTimer(_SILENCE, self.timeout),) if self.both == "silence" else ()
-
-    def on_message(self, source: str, message: Any) -> Any:
-        return (self, ()) if isinstance(message, _HoldOn) else super().on_message(source, message)
-
-    def on_timer(self, name: str) -> Any:
-        return self.settle(TRANSFER, tpc.ABORTED) if name == _SILENCE else super().on_timer(name)
+        if self.blank == "quiet":
+            return self, ()
+        return replace(self, has_presumed_abort=True).decide(transfer, tpc.ABORTED)
 
 
-class _Notes(Wedding):
+def _game(silence: str, blank: str, letters: str) -> dict[str, Any]:
+    """Return the start of the second wedding, with the first one's cancellation still in flight."""
+    game = before_voting(partial(_Partner, silence=silence, letters=letters))
+    nodes, start = game["nodes"], game["start"]
+    counting, effects = start[REGISTRAR]
+    nodes[REGISTRAR] = _Registrar(**vars(nodes[REGISTRAR]), blank=blank)
+    old_letter = Send("p1", tpc.Decision(_EARLIER, tpc.ABORTED))
+    start[REGISTRAR] = _Registrar(**vars(counting), blank=blank), (*effects, old_letter)
+    return game
+
+
+class _SecondWedding(Wedding):
     """Shows any of the designs."""
 
     triumph = "Worth the wait"
+    asks_registrar = True
+
+    def __init__(self, silence: str, letters: str) -> None:
+        self.has_deadline, self.has_numbers = silence == "deadline", letters == "number"
 
     def message(self, message: Any) -> Label:
-        return Label("Hold on", symbol="pause") if isinstance(message, _HoldOn) else super().message(message)
+        label = super().message(message)
+        if self.has_numbers and isinstance(message, tpc.Decision):
+            return label._replace(detail=f"wedding {1 if message.transfer == _EARLIER else 2}")
+        return label
 
     def timer(self, name: str, timer: Hashable) -> str:
-        return "Give up" if timer == _SILENCE else super().timer(name, timer)
+        return "Give up" if self.has_deadline and name in COUPLE else super().timer(name, timer)
 
     def warning(self, world: World) -> str:
-        if world.nodes[REGISTRAR] is None and those_who_are(tpc.IN_DOUBT, world) == ["Ann"]:
-            return "Ann is waiting for a registrar who has crashed."
+        if those_who_are(tpc.IN_DOUBT, world) == ["Ann"]:
+            if world.nodes[REGISTRAR] is None:
+                return "Ann is waiting for a registrar who has crashed."
+            if state_of(REGISTRAR, world) == tpc.ABORTED:
+                return "The wedding is off, but Ann is still waiting."
         return super().warning(world)
 
 
-_ANN_ANSWERS, _BOB_ANSWERS = Move("deliver coordinator>p1 Prepare"), Move("deliver coordinator>p2 Prepare")
-_ANNS_YES = Move("deliver p1>coordinator Vote")
-_BOBS_YES = Move("deliver p2>coordinator Vote(transfer t1, answer yes)")
-_WRITE = Move("timer p1", "Ann is tired of waiting, so she tells Bob that she has had no reply.")
-_READ = "deliver p1>p2 Ask"
+_ANNS_YES = (Move("deliver coordinator>p1 Prepare"), Move("deliver p1>coordinator Vote"))
+_BOB_ANSWERS, _BOBS_YES = Move("deliver coordinator>p2 Prepare"), Move("deliver p2>coordinator Vote")
+_OLD_LETTER = f"coordinator>p1 Decision(transfer {_EARLIER}"
+_NEW_LETTER = f"coordinator>p1 Decision(transfer {TRANSFER}"
+_CRASH = Move("crash coordinator", "The engineer crashes the registrar, and holds back her letters.")
+_ANN_ASKS = (
+    Move(f"lose {_OLD_LETTER}"),
+    *_ANNS_YES,
+    Move("lose coordinator>p2 Prepare"),
+    Move("crash coordinator", "The engineer crashes the registrar before she has decided anything."),
+    Move("start coordinator"),
+    Move("timer p1"),
+)
+_QUESTION = "deliver p1>coordinator Ask"
 
-_LATE_WITHDRAWAL: dict[str, Any] = {
-    "so_far": "Both have said “I do”. The registrar has Ann’s, and Bob’s is still in the post.",
-    "script": (
-        _ANN_ANSWERS,
-        _ANNS_YES,
-        _BOB_ANSWERS,
-        _WRITE,
-        Move(_READ, "Bob has had no reply either, so he calls it off and posts “I don’t”."),
-        _BOBS_YES._replace(note="His “I do” gets there first, so the registrar signs the register."),
-    ),
-    "why": (
-        "Bob can’t take back an “I do” that is already in the post. The registrar may marry the couple before his "
-        "“I don’t” arrives."
-    ),
-    "last_word": "I sent “I do” first class. “I don’t” went by barge.",
-}
 _SILENT_COMMIT: dict[str, Any] = {
     "so_far": "The registrar has just married them, but neither Ann nor Bob has heard.",
     "script": (
-        _ANN_ANSWERS,
-        _ANNS_YES,
+        Move(f"lose {_OLD_LETTER}"),
+        *_ANNS_YES,
         _BOB_ANSWERS,
         _BOBS_YES,
-        Move("crash coordinator", "The engineer crashes the registrar, who may stay down for years."),
-        _WRITE,
-        Move(_READ, "Bob has had no reply either, so he gives the registrar one more year."),
-        Move(f"timer p2 {_SILENCE}", "A year passes, so Bob calls it off. But “Married” is still in the post."),
+        _CRASH,
+        Move("timer p2", "A year passes, so Bob calls it off. But “Married” is still in the post."),
     ),
     "why": (
         "The registrar may have married them just before she crashed. Even a year of silence doesn’t tell Bob what "
@@ -109,92 +121,113 @@ _SILENT_COMMIT: dict[str, Any] = {
     "last_word": "He called it off on their first anniversary.",
 }
 _NEEDLESS_WAIT: dict[str, Any] = {
-    "so_far": "The registrar has Ann’s “I do”. Bob has yet to be asked.",
-    "script": (
-        _ANN_ANSWERS,
-        _ANNS_YES,
-        Move("crash coordinator", "The engineer crashes the registrar, who may stay down for years."),
-        Move("lose coordinator>p2 Prepare", "The question is lost, so Bob has nothing to answer."),
-        _WRITE,
-        Move(_READ, "Bob tells Ann to hold on for a question that will never reach him."),
-        Move("deliver p2>p1", "Ann keeps the dress on. The cake grows cobwebs."),
-    ),
+    "so_far": "The registrar has Ann’s “I do”. Bob’s “Do you?” has been lost.",
+    "script": (*_ANN_ASKS, Move(_QUESTION, "The register is blank, so she keeps quiet. The cake grows cobwebs.")),
     "why": (
-        "“Hold on” can keep Ann waiting for years, quite needlessly. The registrar can’t marry them without Bob’s "
-        "“I do”, so he already knows that they aren’t married."
+        "Ann waits for ever, quite needlessly. The registrar always signs the register before she posts “Married”, so "
+        "a blank register proves that nobody has been told that."
     ),
     "last_word": "I do love a long engagement.",
 }
-_TERMINATION: dict[str, Any] = {
-    "so_far": "Until his “I do”, Bob can set Ann free. So the engineer waits until both have said it.",
+_IGNORED_ABORT: dict[str, Any] = {
+    "so_far": _NEEDLESS_WAIT["so_far"],
     "script": (
-        _ANN_ANSWERS,
-        _ANNS_YES,
+        *_ANN_ASKS,
+        Move(_QUESTION, "The register is blank, so she cancels the wedding."),
+        Move("deliver coordinator>p2 Decision"),
+        Move(f"deliver {_NEW_LETTER}", "Ann has said “I do”, so she bins it. This one was real."),
+    ),
+    "why": (
+        "A wedding can still be cancelled after Ann’s “I do”, because it needs Bob’s too. Ann can’t tell a new "
+        "“It’s off” from an old one, so she ignores both and waits for ever."
+    ),
+    "last_word": "She’s still in the dress. It’s a very good dress.",
+}
+_TERMINATION: dict[str, Any] = {
+    "so_far": "Both have said “I do” to wedding 2. The engineer has saved the “It’s off” from wedding 1.",
+    "script": (
+        *_ANNS_YES,
         _BOB_ANSWERS,
+        Move(f"deliver {_OLD_LETTER}", "That was your trick, but it says “wedding 1”, so Ann bins it. Sorry, Dan."),
         _BOBS_YES,
-        Move("crash coordinator", "The engineer crashes the registrar, and holds back her letters."),
-        _WRITE,
-        Move(_READ, "That was your trick, but this time Bob waits, because they may be married already."),
-        Move("start coordinator", "The registrar is back on Monday, and the register still says “Ann + Bob”."),
-        Move("deliver coordinator>p1 Decision", "The engineer gives in, and Ann cuts the cake."),
+        _CRASH,
+        Move("timer p2", "A year passes. Bob keeps waiting, because they may be married already."),
+        Move("start coordinator", "The registrar remembers nothing, but the register says “Ann + Bob”."),
+        Move(f"deliver {_NEW_LETTER}", "This one says “wedding 2”, so Ann cuts the cake."),
         Move("deliver coordinator>p2 Decision", "Bob is married too, and glad that he kept the ring."),
     ),
     "why": (
-        "Before his “I do”, Bob knows that they aren’t married, so he can free Ann immediately. After it, they may be "
-        "married already, so both must wait for the registrar. That unavoidable wait is called blocking."
+        "The registrar signs before she posts “Married”, so a blank register safely means “It’s off”. Transaction IDs "
+        "keep old letters out. But after “I do”, a partner can only wait for her: that’s called blocking."
     ),
     "last_word": "I came to object, and stayed for the cake.",
 }
 
 
-def _draft(unvoted: str, both: str) -> Draft:
-    if both == "wait":
-        attack = _TERMINATION if unvoted == "refuse" else _NEEDLESS_WAIT
+def _draft(silence: str, blank: str, letters: str) -> Draft:
+    if silence == "deadline":
+        attack = _SILENT_COMMIT
+    elif blank == "quiet":
+        attack = _NEEDLESS_WAIT
     else:
-        attack = _LATE_WITHDRAWAL if both == "withdraw" else _SILENT_COMMIT
-    return Draft(display=_Notes(), arguments=before_voting(partial(_Partner, unvoted=unvoted, both=both)), **attack)
+        attack = _TERMINATION if letters == "number" else _IGNORED_ABORT
+    return Draft(display=_SecondWedding(silence, letters), arguments=_game(silence, blank, letters), **attack)
 
 
-def _have_cancelled_alone(world: World) -> bool:
-    """Return whether both participants have aborted although the coordinator has decided nothing."""
-    return len(those_who_are(tpc.ABORTED, world)) == len(COUPLE) and not state_of(REGISTRAR, world)
+def _is_ann_released(world: World) -> bool:
+    """Return whether Ann has aborted after voting yes, although a crash made the coordinator forget the vote."""
+    log: Any = world.saved["p1"] or {}
+    has_presumed_abort = getattr(world.nodes[REGISTRAR], "has_presumed_abort", False)
+    return has_presumed_abort and log.get(TRANSFER) == tpc.Entry(tpc.ABORTED, AMOUNTS["p1"])
 
 
 BLUEPRINTS = {
     "everybody in doubt": Blueprint(
         goal="Marry both or neither, and never keep Ann waiting longer than you must.",
-        premise="Notes are allowed again. Letters can be lost or late, and the registrar can be down for years.",
+        premise="The registrar signs the register, then posts “Married”. Letters can be lost or late.",
         decisions=(
             Decision(
-                "unvoted",
-                "What does Bob tell Ann?",
+                "silence",
+                "What does Bob do?",
                 (
-                    Option("wait", "Before “I do”, Bob says “Hold on”", "He may be asked any day now.", "pause"),
-                    Option("refuse", "Before “I do”, Bob calls it off", "If asked, he’ll say “I don’t”.", "heartbreak"),
+                    Option("deadline", "Give up after a year", "No letter takes that long, surely.", "timer"),
+                    Option("wait", "Wait for the registrar", "Even if she is down for years.", "pause"),
                 ),
                 (
-                    Panel("ann/happy love-letter", "Ann puts on the dress, and posts her “I do”."),
-                    Panel("bob/calm open-mailbox-with-lowered-flag", "Bob hasn’t even been asked yet."),
-                    Panel("ann/worried spider-web", "A month later, Ann writes to Bob: “No reply yet”."),
+                    Panel("ann/happy bob/happy", "Ann and Bob have both posted “I do”."),
+                    Panel("registrar/calm zzz", "The registrar crashes."),
+                    Panel("bob/worried spider-web", "Months pass without a word."),
                 ),
             ),
             Decision(
-                "both",
-                "What does Bob do now?",
+                "blank",
+                "What does the registrar tell Ann?",
                 (
-                    Option("wait", "After “I do”, Bob just waits", "However long the registrar takes.", "question"),
-                    Option("withdraw", "After “I do”, Bob takes it back", "He posts “I don’t” and walks away.", "send"),
-                    Option("silence", "After “I do”, Bob sets a deadline", "He calls it off after a year.", "timer"),
+                    Option("quiet", "Blank register: say nothing", "She has forgotten, so why guess?", "question"),
+                    Option("cancel", "Blank register: “It’s off”", "Even if both said “I do”.", "heartbreak"),
                 ),
                 (
-                    Panel("ann/happy bob/happy", "This time, both have posted “I do”."),
-                    Panel("registrar/calm zzz", "A month passes without a word from the registrar."),
-                    Panel("bob/worried envelope", "Ann writes “No reply yet”. Bob hasn’t had one either."),
+                    Panel("registrar/worried electric-plug", "The registrar restarts, and remembers nothing."),
+                    Panel("registrar/calm page-facing-up", "Her register is blank."),
+                    Panel("ann/worried envelope", "Ann writes: “Any news?”"),
+                ),
+            ),
+            Decision(
+                "letters",
+                "How does Ann avoid a second husband?",
+                (
+                    Option("number", "Ignore other weddings’ letters", "Each letter names its wedding.", "ticket"),
+                    Option("ignore", "Ignore “It’s off” after “I do”", "A promise is a promise.", "rings"),
+                ),
+                (
+                    Panel("ann/happy love-letter", "Ann says “I do” to wedding 2."),
+                    Panel("envelope broken-heart", "A letter arrives: “It’s off”."),
+                    Panel("dan/happy ring", "Dan is outside with the engine running."),
                 ),
             ),
         ),
         draft=_draft,
-        is_done=_have_cancelled_alone,
+        is_done=_is_ann_released,
         standstill="Ann is left at the altar",
     )
 }
