@@ -188,6 +188,8 @@ class Display:
 
     This suits a puzzle whose claim is violated before the player has had to think. It multiplies the number of scenes.
     """
+    hides_senders: bool = False
+    """Whether envelopes and the narration leave out the sender, because the receiver can't tell who it is."""
     top: Sequence[str] = ()
     """The nodes in the upper row. By default, it holds the first half of the nodes."""
 

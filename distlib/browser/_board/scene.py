@@ -80,6 +80,7 @@ class Painter:
         extras = {
             "isRedundant": self.display.is_redundant(target, message),
             "isLastCopy": self.display.is_last_copy(message),
+            "isAnonymous": self.display.hides_senders,
             "offer": self.display.offer(source, target, message),
         }
         return {**envelope, **{key: value for key, value in extras.items() if value}}

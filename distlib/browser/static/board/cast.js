@@ -17,13 +17,14 @@
   ]);
 
   dsBoard.Cast = class {
-    /* A later round that has lost a node passes the first round's IDs as `troupe`, so that the others keep their colours. */
+    /* A later round that has lost or gained nodes passes the first round's IDs as `troupe`, so that the others keep their colours. */
     constructor(nodes, troupe = []) {
       this.ids = nodes.map((node) => node.id);
       this.names = new Map(nodes.map((node) => [node.id, node.name]));
       // Only some payments have a customer. Its colour comes last, so that the coordinator and the banks keep theirs.
       const isExtra = (id) => id === "customer" && this.ids.includes("coordinator");
-      const everyone = this.ids.every((id) => troupe.includes(id)) ? troupe : this.ids;
+      const union = [...new Set([...troupe, ...this.ids])];
+      const everyone = union.length === Math.max(troupe.length, this.ids.length) ? union : this.ids;
       this.byHue = everyone.toSorted((one, other) => isExtra(one) - isExtra(other));
     }
 
@@ -51,6 +52,7 @@
       if (event.kind === "duplicate" && isAftermath) key = "resentForYou";
       if (event.kind === "duplicate" && event.envelope.offer) key = event.isBroadcast ? "broadcast" : "offered";
       if (event.kind === "deliver") key = event.isIgnored && !event.note ? "ignored" : "delivered";
+      if (key === "delivered" && event.envelope.isAnonymous) key = "deliveredAnonymously";
       if (event.kind === "lose") key = scene.nodes.find(({ id }) => id === event.node).isUp ? "lost" : "lostToCrash";
       return [key ? say(key, fields) : event.label, " ", event.note];
     }

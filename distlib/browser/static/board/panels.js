@@ -139,7 +139,8 @@
     const [symbol, ...verdict] = game.showsGuarantees ? ["shield", text("checker")] : [null, question, " ", text("nobodyCan")];
     const declare = offer(game, "declare", () => isSettled || game.declare(), { symbol, isOff: isSettled, look: game.showsGuarantees && "move" }, ...verdict);
     const mayResend = run.resendable(game.advice?.resent).length > 0;
-    const isResendDue = level.needsResend && (game.wasNudged || !run.now.flying.length) && !run.now.flying.some((one) => run.isDuplicate(one));
+    const isLastResort = !run.now.flying.length && wouldResendMatter(run);
+    const isResendDue = level.needsResend && (game.wasNudged || isLastResort) && !run.now.flying.some((one) => run.isDuplicate(one));
     return [
       back,
       options.isPuzzle && button("story", () => game.view.showStory(options.rounds?.game.level ?? level), { symbol: "page" }, text("story")),
@@ -217,6 +218,9 @@
     ];
   };
 
+  /* Return whether a duplicate of some old message would have any effect now. */
+  const wouldResendMatter = (run) => run.resendable().some(({ id }) => run.move(`deliver ${id}`)?.outcomes.length);
+
   /* Return whether the player has chosen to lose a message, as opposed to delivering it to a node that was down. */
   const hasLostMail = ({ frames, start }) =>
     frames.slice(start).some(({ event, scene }) => event?.kind === "lose" && scene.nodes.find(({ id }) => id === event.node).isUp);
@@ -269,7 +273,7 @@
     const { nodes } = run.now.scene;
     const crashed = nodes.find(({ id }) => run.move(`start ${id}`));
     if (crashed) return el(".facts.quiet", {}, say("quietWhileDown", { node: crashed.name }));
-    const mayResend = run.resendable().some(({ id }) => run.move(`deliver ${id}`)?.outcomes.length);
+    const mayResend = wouldResendMatter(run);
     const hasButtons = nodes.some((node) => cardButtons(game, node).flat().some(Boolean));
     const mayHelp = !game.options.isPuzzle || game.level.needsResend || hasLostMail(run) || game.advice?.resent; // most puzzles are won without resending
     if (hasButtons) return el(".facts.quiet", {}, say(mayResend && mayHelp ? "quietOrResend" : "quiet"));

@@ -133,10 +133,10 @@
     }
 
     /* Return the face of an envelope: what it says, who sent it, and to whom. */
-    face({ text: words, detail, symbol, from, to }) {
-      const sender = el("span.sender", {}, text("sender", { from: this.cast.name(from) }));
+    face({ text: words, detail, symbol, from, to, isAnonymous }) {
+      const sender = !isAnonymous && el("span.sender", {}, text("sender", { from: this.cast.name(from) }));
       const addressee = el("span.addressee", { "data-hue": this.cast.hue(to) }, text("addressee", { to: this.cast.name(to) }));
-      const ends = [el("span", {}, this.cast.name(from)), " ", el("span", { "data-hue": this.cast.hue(to) }, `→ ${this.cast.name(to)}`)];
+      const ends = [!isAnonymous && el("span", {}, this.cast.name(from)), " ", el("span", { "data-hue": this.cast.hue(to) }, `→ ${this.cast.name(to)}`)];
       const route = el("span.route", { "aria-hidden": true }, ends); // replaces those two lines on a flat envelope
       return [el("b", {}, isIcon(symbol) && icon(symbol), words), detail && el("span.detail", { title: detail }, detail), sender, addressee, route];
     }

@@ -43,6 +43,7 @@ dsBoard.WORDS = {
 
   // What has just happened
   delivered: "{to} gets “*{message}*” from {from}.",
+  deliveredAnonymously: "{to} gets “*{message}*”.",
   ignored: "{to} gets “*{message}*” from {from} and ignores it.",
   lost: "The network loses “*{message}*” on its way from {from} to {to}.",
   lostToCrash: "Because {to} is down, “*{message}*” from {from} is lost.",
