@@ -41,19 +41,27 @@ def second_round(*keys):
     return note_and_win(CHANGES[NAME][0].board(puzzle(NAME)), *keys)
 
 
-ASK, REPLY = "deliver disk>lock", "deliver lock>disk"
-BOB_READS = ("timer lock", "deliver lock>bob", READ)
+OLD_WRITE = f"{ANN_WRITES}(token 1"
+ANN_READS_AGAIN = ("timer lock", "deliver lock>ann", "deliver ann>disk Read")
 
 
-def test_asking_the_booth_stops_the_first_rounds_attack():
-    note, win = second_round(*BOB_READS, ANN_WRITES, ASK, REPLY)
-    assert "refuses" in note
-    assert not win
+def test_accepting_only_the_last_reader_stops_the_first_rounds_attack():
+    assert "refuses Ann’s write" in second_round(OLD_WRITE)[0]
+    assert not second_round(OLD_WRITE, BOB_WRITES)[1]
 
 
-def test_a_yes_that_arrives_after_bobs_read_gets_rex_erased():
-    assert second_round(ANN_WRITES, ASK, *BOB_READS, REPLY)[1]["harm"] == "Stranded on the Ferris wheel"
-    assert not second_round(ANN_WRITES, ASK, REPLY, *BOB_READS)[1]
+def test_anns_old_write_erases_dolly_only_between_her_new_read_and_her_new_write():
+    win = second_round(BOB_WRITES, *ANN_READS_AGAIN, OLD_WRITE)[1]
+    assert win["harm"] == "A pony among the stars"
+    assert not win["aftermath"]
+    new_write = ("deliver disk>ann Count", f"{ANN_WRITES}(token 3")
+    assert not second_round(BOB_WRITES, OLD_WRITE)[1]
+    assert not second_round(BOB_WRITES, *ANN_READS_AGAIN, *new_write, OLD_WRITE)[1]
+
+
+def test_dolly_is_the_second_rounds_only_victim():
+    scenes = CHANGES[NAME][0].level(puzzle(NAME))["scenes"]
+    assert {scene["stake"]["note"] for scene in scenes if scene["won"]} == {"Dolly was counted, then erased."}
 
 
 def test_the_figures_tell_an_erased_rider_from_one_who_was_never_counted():
@@ -75,6 +83,12 @@ def test_a_retry_counts_rex_twice_only_if_it_reads_the_first_write():
     note, win = third_round(*retry, first, second)
     assert "No harm" in note
     assert not win
+
+
+def test_the_figures_show_a_ghost_as_one_more_than_is_on_the_wheel():
+    scenes = CHANGES[NAME][1].level(puzzle(NAME))["scenes"]
+    figures = {(each["caption"], each["value"]) for s in scenes if s["won"] for each in s["stake"]["figures"]}
+    assert figures == {("On the wheel", "1"), ("Counted", "2"), ("Ghosts", "1")}
 
 
 def test_nobody_is_erased_while_bob_waits_for_ann():

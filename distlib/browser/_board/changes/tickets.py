@@ -1,4 +1,4 @@
-"""Two hotfixes for the Ferris wheel's counter: it checks each token with the lock, or the lock renews a late desk."""
+"""Two hotfixes for the Ferris wheel's counter: a read reserves it by name, or the lock renews a late desk."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from typing import Any
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.tickets import RIDERS, Tickets, head_count, office
-from distlib.node import CancelTimer, Message, Send, World
+from distlib.browser._board.displays.tickets import RIDERS, Tickets, aboard, head_count, office
+from distlib.node import CancelTimer, Save, Send, World
 
 mistakes: Any = import_module("distlib.consistency.leader_election.mistakes")
 
@@ -34,38 +34,19 @@ class PromptDesk(office.Worker):  # type: ignore[misc]
 
 
 @dataclass(frozen=True)
-class Check(Message):
-    """The counter's request that the lock say whether a write's token is still valid."""
-
-    worker: str
-    token: int
-    count: int
-
-
-@dataclass(frozen=True)
-class Checked(Message):
-    """The lock's answer to a `Check`."""
-
-    worker: str
-    token: int
-    count: int
-    is_valid: bool
-
-
 class _QueueLock(office.Lock):  # type: ignore[misc]
-    """A lock that passes from Ann to Bob when she releases it or her token expires, and that answers checks."""
+    """A lock that sends Ann the next token when one expires, and passes to the `waiting` desk when it is released."""
+
+    waiting: str = ""
 
     def on_timer(self, over: str) -> Any:
-        return self._lend("bob")
+        return self._lend("ann")
 
     def on_release(self, worker: str, token: int) -> Any:
         lock: Any = self
         if worker != lock.holder:
             return lock, ()
-        return self._lend("bob") if worker == "ann" else (replace(lock, holder=""), ())
-
-    def on_check(self, disk: str, worker: str, token: int, count: int) -> Any:
-        return self, (Send(disk, Checked(worker, token, count, (worker, token) == (self.holder, self.token))),)
+        return (replace(lock, holder=""), ()) if worker == self.waiting else self._lend(self.waiting)
 
     def _lend(self, worker: str) -> Any:
         lock: Any = self
@@ -73,40 +54,39 @@ class _QueueLock(office.Lock):  # type: ignore[misc]
         return replace(lock, token=lock.token + 1, holder=worker), (CancelTimer("over"), grant)
 
 
-class _CheckingCounter(mistakes.WriteDisk):  # type: ignore[misc]
-    """A counter that applies a write only after the lock has said that its token is valid."""
+@dataclass(frozen=True)
+class _ReservedCounter(office.Disk):  # type: ignore[misc]
+    """A counter that accepts one write from the desk that read it last, whatever that write's token."""
+
+    reader: str = ""
+
+    def on_read(self, worker: str, token: int) -> Any:
+        counter: Any = self
+        if token <= counter.newest:
+            return self, ()  # a duplicate
+        return replace(counter, reader=worker, newest=token), (Send(worker, office.Count(token, counter.count)),)
 
     def on_write(self, worker: str, token: int, count: int) -> Any:
-        return self, (Send("lock", Check(worker, token, count)),)
+        counter: Any = self
+        if token == counter.written:
+            return self, (Send(worker, office.Written(token)),)  # a duplicate
+        if worker != self.reader:
+            return self, (Send(worker, office.Refused(token)),)
+        node = replace(counter, reader="", count=count, written=token, writes=counter.writes + 1)
+        return node, (Save(node), Send(worker, office.Written(token)))
 
-    def on_checked(self, lock: str, worker: str, token: int, count: int, is_valid: bool) -> Any:
-        return super().on_write(worker, token, count) if is_valid else (self, (Send(worker, office.Refused(token)),))
 
-
-def _ann_is_writing(lock_type: Any, counter: Any) -> dict[str, Any]:
-    """Return a game in which Ann has token 1, her write is in flight, and Bob is waiting for the lock."""
-    lock, bob = lock_type(token=1, holder="ann"), PromptDesk(asks=("lock", office.Acquire(0)))
+def _both_are_writing() -> dict[str, Any]:
+    """Return a game in which Ann's token has expired, Bob has read 0 after her, and both writes are in flight."""
+    lock, counter = _QueueLock(token=2, holder="bob", waiting="ann"), _ReservedCounter(newest=2, reader="bob")
     return {
-        "nodes": {"ann": PromptDesk(), "bob": bob, "lock": lock, "disk": counter},
+        "nodes": {"ann": PromptDesk(), "bob": PromptDesk(), "lock": lock, "disk": counter},
         "start": {
             "ann": PromptDesk(token=1).ask("disk", office.Write(1, 1)),
-            "bob": (bob, ()),
+            "bob": PromptDesk(token=2).ask("disk", office.Write(2, 1)),
             "lock": (lock, (lock.expiry(),)),
         },
     }
-
-
-def _bob_was_told_zero(world: World) -> bool:
-    return any(
-        target == "bob" and isinstance(message, office.Count) and not message.count
-        for _, target, message in world.in_flight
-    )
-
-
-def _read_stays_fresh(world: World) -> bool:
-    """Ann's write never lands between Bob's read and his write, which would then erase hers."""
-    counter: Any = world.nodes["disk"]
-    return not (counter.written == 1 and _bob_was_told_zero(world))
 
 
 class _Hotfix(Tickets):
@@ -119,71 +99,59 @@ class _Hotfix(Tickets):
                 return f"{clerk} needs a newer key."
             case office.Count(count=value) if not step.is_ignored:
                 return f"{clerk} adds {RIDERS[step.name]} to {value}, and sends “Set to {value + 1}”."
-            case office.Release() if step.source == "ann" and not step.is_ignored:
-                return "Ann has finished, so it’s Bob’s turn."
+            case office.Release() if not step.is_ignored and (lock := step.after.of(_QueueLock)[0]).holder:
+                return f"{str(step.source).title()} has finished, so it’s {lock.holder.title()}’s turn."
         return super().explain(step)
 
 
-class _Checking(_Hotfix):
-    """Shows the counter's questions to the lock, and the answers."""
+class _Reserving(_Hotfix):
+    """Shows whose name the counter will accept next."""
 
-    goal = "Get Rex counted, then erased."
+    goal = "Now get Dolly counted, then erased."
 
-    def message(self, message: Any) -> Label:
-        if isinstance(message, Check):
-            return Label(f"Is key {message.token} still good?")
-        if isinstance(message, Checked) and message.is_valid:
-            return Label(f"Yes, key {message.token} is good", "good")
-        if isinstance(message, Checked):
-            return Label(f"No, key {message.token} is too old", "bad")
-        return super().message(message)
+    def status(self, name: str, world: World) -> Label:
+        node: Any = world.nodes[name]
+        if name == "disk" and not self.harm(world):
+            return Label(f"only {node.reader.title()} may set it" if node.reader else "nobody may set it")
+        return super().status(name, world)
 
     def explain(self, step: Happening) -> str:
-        lock: Any = step.before.nodes["lock"]
         counter: Any = step.before.nodes["disk"]
         match step.subject:
             case "over":
-                return "Ann took too long, so the booth sends key 2 to Bob."
-            case office.Write():
-                return "It holds on to the write, and asks the booth first."
-            case Check(worker=worker, token=token) if worker == lock.holder:
-                return f"{worker.title()} still has key {token}, so the booth says yes."
-            case Check(token=token):
-                return f"Key {token} is no longer good, so the booth says no."
-            case Checked(token=token) if not step.subject.is_valid or token < counter.newest:
-                return f"Boing! Key {token} is too old, so the tally refuses the write. Nobody is erased."
-            case Checked(token=token) if token == counter.written:
-                return "It has already made this write, so it only repeats its “Done!”"
-            case Checked(worker=worker, count=count) if worker != lock.holder:
-                return f"That yes is out of date, but the tally trusts it and sets the count to {count}."
-            case Checked(count=count) if count <= counter.count:
-                return "Bob’s key is good, but his count is stale. His “Set to 1” erases Rex."
-            case Checked(worker=worker):
-                return f"The booth said yes, so {RIDERS[worker]} is counted."
+                return "Bob’s time is up, so the booth sends key 3 to Ann."
+            case office.Granted() if not step.is_ignored:
+                return "Ann starts over by reading the tally."
+            case office.Read(token=token) if token > counter.newest:
+                return f"It answers {counter.count}. Now Ann is the last reader."
+            case office.Read():
+                return "It has already answered that."
+            case office.Write(token=token) if token != counter.written:
+                return self._explain_write(str(step.source), step.subject.count, counter)
         return super().explain(step)
 
+    def _explain_write(self, desk: str, count: int, counter: Any) -> str:
+        clerk = desk.title()
+        if not counter.reader:
+            return f"Boing! Each read allows one write, so {clerk} must read again."
+        if desk != counter.reader:
+            return f"Boing! {counter.reader.title()} read last, so the tally refuses {clerk}’s write."
+        if count <= counter.count:
+            return "It’s from Ann, and Ann read last. Her old “Set to 1” erases Dolly."
+        return f"{clerk} read last, so the write gets in. {RIDERS[desk]} is counted."
+
     def stake(self, world: World) -> Stake:
-        counter: Any = world.nodes["disk"]
-        if self.harm(world) or counter.count == len(RIDERS):
+        writers = self.writers(world)
+        if len(writers) == len(RIDERS):
             return super().stake(world)
-        if not _read_stays_fresh(world):
-            note = "The count is 1, but Bob was told 0…"
-        elif counter.written == 1:
-            note = "Rex was counted before Bob’s read, so he’s safe."
-        elif counter.count:
-            note = "Nobody is erased. Ann will need a new key for Rex."
-        elif _bob_was_told_zero(world):
-            note = "The tally has told Bob that the count is 0."
-        else:
-            note = "Nobody is counted until the booth says yes."
-        return head_count(world, note, "wait")
+        if not writers:
+            return head_count(world, "Dolly isn’t counted yet.", "wait")
+        if writers[0] == "ann":
+            return head_count(world, "Dolly was never counted, so she can’t be erased.", "wait")
+        return head_count(world, "Dolly is counted, and enjoying the view.", "wait")
 
-
-class _RenewingLock(_QueueLock):
-    """A lock that sends Ann the next token when hers expires, so that Bob waits until she has finished."""
-
-    def on_timer(self, over: str) -> Any:
-        return self._lend("ann")
+    def harm(self, world: World) -> str:
+        return "" if office.nothing_lost(world) else "A pony among the stars"
 
 
 class _RewritableCounter(mistakes.WriteDisk):  # type: ignore[misc]
@@ -196,11 +164,23 @@ class _RewritableCounter(mistakes.WriteDisk):  # type: ignore[misc]
         return office.Disk.write(counter, worker, token, count)
 
 
+def _ann_is_writing() -> dict[str, Any]:
+    """Return a game in which Ann has token 1, her write is in flight, and Bob is waiting for the lock."""
+    lock, bob = _QueueLock(token=1, holder="ann", waiting="bob"), PromptDesk(asks=("lock", office.Acquire(0)))
+    return {
+        "nodes": {"ann": PromptDesk(), "bob": bob, "lock": lock, "disk": _RewritableCounter()},
+        "start": {
+            "ann": PromptDesk(token=1).ask("disk", office.Write(1, 1)),
+            "bob": (bob, ()),
+            "lock": (lock, (lock.expiry(),)),
+        },
+    }
+
+
 def _is_counted_once(world: World) -> bool:
     """The count is no higher than the number of desks whose writes have been accepted."""
     counter: Any = world.nodes["disk"]
-    desks = {desk for _, desk, message in world.in_flight if isinstance(message, office.Written)}
-    return bool(counter.count <= len(desks))
+    return bool(counter.count <= aboard(world))
 
 
 class _Renewing(_Hotfix):
@@ -230,17 +210,20 @@ class _Renewing(_Hotfix):
         return bool(desk.done)
 
     def stake(self, world: World) -> Stake:
+        return head_count(world, *self._note(world), shows_ghosts=True)
+
+    def _note(self, world: World) -> tuple[str, str]:
         ann: Any = world.nodes["ann"]
         counter: Any = world.nodes["disk"]
         if self.harm(world):
-            return head_count(world, "Rex counts as two. Staff will hunt a ghost all night.", "bad")
+            return "Rex counts as two. Staff will hunt a ghost all night.", "bad"
         if counter.count == len(RIDERS):
-            return super().stake(world)
+            return "Rex and Dolly are counted once each.", "good"
         if ann.done:
-            return head_count(world, "Ann knows that Rex is counted, so she won’t retry.")
+            return "Ann knows that Rex is counted, so she won’t retry.", "good"
         if counter.count:
-            return head_count(world, "Rex is counted, but Ann doesn’t know that yet.", "wait")
-        return head_count(world, "Rex isn’t counted yet, and Bob is waiting.", "wait")
+            return "Rex is counted, but Ann doesn’t know that yet.", "wait"
+        return "Rex isn’t counted yet, and Bob is waiting.", "wait"
 
     def harm(self, world: World) -> str:
         return "" if _is_counted_once(world) else GHOST
@@ -249,30 +232,27 @@ class _Renewing(_Hotfix):
 CHANGES: dict[str, tuple[Change, ...]] = {
     "a lock with fencing tokens": (
         Change(
-            title="Ask the booth",
-            boast="An expired key got in? Never again. I check every single one.",
-            last_word="The booth said yes! I have it in writing.",
+            title="Last reader only",
+            boast="Ann’s write sneaked in after Bob’s read? Go on, try that again.",
+            last_word="But it was from Ann! I know her handwriting.",
             star=0,
-            rule="Before each write, the tally now asks the booth whether the key is still good.",
-            so_far="Once again, Ann has read 0 and sent “Set to 1”. Bob is next in line for a key.",
-            hint="The booth’s answer travels in an envelope too. What could happen while it’s on its way?",
+            rule="The tally now checks names instead of keys. Whoever read it last may set it, once.",
+            so_far="Ann read 0, and her key expired. Then Bob read 0. Ann is next in line for a key.",
+            hint="Ann’s “Set to 1” can wait. Will she ever be the last reader again?",
             why=(
-                "You held back the booth’s yes until Ann’s key had expired and Bob had read 0, so he erased Rex "
-                "again. An answer can go stale on its way. This bug is called “time of check to time of use”."
+                "Ann’s old “Set to 1” arrived after her new read, so it got in and erased Dolly. The tally checked "
+                "her name, which never changes. Only the key number tells her old turn from her new one."
             ),
-            display=_Checking(),
-            arguments={
-                **_ann_is_writing(_QueueLock, _CheckingCounter()),
-                "always": {"nothing lost": office.nothing_lost, "read stays fresh": _read_stays_fresh},
-            },
+            display=_Reserving(),
+            arguments=_both_are_writing(),
         ),
         Change(
             title="Let Ann finish",
-            boast="Forget asking the booth. Bob can’t erase Rex if Bob has to wait!",
+            boast="No more cutting in. Nobody gets erased if Bob has to wait!",
             last_word="Nobody was erased. In fact, we’ve gained a dog.",
             star=1,
             rule="Bob now waits until Ann has finished. If her key expires, she gets a new one and starts over.",
-            so_far="The tally no longer asks the booth. Once again, Ann has read 0 and sent “Set to 1”.",
+            so_far="The tally checks keys again. Ann has read 0 and sent “Set to 1”.",
             hint="Only “Done!” tells Ann that Rex is counted. What will she read if she starts over without it?",
             why=(
                 "Ann didn’t hear that Rex was counted, so she started over and added him again. Her retry had a "
@@ -280,7 +260,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             ),
             display=_Renewing(),
             arguments={
-                **_ann_is_writing(_RenewingLock, _RewritableCounter()),
+                **_ann_is_writing(),
                 "always": {"nothing lost": office.nothing_lost, "counted once": _is_counted_once},
             },
         ),

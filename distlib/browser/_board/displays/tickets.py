@@ -20,6 +20,7 @@ _OTHER = {"ann": "bob", "bob": "ann"}
 RIDERS = {"ann": "Rex", "bob": "Dolly"}
 """The rider that each desk must count."""
 _SECOND_KEY = 2
+_DANGER = "An erased rider is stuck up there all night."
 _PICTURES = {"ann": "puppy", "bob": "pony"}
 
 
@@ -75,13 +76,13 @@ class Tickets(Story):
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == "lock":
-            return Label("one key at a time")
+            return Label("")
         if name == "disk" and not office.nothing_lost(world):
             return Label("one rider short", "bad")
         if name == "disk" and node.newest > 1:
             return Label("refuses key 1" if node.newest == _SECOND_KEY else "refuses older keys")
         if name == "disk":
-            return Label("set with key 1" if node.written else "not set yet")
+            return Label("set with key 1" if node.written else "")
         if self.is_erased(name, world):
             return Label("hasn’t noticed", "wait")
         if node.done:
@@ -143,19 +144,20 @@ class Tickets(Story):
     def stake(self, world: World) -> Stake:
         if not office.nothing_lost(world):
             return head_count(world, f"{RIDERS[_OTHER[self.writers(world)[-1]]]} was counted, then erased.", "bad")
-        if _count(world) > len({*self.writers(world)}):
+        if _count(world) > aboard(world):
             return head_count(world, "One rider was counted twice, but nobody was erased.", "wait")
         if _count(world) == len(_OTHER):
             return head_count(world, "Rex and Dolly are counted, and will get home tonight.")
-        return head_count(world, "An erased rider will be up there all night.", "wait")
+        return head_count(world, _DANGER, "wait")
 
     def harm(self, world: World) -> str:
         return "" if office.nothing_lost(world) else "Stranded on the Ferris wheel"
 
     def writers(self, world: World) -> Sequence[str]:
         """Return the desk behind each write that the counter has accepted, oldest first."""
+        counter: Any = world.nodes["disk"]
         replies = [(each.token, desk) for _, desk, each in world.in_flight if isinstance(each, office.Written)]
-        return [desk for _, desk in sorted(replies)]
+        return [desk for _, desk in sorted(replies, key=lambda reply: (reply[0] == counter.written, reply))]
 
     def is_erased(self, name: str, world: World) -> bool:
         """Return whether the other desk's write has replaced this desk's."""
@@ -177,8 +179,7 @@ class _LateWrite(Tickets):
     title = "A lock with fencing tokens"
     story = (
         "Ann counts Rex the dog onto the Ferris wheel, and Bob counts Dolly the pony. "
-        "If the tally is one short, a rider stays up there all night. "
-        "Ann and Bob take turns with numbered keys, which can expire. "
+        "They take turns with numbered keys, which can expire. "
         "Once key 2 has set the tally, key 1 can’t change it."
     )
     goal = "Get Rex counted, then erased."
@@ -190,7 +191,7 @@ class _LateWrite(Tickets):
         "deliver bob>disk Write",
     )
     prelude = _routine("ann")
-    opening = "Ann borrowed key 1, read 0 and sent “Set to 1”. If that takes too long, the booth can expire her key."
+    opening = "Ann read 0 on the tally, and sent “Set to 1”."
     experiments = (
         Experiment(
             "Yesterday’s key",
@@ -217,8 +218,8 @@ class _LateWrite(Tickets):
         "You slipped Ann’s late write in after Bob had read 0, so his “Set to 1” erased Rex. Shutting out an old "
         "key is called fencing, and this fence has a gap."
     )
-    boast = "Delay Ann’s write as long as you like. She can’t erase Dolly."
-    last_word = "I said that Ann couldn’t erase Dolly. And she didn’t."
+    boast = "Erase Rex? Not with my numbered keys."
+    last_word = "He’s getting a much longer ride, at no extra charge."
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Let a desk repeat a request that the lock may have turned down."""
@@ -258,7 +259,7 @@ class _LateWrite(Tickets):
             return "Two riders, and the tally has said “0” twice."
         if _has_expired("ann", world):
             return "Ann’s key has expired, but she carries on."
-        return "A rider who isn’t counted stays up there all night."
+        return _DANGER
 
     def _after_a_write(self, world: World) -> str:
         """Say whether the second desk's write would erase the rider who has been counted."""
@@ -279,10 +280,17 @@ class _LateWrite(Tickets):
         return f"The count is 1, but {clerk} still thinks it’s 0."
 
 
-def head_count(world: World, note: str, tone: str = "good") -> Stake:
-    """Return a stake with the number of riders, the count and the number of lost updates."""
+def aboard(world: World) -> int:
+    """Return the number of riders on the wheel. A rider gets on when the counter accepts their desk's write."""
+    return len({desk for _, desk, message in world.in_flight if isinstance(message, office.Written)})
+
+
+def head_count(world: World, note: str, tone: str = "good", *, shows_ghosts: bool = False) -> Stake:
+    """Return a stake with the number of riders on the wheel, the count, and the updates lost or applied twice."""
     counter: Any = world.nodes["disk"]
-    figures = {"Riders": len(RIDERS), "Counted": counter.count, "Erased": counter.writes - counter.count}
+    ghosts = counter.count - aboard(world)
+    error = {"Ghosts": ghosts} if shows_ghosts or ghosts > 0 else {"Erased": counter.writes - counter.count}
+    figures = {"On the wheel": aboard(world), "Counted": counter.count, **error}
     return Stake(note, tone, [(caption, str(value)) for caption, value in figures.items()])
 
 
