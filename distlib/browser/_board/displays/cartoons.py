@@ -105,6 +105,7 @@ CARTOONS = {
     "Twelve new emoji, no Ann": "pizza mobile-phone loudly-crying-face",
     # The fairground
     "Stranded on the Ferris wheel": "crescent-moon ferris-wheel dog-face",
+    "A pony among the stars": "ferris-wheel horse glowing-star",
     "A ghost on the Ferris wheel": "crescent-moon ghost ferris-wheel",
     "Everyone gets home": "ferris-wheel house-with-garden balloon",
     # The crown

@@ -104,6 +104,7 @@ REACTIONS: dict[str, list[tuple[str, str]]] = {
         ("Bob", "One on, one off. Lights out!"),
         ("Ann", "Something up there is howling at the moon."),
     ],
+    "A pony among the stars": [("Bob", "I know I counted her. So why is the sky neighing?")],
     "A ghost on the Ferris wheel": [("Ann", "I only let Rex on. So who’s the other one?")],
     "Everyone gets home": [("Bob", "Two on, two off. I almost miss the ghost.")],
     "Only the liar still has a vote": [("Mal", "It’s so sad when you can’t trust your friends.")],

@@ -98,9 +98,9 @@ TAKEAWAYS = {
     ),
     "a lock with fencing tokens": Takeaway(
         "Fencing tokens",
-        "A server can pause for longer than its lease, and wake up believing that it still holds the lock. Only the "
-        "storage can stop it, by remembering the newest token that it has seen and rejecting any request with an older "
-        "one. To stop a retry from counting twice, also give each update an ID.",
+        "A key that expires is a lease, and its number is a fencing token. The booth is a lock service, and the tally "
+        "is storage. Storage must refuse old tokens as soon as it sees a newer one, even in a read. A retry may have a "
+        "new token, so each job also needs its own ID.",
     ),
     "a promise in memory": Takeaway(
         "Paxos",
