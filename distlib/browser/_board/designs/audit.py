@@ -51,7 +51,7 @@ class _Palace(Node[Message, None]):
 
     timestamp: str  # whether to log the time of the "catch" or of the "throw"
     wait: str  # what to wait for if the form overtakes the crown: "nothing", a "timeout" or the "crown"
-    minute: int = _BEFORE_NOON  # stands for a perfect clock, so it is never behind the sender of a message
+    minute: int = _BEFORE_NOON  # models a perfect clock, so it is never behind the sender's clock
     logged_at: int | None = None
     form: Form | None = None  # the form that this guard is holding up
 
@@ -222,7 +222,7 @@ def _draft(timestamp: str, wait: str) -> Draft:
 BLUEPRINTS = {
     "an audit without locks": Blueprint(
         goal="The auditor must count exactly one crown.",
-        premise="The audit still asks who had the crown at noon. It’s thrown just once, but the engineer can delay it.",
+        premise="The audit still asks who had the crown at noon. There’s one throw, which the engineer can delay.",
         decisions=(
             Decision(
                 "timestamp",
@@ -248,7 +248,7 @@ BLUEPRINTS = {
                 (
                     Option("nothing", "Answer immediately", "Noon has passed, so just read the logbook.", "bolt"),
                     Option("timeout", "Wait up to five minutes", "Plenty for a throw. The audit can’t stall.", "timer"),
-                    Option("crown", "Wait until the crown lands", "If it left before noon, the audit stalls.", "pause"),
+                    Option("crown", "Wait until the crown lands", "A throw before noon holds up the audit.", "pause"),
                 ),
                 (
                     Panel("@x memo", "At noon, the Tower writes “Not here. I threw it.”"),

@@ -79,7 +79,7 @@ _CATS_MISTAKES: dict[str, dict[str, Any]] = {
             Move("deliver c>a Money", "Ann adds it as late money."),
             Move("deliver a>c Marker", "Cat counts her own $100, which makes $320."),
         ),
-        "why": "While Cat waited, she passed Bob’s $20 on ahead of her own marker. Bob and Ann both counted it.",
+        "why": "While Cat waited, she forwarded Bob’s $20 before sending her marker. Bob and Ann both counted it.",
         "last_word": "I learnt that one from you.",
     },
     "paid": {
@@ -107,7 +107,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver b>a Money", "Ann adds Bob’s $20."),
             Move("deliver a>c Marker", "Cat counts $100, which makes $320."),
         ),
-        "why": "While Ann waited for Cat’s marker, she added $20 that came behind Bob’s. He had already counted it.",
+        "why": "While Ann waited for Cat’s marker, she added $20 that came after Bob’s. Bob had already counted it.",
         "last_word": "You can’t be too careful, they said. Have a pony.",
     },
     "each": {
@@ -122,7 +122,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver b>a Marker", "The last marker arrives, and the total is $300."),
         ),
         "why": (
-            "Count at the first marker, before any counted money can reach you. Then add each friend’s money until "
+            "Count at the first marker, before any counted money can reach you. Then add each friend’s payments until "
             "that friend’s marker arrives."
         ),
         "last_word": "Exactly what I shipped, before I improved it.",

@@ -151,7 +151,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "Order #2 overtook order #1, so the manager refused the pizza that Alice wanted. Then he counted out "
-            "$1,000 for the ones that she didn’t."
+            "$1,000 for the 100 she had cancelled."
         ),
         "last_word": "Right answer, wrong order. In both senses.",
     },

@@ -158,8 +158,8 @@ _OVERTAKEN = _Attack(
     ),
     cause="The forwarded save came too early, and the old server wiped the only copy.",
     why=(
-        "The old server said “Saved” before the new one had the essay, and the forwarded save arrived too early to "
-        "be kept. “Got the file” meant only the blank file, but the old server wiped its disk."
+        "The old server said “Saved” before the new one had the essay, and the forwarded save came too early and "
+        "was dropped. “Got the file” acknowledged only the blank file, but the old server wiped its disk."
     ),
     last_word="I didn’t lose a thing. I gave her essay express delivery.",
 )

@@ -22,7 +22,7 @@ _EARLIER = "t0"
 
 @dataclass(frozen=True)
 class _Partner(AskingPartner):
-    """A participant that treats a timeout by its `silence` policy, and an abort by its `letters` policy."""
+    """A participant whose `silence` policy handles timeouts and whose `letters` policy handles aborts."""
 
     silence: str = "wait"
     letters: str = "number"
@@ -41,7 +41,7 @@ class _Registrar(tpc.Coordinator):  # type: ignore[misc]
 
     blank: str = "cancel"
     has_presumed_abort: bool = False
-    """A ghost field, which tells this abort from one that follows a timeout."""
+    """A ghost field, which distinguishes a presumed abort from one caused by a timeout."""
 
     def on_ask(self, partner: str, transfer: str) -> Any:
         if transfer in self.missing or transfer in self.log:
@@ -125,7 +125,7 @@ _NEEDLESS_WAIT: dict[str, Any] = {
     "script": (*_ANN_ASKS, Move(_QUESTION, "The register is blank, so she keeps quiet. The cake grows cobwebs.")),
     "why": (
         "Ann waits for ever, quite needlessly. The registrar always signs the register before she posts “Married”, so "
-        "a blank register proves that nobody has been told that."
+        "a blank register proves that she never posted it."
     ),
     "last_word": "I do love a long engagement.",
 }
@@ -135,7 +135,7 @@ _IGNORED_ABORT: dict[str, Any] = {
         *_ANN_ASKS,
         Move(_QUESTION, "The register is blank, so she cancels the wedding."),
         Move("deliver coordinator>p2 Decision"),
-        Move(f"deliver {_NEW_LETTER}", "Ann has said “I do”, so she bins it. This one was real."),
+        Move(f"deliver {_NEW_LETTER}", "Ann has said “I do”, so she bins “It’s off”. This one was real."),
     ),
     "why": (
         "A wedding can still be cancelled after Ann’s “I do”, because it needs Bob’s too. Ann can’t tell a new "
@@ -158,7 +158,7 @@ _TERMINATION: dict[str, Any] = {
     ),
     "why": (
         "The registrar signs before she posts “Married”, so a blank register safely means “It’s off”. Transaction IDs "
-        "keep old letters out. But after “I do”, a partner can only wait for her: that’s called blocking."
+        "keep old letters out. But after “I do”, a partner must wait for her decision: that’s called blocking."
     ),
     "last_word": "I came to object, and stayed for the cake.",
 }

@@ -123,7 +123,7 @@ class _SignedVotes(Liar):
         return super().status(name, world) if purchases(world) else Label("wants both")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return one place for each vote in a quorum, with the names of the voters who have filled them."""
+        """Return one slot for each vote in a quorum, labelled with the voter's name once it is filled."""
         node = world.nodes[name]
         if not isinstance(node, Voter) or node.quorum > _MOST_PLACES:
             return super().entries(name, world)
@@ -228,7 +228,7 @@ def _draft(election: str, check: str) -> Draft:
         Move("deliver b>a"),
         Move(_MAL_FOR_BIKE, "That’s two votes for the bike: Ann and Mal."),
         Move(_MAL_FOR_PIZZA, "That’s two for the pizza: Bob and Mal. Each side needs a third, and only Cat is left."),
-        Move("deliver c>a", "Cat takes the bike’s third place, so Ann buys it."),
+        Move("deliver c>a", "Cat casts the bike’s third vote, so Ann buys it."),
     )
     if check in _TRICKS:
         return Draft(so_far=_CAT_IS_LATE, script=(*script, _replay("b", "c", check)), **_fooled(check), **protocol)
@@ -237,7 +237,7 @@ def _draft(election: str, check: str) -> Draft:
         script=(
             *script,
             _replay("b", "c", check, "Cat signed this vote with last week’s date, so Bob bins it."),
-            Move("deliver c>b", "Cat tells Bob what she told Ann, so the pizza’s third place stays empty."),
+            Move("deliver c>b", "Cat tells Bob what she told Ann, so the pizza never gets a third vote."),
         ),
         why=(
             "Any two groups of three share two voters, and only one can be Mal. The other is honest and won’t vote "

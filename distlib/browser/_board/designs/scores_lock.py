@@ -181,7 +181,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_POST, f"The scoreboard hangs up, and takes her call. Up goes {SCORE}!"),
         ),
         "why": (
-            "Redialling outlasts lost calls, and the scoreboard gives way, so the waiting never forms a circle. Retry "
+            "Redialling makes up for lost calls, and the scoreboard gives way, so there’s no circular wait. Retry "
             "until you’re done, and when two sides can wait for each other, make one give way."
         ),
         "last_word": "Keep asking, and give way. My five-year-old does half of that.",
@@ -233,7 +233,7 @@ BLUEPRINTS = {
                     Option("yield", "Any call interrupts a check", "The check may never get its reply.", "cross"),
                 ),
                 (
-                    Panel("ann/happy mobile-phone", "Ann has the score, and is about to ring it in."),
+                    Panel("ann/happy mobile-phone", "Ann has the score, and is about to phone it in."),
                     Panel("@cache stopwatch", "The scoreboard is about to check on her."),
                     Panel("telephone spider-web", "Last time, neither of them ever picked up."),
                 ),

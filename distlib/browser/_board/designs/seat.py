@@ -64,7 +64,7 @@ _CRASH = (
 )
 _BOB_BOOKS = Move(_SLIP, "Now Bob gets his slip, and sends his booking.")
 _ANN_WINS = (
-    Move(_ANNS_BOOKING, "Nothing keeps Ann out, so it sells her the seat."),
+    Move(_ANNS_BOOKING, "Nothing keeps Ann out, so she gets the seat."),
     Move(_BOBS_BOOKING, "The seat is sold, so Bob is turned away, slip and all."),
 )
 
@@ -88,7 +88,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "script": (
             *_CRASH,
             Move(_SLIP, "Now Bob gets his slip, signs for it and sends his booking."),
-            Move("deliver q>a1 _Signature", "The signature overtakes his answer, and the promise is erased."),
+            Move("deliver q>a1 _Signature", "His signature overtakes “I have no slip”, and the promise is erased."),
             Move(_ANSWER, "The disk is empty, so the box office believes the stale answer."),
             *_ANN_WINS,
         ),
@@ -115,13 +115,13 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "script": (
             *_CRASH,
             _BOB_BOOKS,
-            Move(_ANSWER, "The stale answer arrives, but the promise is still on disk. It just resends the slip."),
-            Move(_ANNS_BOOKING, "It keeps its promise, and turns Ann away."),
+            Move(_ANSWER, "The stale answer arrives, but the promise is on disk, so the box office resends the slip."),
+            Move(_ANNS_BOOKING, "The box office keeps its promise and turns Ann away."),
             Move(_BOBS_BOOKING, "Bob gets the seat. Only now does the sale replace the promise on disk."),
         ),
         "why": (
-            "From before the slip leaves until the seat is sold, the promise is on disk, where no crash or stale "
-            "answer can touch it. Save a promise before you send it, and keep it as long as anyone may rely on it."
+            "The promise is saved before the slip leaves and kept until the seat is sold, so no crash or stale "
+            "answer can erase it. Save a promise before you send it, and keep it as long as anyone may rely on it."
         ),
         "last_word": "So a promise only counts if it’s in writing. My lawyer did mention that.",
     },
@@ -152,7 +152,7 @@ _SAVES = (
     Option("before", "Save, then send the slip", "Bob waits until the promise is on disk.", "disk"),
 )
 _ERASURES = (
-    Option("denied", "Erase it if Bob has no slip", "If he says so, the seat is free for Ann.", "person"),
+    Option("denied", "Erase it if Bob has no slip", "Take his word for it, and let Ann book.", "person"),
     Option("sold", "Erase it once Bob has booked", "If he says he has no slip, he gets another.", "ticket"),
     Option("signed", "Erase it when Bob signs", "From then on, he can remind the box office.", "page"),
 )

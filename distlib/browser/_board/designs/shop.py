@@ -19,7 +19,7 @@ _MOST_SWAPS = 2
 
 @dataclass(frozen=True)
 class Ship(Message):
-    """The shop's request that the warehouse ship an `item`, or else whatever is packed after this many `swaps`."""
+    """A request to ship `item` or, if none is named, whatever is packed after `swaps` swaps."""
 
     item: str = ""
     swaps: int = 0
@@ -89,7 +89,7 @@ def _is_paid_for(world: World) -> bool:
 
 
 def _is_never_forgotten(world: World) -> bool:
-    """Check that the shop keeps a payment without a reminder only once the order has been shipped."""
+    """Check that every paid order either still has a reminder or has been shipped."""
     return not is_sold(world) or bool(shipped(world))
 
 
@@ -187,7 +187,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "Save the payment and the whole request in one write, and retry until you get an answer. This is called "
-            "a transactional outbox. It sends duplicates, so each must get the same answer."
+            "a transactional outbox. Retries create duplicates, which must get the same answer."
         ),
         "last_word": "Her money, her order and her bike. Three out of three!",
     },

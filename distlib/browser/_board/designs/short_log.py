@@ -102,7 +102,7 @@ def _draft(retry: str, answer: str) -> Draft:
                 _up(HOTEL, "Vote", 1, "This yes is from before the cancellation, but it says #1, so the agent books."),
             ),
             why=(
-                "The retry was also called #1, so the hotel’s slow yes to the first request counted for it. The "
+                "The retry was also #1, so the hotel’s late yes to the first request counted for the retry. The "
                 "agent booked a room that the hotel had already resold."
             ),
             last_word="Same number, same yes, same bench.",
@@ -164,7 +164,7 @@ def _draft(retry: str, answer: str) -> Draft:
         ),
         why=(
             "Each retry gets a new number, so an old yes can’t count, which fixes round 1. Every booking is on disk, "
-            "so a request with no record can’t have been booked. Answering “Cancel” for it is called presumed abort."
+            "so a request with no record can’t have been booked. Treating it as cancelled is called presumed abort."
         ),
         last_word="So I can forget cancellations, as long as I save my counter. I need a holiday.",
     )

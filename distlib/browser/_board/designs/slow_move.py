@@ -22,7 +22,7 @@ def _checksum(*phrases: str) -> int:
 
 
 _EXPECTED = {"file": _checksum(*_DRAFT), "edit": _checksum(_ADD.phrase), "disk": _checksum(*_FINAL)}
-"""The checksum that the old server waits for, for each thing that the servers might check."""
+"""The checksum that the old server expects, keyed by what the design checks."""
 
 
 @dataclass(frozen=True)
@@ -65,7 +65,7 @@ class _OldServer(Node[Any, Any]):
 
 @dataclass(frozen=True)
 class _NewServer(Node[Any, Any]):
-    """A server that applies the file and each edit once. `early` says what it does with an edit before the file."""
+    """A server that applies the file and each edit once. `early` says how it handles edits that overtake the file."""
 
     early: str
     checks: str
@@ -166,7 +166,7 @@ class _Checked(Counted):
         if not _no_edit_bounces(world):
             return Stake("Each server passes the edit to the other.", "bad")
         if not _no_edit_is_undone(world):
-            return Stake("The copies can never match, so Ann can’t hand in.", "bad")
+            return Stake("The copies can never match, so Ann can’t submit.", "bad")
         return Stake("Ann is waiting for the checksums to match.", "wait")
 
     def harm(self, world: World) -> str:
@@ -215,7 +215,7 @@ _ATTACKS = {
     "apply": _Attack(
         (
             Move(_CUTTING, "The cut arrives first. There’s nothing to cut yet, so that was easy. Done!"),
-            Move(_FILE, "Here comes the draft, insult and all. The cut has already been used up."),
+            Move(_FILE, "Here comes the draft, insult and all. The cut is already ticked off."),
         ),
         why="An early cut finds nothing to cut, and then the draft brings the insult. The copies will never match.",
         last_word="Every envelope arrived. I merely chose the order.",
@@ -229,7 +229,7 @@ _ATTACKS = {
             Move(f"{_CHECKSUM}(value {_EXPECTED['disk']}", _IT_MATCHES.note),
         ),
         why=(
-            "An edit waits for the draft that it changes. The old disk is wiped only once both disks have the same "
+            "Early edits are held until the draft arrives. The old disk is wiped only once both disks have the same "
             "checksum, so a missing edit shows up. Check the result, not the envelopes."
         ),
         last_word="Top marks for Ann, a home for the fish, and nothing for me.",

@@ -115,7 +115,7 @@ class Friends(Story):
         return Label(_CHORES[name], "good") if self.is_settled(world) else None
 
     def total(self, world: World, note: str, tone: str) -> Stake:
-        """Return a stake that shows the sum. Late money joins it only after everybody has counted."""
+        """Return a stake that shows the sum. Late money is included only after everybody has counted."""
         terms = ["?" if each.recorded is None else f"${each.recorded}" for each in world.of(snapshot.Branch)]
         if uncounted(world):
             return Stake(note, tone, [("Total", " + ".join(terms))])

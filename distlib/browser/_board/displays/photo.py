@@ -191,7 +191,7 @@ class _TidyPhone(Photo):
     """Shows round 1's phone, which drops its tombstone at the start of the next sync."""
 
     def timer(self, name: str, timer: Hashable) -> str:
-        """Return a button's label, which on the phone names both things that a sync does."""
+        """Return a button's label, which mentions tidying as well as syncing on the phone."""
         return "Tidy and sync" if (name, timer) == ("a", "gossip") else super().timer(name, timer)
 
     def is_redundant(self, target: str, message: Any) -> bool:

@@ -192,7 +192,7 @@ class _SlowMove(_Deadline):
             hint="New directions can’t change an envelope that Ann has already sent. How long can you delay one?",
             headline="The guppy ate my homework",
             why=(
-                "Ann’s save arrived after the fish, so its address was out of date, or stale. "
+                "Ann’s save arrived after the fish, so it went to a stale (outdated) address. "
                 "Only a server that stores the essay says “Saved”. "
                 "Until one does, Ann keeps her copy, and obeys any directions that arrive."
             ),
