@@ -76,14 +76,14 @@ class _Windfall(_Tutorial):
     )
     goal = "Get Bob more than Alice pays."
     boast = "I shipped your fix, and tidied up Bob’s bank while I was at it."
-    last_word = "So that’s what the line that I deleted was for."
+    last_word = "So that’s what the line I deleted was for."
     normal = ""
     prelude = ("deliver coordinator>p1 Prepare", "deliver coordinator>p2 Prepare", "deliver p1>coordinator Vote")
     opening = "Both banks have voted yes, and the last vote is still in flight."
-    hint = "A bank that is still waiting asks a restarted coordinator for news. What if its “Commit” was only delayed?"
-    on_loss = "Losing a message can hold up Bob’s money, but it can’t make more of it."
+    hint = "When the coordinator restarts, a waiting bank asks for the decision. What if “Commit” was only delayed?"
+    on_loss = "Losing a message can delay Bob’s money, but it can’t create any."
     why = (
-        "While you held back the first “Commit”, Bob’s bank asked for news and was sent a second. It obeyed both. A "
+        "While you held back the first “Commit”, Bob’s bank asked for the decision and got another. It obeyed both. A "
         "delayed message looks just like a lost one, so any retry can create a duplicate."
     )
 
@@ -121,7 +121,7 @@ class _Windfall(_Tutorial):
         if self.harm(world):
             return stake._replace(note="Alice paid once, and Bob was paid twice.")
         figures = [*stake.figures[:2], ("Owed by Alice", f"${AMOUNT}")]
-        return stake._replace(note="Paid twice! Now let Alice pay, once.", figures=figures)
+        return stake._replace(note="Bob got paid twice! Now let Alice pay.", figures=figures)
 
 
 class CarefulBanks(StreetBanks):

@@ -25,7 +25,7 @@ class MarkingBranch(snapshot.Branch):  # type: ignore[misc]
     awaiting_marker: frozenset[str] = frozenset()
     in_flight: int = 0
     passes_to: tuple[str, ...] = ()  # it may pass the money that it receives to one of these branches
-    aside: int = 0  # money that arrived behind a marker before it counted, and that it still has
+    aside: int = 0  # unspent money that arrived behind a marker, before this branch counted
 
     def record_state(self) -> Step[Self]:
         if self.recorded is not None:
@@ -94,7 +94,7 @@ def started_audit(ann: MarkingBranch, bob: MarkingBranch, cat: MarkingBranch) ->
 
 
 class Marked(Friends):
-    """Shows friends who know their markers by that name, and whose late money Ann is still adding."""
+    """Shows the markers in flight, and which marker Ann is still waiting for."""
 
     def is_settled(self, world: World) -> bool:
         """Return whether the total is final and right."""
@@ -163,7 +163,7 @@ class _Ring(Marked):
             case snapshot.Money() if node.recorded is None:
                 return f"The $20 arrives in time for {friend}’s count."
             case snapshot.Money() if step.source in node.awaiting_marker:
-                return "It came ahead of the marker, so Ann adds it."
+                return "It arrived before the marker, so Ann counts it."
             case snapshot.Money():
                 return f"{friend} has already had the marker, and doesn’t add the $20."
         if node.recorded is None:
@@ -208,7 +208,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Share one marker",
             star=1,
             rule="One marker goes round: Ann, Bob, Cat, Ann. Friends count when it arrives, and then pass it on.",
-            so_far="Ann has mailed the marker. Only she adds late money now. Mail still arrives in order.",
+            so_far="Ann has mailed the marker. Only she counts money that arrives late. Mail stays in order.",
             why=(
                 "Cat mailed the $20 back to Bob, and both counts missed it. No marker followed it, so nobody waited "
                 "for it. A marker protects only its own route, or “channel”."
@@ -233,7 +233,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             so_far="Now every route that carries money gets a marker. Bob owes Cat $20, and Cat owes Ann $20.",
             why=(
                 "Bob counted the $20, so it reached Cat behind his marker. Cat hadn’t counted yet, so she passed it "
-                "on ahead of her own marker. Ann took it for uncounted money, and added it again."
+                "on ahead of her own marker. Ann mistook it for uncounted money and added it again."
             ),
             hint="Cat won’t count money that is behind a marker. Could the same $20 get ahead of another marker?",
             boast="Fine, markers for everybody. But only Ann gives the orders.",

@@ -63,7 +63,7 @@ class NumberingFriend(Friend):
         return replace(self, on_hold=self.on_hold | {(source, message)}).read_on()
 
     def read_on(self) -> Step[Self]:
-        """Read the messages on hold, as far as the first gap in each sender's numbers."""
+        """Deliver the buffered messages, up to the first gap in each sender's sequence numbers."""
         for sender, message in sorted(self.on_hold, key=repr):
             if message.number == self.expected(sender):
                 last_read = self.last_read | {sender: message.number}
@@ -158,11 +158,11 @@ class _Updating(Numbers):
 NUMBERING = Change(
     title="Number the texts",
     rule="Each phone numbers its texts. Friends read them in that order, and skip repeats.",
-    so_far="It’s pizza or sushi again. Bob’s phone has an update waiting, which needs a restart.",
+    so_far="It’s pizza or sushi again. Bob’s phone needs to restart to install an update.",
     hint="Watch the next number on Bob’s card. Could “Got it” look like his first text?",
     why=(
         "You restarted Bob’s phone between his two texts, so both were #1. Ann read “Got it”, and saw no gap where "
-        "“Pizza” should have been. These numbers, called sequence numbers, must survive a restart."
+        "“Pizza” should have been. Sequence numbers like these must survive a restart."
     ),
     boast="Nothing jumps the queue, and nothing counts twice. You’re out of tricks.",
     last_word="The update did say “minor bug fixes”.",

@@ -224,7 +224,7 @@ _EVERYBODY_IN_DOUBT = (
         title="Make it official",
         rule="No more guessing: only the registrar can cancel. After “It’s off”, Ann says “I do” only to Dan.",
         so_far=(
-            "Ann never got her “Do you?”, so wedding 1 is off. Bob can’t take a hint, and wants a wedding 2. You can’t "
+            "Ann never got her “Do you?”, so wedding 1 is off. Bob can’t take a hint, and wants wedding 2. You can’t "
             "lose messages."
         ),
         why=(

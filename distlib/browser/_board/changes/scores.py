@@ -13,7 +13,7 @@ PAGE = "page 1"
 
 @dataclass(frozen=True)
 class Ping(Message):
-    """The cache's check on the lock's holder."""
+    """The cache's health check on the lock holder."""
 
 
 @dataclass(frozen=True)

@@ -58,7 +58,7 @@ class Waiter(Node[Any, Any]):
 
 @dataclass(frozen=True)
 class Checker(Node[Any, Any]):
-    """A cache that checks on the lock's holder, and takes no post until its check has been answered."""
+    """A cache that checks on the lock's holder, and blocks writes until its check has been answered."""
 
     is_checking: bool = False
     has_call_waiting: bool = False
@@ -173,7 +173,7 @@ class Ringing(Scores):
             case site.Fetch():
                 return "The reporter picks up, and sends the answer."
             case site.Row() if old.has_call_waiting:
-                return "Between calls, Ann answers the waiting check. Then she rings in the score."
+                return "Between calls, Ann answers “Still there?” Then she phones in the score."
             case site.Row():
                 return "Ann has the score, and rings the scoreboard to post it."
             case site.Fill() if new.has_call_waiting:
@@ -203,12 +203,12 @@ REDIAL = Change(
     title="Never give up",
     boast="Lose a call, and we redial. Nothing distracts us until we get an answer!",
     last_word="Nobody gave up. I’d like that noted.",
-    rule="Every caller now redials until answered. Meanwhile, incoming calls wait.",
+    rule="Callers now redial until they get an answer. Meanwhile, incoming calls wait.",
     so_far="Ann has dialled the reporter, and won’t go home. You may lose one message.",
-    hint="Ann can’t pick up while she’s ringing somebody. Whom does she ring last, and could that line be busy too?",
+    hint="Ann can’t pick up while she’s ringing somebody. Who does she ring last, and could that line be busy too?",
     why=(
         "You got Ann and the scoreboard ringing each other. Neither picks up until its own call is answered, so "
-        "both wait forever. A circle of waiting like this is called a deadlock."
+        "both wait forever. A circular wait like this is called a deadlock."
     ),
     star=1,
     display=Ringing(),

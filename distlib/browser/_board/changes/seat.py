@@ -209,13 +209,13 @@ class SavingSeat(_AskingSeat):
             return "It finds the promise on its disk. As always, it stays closed until Bob replies."
         match step.subject:
             case _Signature() if is_on_disk:
-                return "Bob has his slip and can speak for himself, so it erases the promise from the disk."
+                return "Bob has his slip and can speak for himself, so the office erases its saved promise."
             case _Signature():
                 return "There’s no promise on the disk to erase."
             case Reminder(0) if not step.is_ignored:
                 if is_on_disk:
-                    return "Your old trick fails. The promise is still on disk, so it goes on keeping Ann out."
-                return "There’s no promise on the disk, so it takes Bob’s word for it."
+                    return "Your old trick fails. The promise is still on disk, so the office still refuses Ann."
+                return "There’s no promise on disk, so the office takes Bob’s word for it."
             case Reminder() if not step.is_ignored:
                 return "It reopens, and keeps its promise to Bob."
             case Promise() if not step.is_ignored:

@@ -214,7 +214,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="No more refunds! If Mia has doubts, she can swap before she pays.",
             last_word="We got her whole order. Just not in that order.",
             rule="The shop reports every swap. The warehouse counts them, so it never ships with one missing.",
-            so_far="After that refund, the shop lets Mia swap instead: a bike for a coffee, or back again.",
+            so_far="Instead of refunds, the shop now lets Mia swap between a bike and a coffee.",
             hint="Mia must pay for a coffee, but she can swap more than once. Which swap does the warehouse obey?",
             why=(
                 "Every swap arrived, but an older one came last and overwrote the newest. Counting messages catches "

@@ -177,7 +177,7 @@ class Refunding(Story):
             return "This time it finds a reminder, and sends “Ship #1”. Your old trick has failed."
         match step.subject:
             case Request() if shipped(step.before):
-                return "It checks the shelf, and never gets as far as its disk. Oh dear, somebody bought the last bike."
+                return "It sees an empty shelf, so it never checks its disk. Oh dear, somebody bought the last bike."
             case Request():
                 return "Out goes the last bike, straight to Mia."
             case Answer() if not books(step.before).reminder:

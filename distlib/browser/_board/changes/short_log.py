@@ -354,7 +354,7 @@ class _FullFlight(Numbered):
 _SHORT_LOG = (
     Change(
         title="Never cancel",
-        rule="The agent numbers requests, and never cancels: if #1 is slow, it adds #2. Only one room can be on hold.",
+        rule="The agent numbers requests and never cancels. If #1 is slow, it sends #2. Only one room can be on hold.",
         so_far="Alice is driving this time, so she only needs a room. The hotel is holding one, and has said yes.",
         hint="The hotel refuses a retry while Alice has a room on hold. When does a room stop being on hold?",
         why=(

@@ -1,4 +1,4 @@
-"""Two hotfixes for the Ferris wheel's counter: a read reserves it by name, or the lock renews a late desk."""
+"""Two hotfixes for the Ferris wheel's counter: only the last reader may write, or an expired lease is reissued."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ class _QueueLock(office.Lock):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class _ReservedCounter(office.Disk):  # type: ignore[misc]
-    """A counter that accepts one write from the desk that read it last, whatever that write's token."""
+    """A counter that accepts one write from the desk that read it last, regardless of the write's token."""
 
     reader: str = ""
 
@@ -241,7 +241,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             hint="Ann’s “Set to 1” can wait. Will she ever be the last reader again?",
             why=(
                 "Ann’s old “Set to 1” arrived after her new read, so it got in and erased Dolly. The tally checked "
-                "her name, which never changes. Only the key number tells her old turn from her new one."
+                "her name, which never changes. Only the key number distinguishes her old turn from her new one."
             ),
             display=_Reserving(),
             arguments=_both_are_writing(),

@@ -74,9 +74,9 @@ TAKEAWAYS = {
     ),
     "a bank times out": Takeaway(
         "Blocking",
-        "The gold run is two-phase commit: head office asks, then decides. The real tellers are databases, which "
-        "block after a yes until they hear the decision. Adding “Stand by” makes it three-phase commit, which avoids "
-        "the wait but is safe only if messages arrive on time.",
+        "The gold run is two-phase commit: head office asks, then decides. In practice the tellers are databases, "
+        "which block after voting yes until they hear the decision. Adding “Stand by” makes it three-phase commit, "
+        "which avoids the wait but is safe only if messages arrive on time.",
     ),
     "everybody in doubt": Takeaway(
         "In-doubt transactions",
@@ -86,20 +86,20 @@ TAKEAWAYS = {
     ),
     "money in flight": Takeaway(
         "Consistent snapshots",
-        "Count at the first marker, and add each route’s late money until its own marker arrives. That is the "
+        "Count at the first marker, then add late money from each route until that route’s marker arrives. That is the "
         "Chandy–Lamport algorithm, which takes a consistent snapshot of a system without stopping it. Apache Flink "
         "uses similar markers for its checkpoints.",
     ),
     "a short log": Takeaway(
         "Presumed abort",
         "Like the travel agent, many real coordinators avoid a disk write by not logging aborts (cancellations). That "
-        "is safe only if messages from a forgotten request can’t count for its retry, so each retry gets a new "
+        "is safe only if messages from a forgotten request can’t count towards its retry, so each retry gets a new "
         "number, called a transaction ID.",
     ),
     "a lock with fencing tokens": Takeaway(
         "Fencing tokens",
         "A key that expires is a lease, and its number is a fencing token. The booth is a lock service, and the tally "
-        "is storage. Storage must refuse old tokens as soon as it sees a newer one, even in a read. A retry may have a "
+        "is storage. Once storage has seen a token, even in a read, it must reject older ones. A retry may have a "
         "new token, so each job also needs its own ID.",
     ),
     "a promise in memory": Takeaway(
@@ -111,13 +111,13 @@ TAKEAWAYS = {
     "everyone has acknowledged": Takeaway(
         "Total-order broadcast",
         "Ann saw “Sushi” first and Bob saw “Pizza” first, yet your design made both put pizza first. Replace the "
-        "friends with servers, and the ideas with updates. If each waits until nothing is missing, and sorts by the "
-        "same rule, all apply the updates in the same order. That’s total-order broadcast.",
+        "friends with servers, and the ideas with updates. If every server waits until nothing is missing and sorts "
+        "by the same rule, they all apply the updates in the same order. That’s total-order broadcast.",
     ),
     "an audit without locks": Takeaway(
         "Snapshot reads",
         "The Tower and the Palace are the shards of a database, and the audit is a long report that mustn’t block "
-        "writes. The logbooks are old versions of each row (multiversion concurrency control). Google’s Spanner gives "
+        "writes. The logbooks hold old versions of each row (multiversion concurrency control). Google’s Spanner gives "
         "a transaction one timestamp on every shard, and makes a read wait for unfinished earlier writes.",
     ),
     "a majority with a liar": Takeaway(
