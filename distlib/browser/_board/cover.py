@@ -74,7 +74,7 @@ class _Windfall(_Tutorial):
         "Alice is paying Bob $40 again. The coordinator now saves before it sends, and Bob’s bank simply adds $40 "
         "when it gets “Commit”."
     )
-    goal = "Get Bob more than Alice pays."
+    goal = "Get Bob $80 for Alice’s $40."
     boast = "I shipped your fix, and tidied up Bob’s bank while I was at it."
     last_word = "So that’s what the line I deleted was for."
     normal = ""

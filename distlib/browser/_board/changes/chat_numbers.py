@@ -33,7 +33,7 @@ class Numbered(Message):
 
 @dataclass(frozen=True)
 class NumberingFriend(Friend):
-    """A member that numbers its messages and reads in FIFO order. Bob's phone can restart and forget its count."""
+    """A member that numbers its messages and reads in FIFO order. Bob's phone can restart and reuse its numbers."""
 
     last_sent: int = 0
     last_read: Map = Map()  # for each sender

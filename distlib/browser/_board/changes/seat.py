@@ -253,7 +253,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             last_word="Nobody lied this time either. I’m starting to dislike honest people.",
             star=0,
             rule="The office still asks Bob after a crash, but keeps the promise on disk until he signs for his slip.",
-            so_far="Bob’s slip is on its way. The box office will take his word only if its disk is empty.",
+            so_far="Bob’s slip is on its way. The box office will take his word only if it holds no promise.",
             hint="Bob’s answer is true when he sends it. Must it still be true when it arrives?",
             why=(
                 "Bob’s signature overtook his “I have no slip”. The box office erased the promise from its disk, and "

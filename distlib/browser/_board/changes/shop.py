@@ -190,7 +190,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Go on, crash my shop again. It leaves itself a reminder now.",
             last_word="We’ve also sent her a voucher, for the disappointment.",
             rule="The shop retries “Ship #1” until it gets an answer. If that’s “Sold out”, Mia gets a refund.",
-            so_far="Mia is buying the last bike. The warehouse checks its shelf first, and then its disk.",
+            so_far="Mia is buying the last bike. To answer the shop, the warehouse looks at its shelf.",
             hint="Who could buy the last bike before a “Ship #1” arrives? The shop acts on the first answer it gets.",
             why=(
                 "One “Ship #1” took the last bike, so its duplicate got “Sold out”, and the shop believed that. "

@@ -158,7 +158,7 @@ _TERMINATION: dict[str, Any] = {
     ),
     "why": (
         "The registrar signs before she posts “Married”, so a blank register safely means “It’s off”. Transaction IDs "
-        "keep old letters out. But after “I do”, a partner must wait for her decision: that’s called blocking."
+        "keep old letters out. But after “I do”, a partner must wait for the decision: that’s called blocking."
     ),
     "last_word": "I came to object, and stayed for the cake.",
 }

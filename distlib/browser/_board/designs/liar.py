@@ -240,7 +240,7 @@ def _draft(election: str, check: str) -> Draft:
             Move("deliver c>b", "Cat tells Bob what she told Ann, so the pizza never gets a third vote."),
         ),
         why=(
-            "Any two groups of three share two voters, and only one can be Mal. The other is honest and won’t vote "
+            "Any two groups of three share at least two voters, and only one can be Mal. An honest voter won’t vote "
             "both ways, so only one item can win. Such a group is called a Byzantine quorum."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design.",

@@ -99,8 +99,8 @@ TAKEAWAYS = {
     "a lock with fencing tokens": Takeaway(
         "Fencing tokens",
         "A key that expires is a lease, and its number is a fencing token. The booth is a lock service, and the tally "
-        "is storage. Once storage has seen a token, even in a read, it must reject older ones. A retry may have a "
-        "new token, so each job also needs its own ID.",
+        "is storage. If a write depends on a read, storage must reject older tokens from that read on. A retry may "
+        "have a new token, so each job also needs its own ID.",
     ),
     "a promise in memory": Takeaway(
         "Paxos",

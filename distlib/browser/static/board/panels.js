@@ -116,7 +116,7 @@
     const isBetweenGames = game.hasEnded || (isAtStart && !game.guarantees.brokenCount);
     const mayHunt = game.isSolved && !game.isHuntingMedals && game.experiments.list.length > 0 && isBetweenGames;
     const back = [
-      options.skip && !game.hasEnded && button("skip round", options.skip, { symbol: "skip" }, text("skipRound")),
+      options.skip && !isOver && button("skip round", options.skip, { symbol: "skip" }, text("skipRound")),
       game.guarantees.leftover && game.guarantees.hasTarget && !isOver && offer(game, "declare", () => game.declare(), { symbol: "skip" }, text("skipAhead")),
       offer(game, "undo", () => game.undo(), { symbol: "undo", isOff: isAtStart }, text("undo")),
       mayHunt ? tool("hunt", () => game.huntMedals(), "medal", "untried") : tool("reset", () => game.startOver(), "reset", "startOver", isAtStart),

@@ -14,7 +14,7 @@ dsBoard.WORDS = {
   reachable: "Still possible",
   unreachable: "Now impossible",
   atRisk: "Everything now depends on what’s in flight.",
-  nearlyWon: "Nearly there! A message in flight could still undo the damage.",
+  nearlyWon: "Nearly there! But a message is still in flight.",
   noDanger: "Your goal is out of reach in this run.",
   crashesLeft: "Crashes left: {count}",
 
@@ -96,7 +96,7 @@ dsBoard.WORDS = {
   beginWithoutMail: "Nothing is in flight yet. Use the buttons on the cards.",
   keyLose: "Tap {symbol} to lose a message.",
   keyCrash: "Tap {symbol} to cause a crash.",
-  keyResend: "Resend duplicates a message.",
+  keyResend: "Tap Resend to duplicate a message.",
   keyButtons: "The yellow buttons are moves too.",
   quietOrResend: "Nothing is in flight. You can use the buttons on the cards, or duplicate a message with *Resend*.",
   quiet: "Nothing is in flight. You can use the buttons on the cards, or undo a move.",
