@@ -75,8 +75,8 @@ class _Windfall(_Tutorial):
         "when it gets “Commit”."
     )
     goal = "Get Bob $80 for Alice’s $40."
-    boast = "I shipped your fix, and tidied up Bob’s bank while I was at it."
-    last_word = "So that’s what the line I deleted was for."
+    boast = "I shipped your fix, and deleted some useless code at Bob’s bank."
+    last_word = "I deleted its check for duplicates. It had never caught one."
     normal = ""
     prelude = ("deliver coordinator>p1 Prepare", "deliver coordinator>p2 Prepare", "deliver p1>coordinator Vote")
     opening = "Both banks have voted yes, and the last vote is still in flight."

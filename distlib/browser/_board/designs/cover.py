@@ -188,7 +188,7 @@ BLUEPRINTS = {
                     ),
                 ),
                 (
-                    Panel("@coordinator collision", "The coordinator crashes and restarts."),
+                    Panel("@coordinator collision", "In another payment, it crashes and restarts."),
                     Panel("-floppy-disk", "Its disk shows no decision."),
                     Panel("@p2 red-question-mark", "Bob’s bank asks: “Commit or abort?”"),
                 ),
