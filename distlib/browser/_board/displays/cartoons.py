@@ -83,7 +83,7 @@ CARTOONS = {
     "Bob queues behind Bob": "bob/suspicious hourglass-not-done bob/happy",
     "Pestering pays": "mobile-phone trophy soccer-ball",
     "The phone never rings": "spider-web telephone zzz",
-    "Stuck at 1–1": "soccer-ball ice megaphone",
+    "Stuck at 1–1": "soccer-ball spider-web megaphone",
     # The shop
     "A free bike": "-dollar-banknote bicycle ribbon",
     "Paid for, never sent": "money-with-wings -bicycle spider-web",

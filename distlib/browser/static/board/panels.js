@@ -170,11 +170,11 @@
   const progress = ({ stars, wasGuided, isSolved }) =>
     text(wasGuided && !isSolved ? "usedHint" : ["usedHint", "twoStarsLeft", "oneStarLeft", "noStarsLeft"][stars]);
 
-  const breachNote = ({ breach, stars, wasGuided, isSolved }) => [
+  const breachNote = ({ breach, guarantees, stars, wasGuided, isSolved }) => [
     el(".headline", {}, text("won"), stars !== undefined && dsBoard.drawStars(stars)),
     el(".facts.disproved", {}, text("disproved"), " ", el("s", {}, breach.text)),
     el(".said", {}, breach.why),
-    stars !== undefined && el(".remark", {}, progress({ stars, wasGuided, isSolved })),
+    stars !== undefined && (!guarantees.bet || !isSolved) && el(".remark", {}, progress({ stars, wasGuided, isSolved })),
   ];
 
   const truthNote = (game) => {

@@ -198,7 +198,7 @@ dsBoard.WORDS = {
   // The model checker's search
   checker: "Model checker",
   statesChecked: "States checked: {count}",
-  searchLegend: "Dots stand for reachable states.",
+  searchLegend: "It tries every order of moves.",
   searchStart: "Start",
   searchEnd: "{count} moves later",
   noAttack: "No attack exists",
