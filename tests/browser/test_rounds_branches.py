@@ -23,19 +23,25 @@ def ending(change, *keys):
     return stake["figures"][0]["value"].split()[-1], "won" if board.scene(last["run"])["won"] else stake["tone"]
 
 
-def test_a_shared_marker_cannot_overtake_the_payment_that_the_first_round_hid():
+def test_cat_adds_the_payment_that_the_first_round_hid_before_the_shared_marker_can_reach_her():
     board = RING.board(games.arguments(NAME))
-    last = last_frame(board, "timer b", BOB_COUNTS)
-    assert "queues behind" in last["event"]["note"]
-    assert [move["key"] for move in board.scene(last["run"])["moves"] if "Marker" in move["key"]] == []
+    moves = board.scene(last_frame(board, BOB_COUNTS)["run"])["moves"]
+    assert [move["key"] for move in moves if "Marker" in move["key"]] == []
+    assert "Cat adds it" in last_frame(board, BOB_COUNTS, "deliver b>c Money")["event"]["note"]
 
 
 @pytest.mark.parametrize(
-    ("payment", "expected"), [(("timer c a", "deliver c>a Money"), ("$300", "good")), (("timer c b",), ("$280", "won"))]
+    ("keys", "expected"),
+    [
+        (("timer b c", BOB_COUNTS, "deliver b>c Money"), ("$300", "good")),
+        ((BOB_COUNTS, "timer b c"), ("$300", "good")),
+        (("timer b a", "deliver b>a", BOB_COUNTS), ("$300", "good")),
+        (("timer b a", BOB_COUNTS), ("$280", "won")),
+        ((BOB_COUNTS, "timer b a", "deliver b>a"), ("$320", "won")),
+    ],
 )
-def test_a_shared_marker_protects_only_the_routes_that_it_takes(payment, expected):
-    lap = (BOB_COUNTS, "deliver b>c Marker", "deliver c>a Marker")
-    assert ending(RING, "timer b", "deliver b>c", *payment, *lap) == expected
+def test_a_shared_marker_protects_only_the_routes_that_it_takes(keys, expected):
+    assert ending(RING, *keys, "deliver b>c Money", "deliver b>c Marker", "deliver c>a Marker") == expected
 
 
 def test_a_marker_on_every_route_catches_a_payment_that_cat_makes_before_counting():

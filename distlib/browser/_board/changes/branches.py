@@ -24,7 +24,7 @@ class MarkingBranch(snapshot.Branch):  # type: ignore[misc]
     recorded: int | None = None
     awaiting_marker: frozenset[str] = frozenset()
     in_flight: int = 0
-    passes_to: tuple[str, ...] = ()  # it may pass the money that it receives to one of these branches
+    passes_to: tuple[str, ...] = ()  # it may pay one of these branches, and may pass on money that it receives
     aside: int = 0  # unspent money that arrived behind a marker, before this branch counted
 
     def record_state(self) -> Step[Self]:
@@ -68,6 +68,18 @@ class ObedientBranch(MarkingBranch):
         return node, effects
 
 
+@dataclass(frozen=True)
+class RelayingBranch(MarkingBranch):
+    """A branch that has counted. It adds anybody's late money until the shared marker arrives, and passes that on."""
+
+    def on_marker(self, sender: str) -> Step[Self]:
+        return replace(self, awaiting_marker=frozenset()), tuple(Send(each, snapshot.Marker()) for each in self.others)
+
+    def on_money(self, sender: str, amount: int) -> Step[Self]:
+        late = amount if self.awaiting_marker else 0
+        return replace(self, balance=self.balance + amount, in_flight=self.in_flight + late), ()
+
+
 def is_final(world: World) -> bool:
     """Return whether everybody has counted, and has stopped adding late money."""
     return not uncounted(world) and not any(each.awaiting_marker for each in world.of(MarkingBranch))
@@ -79,6 +91,11 @@ def adds_up(world: World) -> bool:
     return total == TOTAL if is_final(world) else total <= TOTAL
 
 
+def _ends_right(world: World) -> bool:
+    """A final total is exactly $300."""
+    return not is_final(world) or adds_up(world)
+
+
 def _is_counted_once(world: World) -> bool:
     """If Bob's count includes the $20, Ann doesn't add it to hers."""
     ann, bob, _ = world.of(MarkingBranch)
@@ -88,6 +105,16 @@ def _is_counted_once(world: World) -> bool:
 def started_audit(ann: MarkingBranch, bob: MarkingBranch, cat: MarkingBranch) -> dict[str, Any]:
     """Return a game in which Ann has counted and mailed her markers."""
     return {"nodes": {"a": ann, "b": bob, "c": cat}, "start": {"a": ann.record_state()}}
+
+
+def _shared_marker() -> dict[str, Any]:
+    """Return a game in which only Bob has yet to count, and his $10 is already late for Cat's count."""
+    ann = RelayingBranch((), OPENING, recorded=OPENING, awaiting_marker=frozenset("c"))
+    bob = MarkingBranch(("c",), OPENING - 10, passes_to=("c", "a"))
+    cat = RelayingBranch(("a",), OPENING, recorded=OPENING, awaiting_marker=frozenset("b"))
+    choices = (SetTimer((payee, 20), (1, 1)) for payee in bob.passes_to)
+    start = {"a": (ann, (Send("b", snapshot.Marker()),)), "b": (bob, (Send("c", snapshot.Money(10)), *choices))}
+    return {"nodes": {"a": ann, "b": bob, "c": cat}, "start": start, "always": {"adds up": _ends_right}}
 
 
 # Their displays -------------------------------------------------------------------------------------------------------
@@ -134,41 +161,47 @@ class Marked(Friends):
 
 
 class _Ring(Marked):
-    """Shows one marker that goes from Ann to Bob to Cat, and back to Ann."""
+    """Shows one marker that goes from Bob to Cat to Ann, and what each of them would do with late money."""
 
-    goal = "Get $20 left out of the final total."
+    goal = "Get a final total that isn’t $300."
 
     def message_from(self, source: str, message: Any) -> Label:
-        return (
-            Label("Marker", "wait") if isinstance(message, snapshot.Marker) else super().message_from(source, message)
-        )
+        label = super().message_from(source, message)
+        return label._replace(detail="Bob has counted") if label.text == "Marker" else label
 
     def status(self, name: str, world: World) -> Label:
-        is_waiting = name == "a" and not is_final(world)
-        return Label("adds money until the marker returns") if is_waiting else super().status(name, world)
+        node: Any = world.nodes[name]
+        if name == "b" or self.is_settled(world) or (name == "a" and is_final(world)):
+            return super().status(name, world)
+        if node.awaiting_marker:
+            return Label("adds late money", "good")
+        is_owed = any(route[:2] == ("b", name) for route in world.in_flight)
+        return Label("“$20? Already counted.”" if is_owed else "has stopped adding", "wait")
 
     def harm(self, world: World) -> str:
-        return "" if adds_up(world) else "One lap, one guppy"
+        if _ends_right(world):
+            return ""
+        return "One lap, one guppy" if snapshot.adds_up(world) < TOTAL else "Ann orders a pony"
 
     def explain(self, step: Happening) -> str:
         node: Any = step.before.nodes[step.name]
         friend = self.name(step.name)
         match step.subject:
             case snapshot.Marker() if step.name == "a":
-                return "The marker is back, so the total is final."
+                return "Ann stops adding, so the total is final."
+            case snapshot.Marker() if step.name == "b":
+                return f"Bob counts ${node.balance}, and mails the marker."
             case snapshot.Marker():
-                is_queued = any(route[:2] == (step.name, *node.others) for route in step.before.in_flight)
-                place = "The marker queues behind the $20." if is_queued else "The marker moves on."
-                return f"{friend} counts ${node.balance}. {place}"
-            case snapshot.Money() if node.recorded is None:
-                return f"The $20 arrives in time for {friend}’s count."
-            case snapshot.Money() if step.source in node.awaiting_marker:
-                return "It arrived before the marker, so Ann counts it."
+                return "Cat stops adding, and passes the marker on."
+            case snapshot.Money() if not node.awaiting_marker:
+                return f"It came after the marker, so {friend} treats it as already counted."
+            case snapshot.Money() if step.name == "c":
+                return "It came before the marker, so it isn’t in Bob’s count. Cat adds it."
             case snapshot.Money():
-                return f"{friend} has already had the marker, and doesn’t add the $20."
+                return "It came before the marker, so Ann adds it."
         if node.recorded is None:
-            return f"The $20 has left, so it won’t be in {friend}’s count."
-        return f"{friend} has already counted this $20."
+            return "The $20 has left, so it won’t be in Bob’s count."
+        return "Bob has already counted this $20."
 
 
 class _Laundered(Marked):
@@ -192,57 +225,48 @@ class _Laundered(Marked):
                 return f"{friend} counts ${node.balance}, and mails a marker."
             case snapshot.Money() if step.source not in node.awaiting_marker:
                 action = "sets it aside" if node.recorded is None else "leaves it out"
-                return f"It came behind {sender}’s marker, so {friend} {action}."
+                return f"It came after {sender}’s marker, so {friend} {action}."
             case snapshot.Money():
-                return f"It came ahead of {sender}’s marker, so it goes into {friend}’s count."
+                return f"It came before {sender}’s marker, so it goes into {friend}’s count."
         if node.recorded is None:
-            return f"{friend} hasn’t counted, so there’s no marker ahead of this $20."
+            return f"{friend} hasn’t counted, so this $20 leaves before her marker."
         return f"{friend} has counted, so the $20 follows the marker."
 
-
-_BOB = MarkingBranch(("c",), OPENING, pays=((0, "c", 20),))
 
 CHANGES: dict[str, tuple[Change, ...]] = {
     "money in flight": (
         Change(
             title="Share one marker",
             star=1,
-            rule="One marker goes round: Ann, Bob, Cat, Ann. Friends count when it arrives, and then pass it on.",
-            so_far="Ann has mailed the marker. Only she counts money that arrives late. Mail stays in order.",
+            rule="Friends add late money until the marker arrives. The marker goes from Bob to Cat to Ann.",
+            so_far="Cat has counted, so Bob’s $10 is late. When he counts, he’ll mail the marker: “I’ve counted”.",
             why=(
-                "Cat mailed the $20 back to Bob, and both counts missed it. No marker followed it, so nobody waited "
-                "for it. A marker protects only its own route, or “channel”."
+                "Bob’s $20 went straight to Ann, but his marker went through Cat. One overtook the other, so Ann "
+                "was wrong about whether he had counted it. A marker protects only its own route, or “channel”."
             ),
-            hint="The marker pushes money along ahead of it. Is there a route that it never takes?",
-            boast="All those markers cost postage. One will sweep up every dollar.",
-            last_word="Puppy, guppy. I was only out by one letter.",
+            hint="Mail on one route stays in order. Does all of Bob’s money take the marker’s route?",
+            boast="Markers work, but stamps cost money. One marker will do for everybody.",
+            last_word="Wrong animal, yes. But I saved a stamp.",
             display=_Ring(),
-            arguments={
-                **started_audit(
-                    MarkingBranch(("b",), OPENING, awaiting_marker=frozenset("c")),
-                    _BOB,
-                    MarkingBranch(("a",), OPENING, passes_to=("a", "b")),
-                ),
-                "always": {"adds up": adds_up},
-            },
+            arguments=_shared_marker(),
         ),
         Change(
             title="Count when Ann says so",
             star=2,
-            rule="Only Ann’s “Count!” makes a friend count. Money that arrives behind a marker is still left out.",
+            rule="Only Ann’s “Count!” makes a friend count. Money that arrives after a marker is still left out.",
             so_far="Now every route that carries money gets a marker. Bob owes Cat $20, and Cat owes Ann $20.",
             why=(
-                "Bob counted the $20, so it reached Cat behind his marker. Cat hadn’t counted yet, so she passed it "
-                "on ahead of her own marker. Ann mistook it for uncounted money and added it again."
+                "Bob counted the $20, so it reached Cat after his marker. Cat hadn’t counted yet, so she passed it "
+                "on before her own marker. Ann mistook it for uncounted money and added it again."
             ),
-            hint="Cat won’t count money that is behind a marker. Could the same $20 get ahead of another marker?",
+            hint="Cat leaves out money that comes after a marker. Could the same $20 come before another marker?",
             boast="Fine, markers for everybody. But only Ann gives the orders.",
             last_word="I built a savings club. You’ve opened a laundry.",
             display=_Laundered(),
             arguments={
                 **started_audit(
                     MarkingBranch(("b", "c"), OPENING, awaiting_marker=frozenset("c")),
-                    _BOB,
+                    MarkingBranch(("c",), OPENING, pays=((0, "c", 20),)),
                     ObedientBranch(("a",), OPENING, awaiting_marker=frozenset("b"), passes_to=("a",)),
                 ),
                 "always": {"adds up": _is_counted_once},

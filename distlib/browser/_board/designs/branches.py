@@ -75,7 +75,7 @@ _CATS_MISTAKES: dict[str, dict[str, Any]] = {
         "script": (
             *_BEHIND_THE_MARKER,
             Move("deliver b>c Money", "Cat sets the $20 aside."),
-            Move("timer c a, 20", "Cat passes it on, ahead of her own marker."),
+            Move("timer c a, 20", "Cat passes it on, before her own marker."),
             Move("deliver c>a Money", "Ann adds it as late money."),
             Move("deliver a>c Marker", "Cat counts her own $100, which makes $320."),
         ),
@@ -84,7 +84,7 @@ _CATS_MISTAKES: dict[str, dict[str, Any]] = {
     },
     "paid": {
         "script": (*_BEHIND_THE_MARKER, Move("deliver b>c Money", "Cat takes the $20, and counts $120.")),
-        "why": "The $20 was behind Bob’s marker, so he had already counted it. Cat counted it again.",
+        "why": "The $20 came after Bob’s marker, so he had already counted it. Cat counted it again.",
         "last_word": "I hope you kept the saddle.",
     },
 }
@@ -116,9 +116,9 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move("deliver a>b Marker", "Bob counts $80, and mails his markers."),
             Move("timer b c, 20", "The engineer tries your trick: Bob mails Cat $20 that he has counted."),
             Move("deliver b>c Marker", "Cat counts immediately, and mails her marker."),
-            Move("deliver b>c Money", "Cat leaves the $20 out. If she passes it on, it will be behind her marker."),
+            Move("deliver b>c Money", "Cat leaves the $20 out. If she passes it on, it will follow her marker."),
             Move("deliver c>a Marker", "Ann stops adding Cat’s money, but still adds Bob’s."),
-            Move("deliver b>a Money", "Bob’s first $20 arrives ahead of his marker, so Ann adds it."),
+            Move("deliver b>a Money", "Bob’s first $20 arrives before his marker, so Ann adds it."),
             Move("deliver b>a Marker", "The last marker arrives, and the total is $300."),
         ),
         "why": (
@@ -160,11 +160,11 @@ _COUNT = Decision(
 )
 _STOP = Decision(
     "stop",
-    "Whose money should Ann still add?",
+    "When should Ann stop adding?",
     (
-        Option("first", "Stop adding at the first marker", "Nobody’s: the count is over.", "bolt"),
-        Option("last", "Stop adding at the last marker", "Bob’s and Cat’s, until both markers are in.", "parcel"),
-        Option("each", "Stop adding friend by friend", "Only Cat’s, until her marker is in.", "lens"),
+        Option("first", "Stop adding at the first marker", "She adds nothing more.", "bolt"),
+        Option("last", "Stop adding at the last marker", "She still adds Bob’s money and Cat’s.", "parcel"),
+        Option("each", "Stop adding friend by friend", "She still adds Cat’s money, but not Bob’s.", "lens"),
     ),
     (
         Panel("pig dollar-banknote", "Ann is adding late money from Bob and Cat."),

@@ -108,7 +108,7 @@ class Friends(Story):
             return Label(f"spends ${error} too much" if error > 0 else f"thinks they’re ${-error} short", "bad")
         if self.is_settled(world):
             return Label("choosing a name", "good")
-        return Label("waiting for the others to count" if uncounted(world) else "adding up the counts")
+        return Label("has counted" if uncounted(world) else "adding up the counts")
 
     def celebration(self, name: str, world: World) -> Label | None:
         """Return what Bob or Cat is doing, if the friends have earned their puppy."""
@@ -195,14 +195,15 @@ class _Markers(Friends):
                 return f"The ${amount} arrives in time for {friend}’s count."
             case snapshot.Money(amount=amount) if _is_open(step.name, step.before):
                 payer = self.name(PAYERS[step.name])
-                return f"It came ahead of {payer}’s letter, so {payer} didn’t count it. {friend} adds it."
+                return f"It came before {payer}’s letter, so {payer} didn’t count it. {friend} adds it."
             case snapshot.Money(amount=amount):
                 payer = self.name(PAYERS[step.name])
-                return f"It came behind {payer}’s letter, so {payer} has already counted it."
+                return f"It came after {payer}’s letter, so {payer} has already counted it."
             case "look" if node.recorded is None:
                 return f"{friend} counts ${node.balance} and mails “Count!” to the others."
             case snapshot.Marker() if node.recorded is None:
-                return f"{friend} counts ${node.balance}, and mails “I’ve counted”."
+                other = self.name("c" if step.name == "b" else "b")
+                return f"{friend} counts ${node.balance}, and mails {other} “I’ve counted”."
             case snapshot.Marker() if _is_open(step.name, step.before) and not _is_open(step.name, step.after):
                 payer = self.name(PAYERS[step.name])
                 return f"Now {friend} knows that {payer} has counted."
@@ -270,8 +271,8 @@ class _Savings(_Markers):
     title = "Money in flight"
     story = (
         "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but Bob is "
-        "about to mail Cat $20. Mail from one friend to another arrives in order. Friends count their piggy "
-        "banks as soon as any letter arrives, and then mail “I’ve counted”."
+        "about to mail Cat $20. Mail from one friend to another arrives in order. Bob and Cat count as soon "
+        "as any letter arrives, and then mail each other “I’ve counted”."
     )
     goal = "Get a final total that isn’t $300."
     prelude = ("timer a b", "deliver a>b Money", "timer a look")
@@ -311,7 +312,7 @@ class _Savings(_Markers):
             display=_WithoutLateMoney(),
         ),
         Guarantee(
-            "Cat can safely add any $20 that arrives late.",
+            "Adding late money always gives $300.",
             lambda step: _doubled(step.after) > _doubled(step.before),
             hint="Could Cat receive $20 that Bob has already counted?",
             headline="Ann orders a pony",
@@ -330,8 +331,8 @@ class _Savings(_Markers):
     )
     hint = "Can the $20 overtake Bob’s letter, or the other way round?"
     why = (
-        "Bob’s “I’ve counted” is called a marker. Money ahead of it isn’t in his count, so Cat adds it. Money "
-        "behind it is already counted, so she leaves it out."
+        "Bob’s “I’ve counted” is called a marker. Money that arrives before it isn’t in his count, so Cat adds it. "
+        "Adding money that arrives after it would give $320."
     )
     triumph = "They get the puppy"
     boast = "It’s three piggy banks. How hard can counting be?"
