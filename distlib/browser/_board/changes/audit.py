@@ -94,6 +94,11 @@ def _counts_one_crown(world: World) -> bool:
     return target != "reader" or form.total() == 1
 
 
+def total_label(form: Form) -> Label:
+    """Return the label of a completed form, on its way to the auditor."""
+    return Label(f"Total: {form.total()}")
+
+
 class Thrown(Audit):
     """Shows guards who throw the crown to each other. The Queen takes no part, so she has no card."""
 
@@ -129,9 +134,9 @@ class _Rechecked(Thrown):
     def message_from(self, source: str, message: Any) -> Label:
         if isinstance(message, Crown):
             return Label("The crown", "wait", symbol="crown")
-        if message.total() == 1:
-            return Label("Audit form", detail="1 crown so far" if message.palace is None else "total: 1 crown")
-        return Label("Audit form", detail="2 crowns? Check!" if source == "y" else "total: 2 crowns")
+        if message.palace is None:
+            return Label("Got a crown?")
+        return Label("Still got it?") if source == "y" and message.total() > 1 else total_label(message)
 
     def explain(self, step: Happening) -> str:
         _, form = _find_form(step.after)
@@ -143,19 +148,19 @@ class _Rechecked(Thrown):
             return "Two crowns, and double-checked!" if form.total() > 1 else "One crown, as it should be."
         if step.name == "y":
             if form.palace:
-                return "That makes two crowns. Your old trick! But now the form goes back to the Tower for a check."
+                return "That makes two crowns. Your old trick! But now the Tower guard is asked again."
             return "The cushion is empty, so the total stays at one and there’s nothing to check."
         if form.tower:
             return "“Still here,” pants the guard."
-        return "The Tower’s crown has gone, so the guard crosses it out. The check has caught the move."
+        return "The Tower’s crown has gone, so it no longer counts. The check has caught the move."
 
     def stake(self, world: World) -> Stake:
         target, form = _find_form(world)
-        figures = [("Real crowns", "1"), ("On the form", str(form.total()))]
+        figures = [("Real crowns", "1"), ("Counted", str(form.total()))]
         if self.harm(world):
             return Stake("The same crown was seen three times.", "bad", figures)
         if target == "y":
-            return Stake("The Tower guard has signed for one crown.", "good", figures)
+            return Stake("The Tower said “It’s here”.", "good", figures)
         if target == "x":
             return Stake("Two crowns, but the check is still to come.", "wait", figures)
         if form.total() > 1:
@@ -271,9 +276,7 @@ class _Logged(Thrown):
     def message_from(self, source: str, message: Any) -> Label:
         if isinstance(message, Crown):
             return Label("The crown", "wait", symbol="crown")
-        return Label(
-            "Audit form", detail="who had it at noon?" if isinstance(message, NoonForm) else "both have signed"
-        )
+        return Label("Had it at noon?") if isinstance(message, NoonForm) else total_label(message)
 
     def explain(self, step: Happening) -> str:
         node: Any = step.after.nodes[step.name]
@@ -320,16 +323,16 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Measure twice, arrest once. Your little trick won’t survive a second look.",
             last_word="I asked if it was still there. I should have asked if it had ever left.",
             star=0,
-            rule="If the audit finds two crowns, it checks that the Tower’s is still there.",
+            rule="If the count reaches two, the Tower guard is asked again.",
             so_far=(
-                "With the Queen in jail, nobody says “Get ready”: the guards just throw the crown. "
-                "The Tower has signed for one crown."
+                "The Queen is in jail, so the guards move the crown by throwing it. "
+                "The Tower said “It’s here”, and passed the question on."
             ),
             why=(
                 "The crown left and came back, so the Tower looked as if nothing had happened. That’s called the ABA "
                 "problem, and it’s why databases compare version numbers or timestamps instead of values."
             ),
-            hint="Get the crown counted at the Palace too. Where does it need to be when the form is checked?",
+            hint="Get the crown counted at the Palace too. Where does it need to be when the Tower is asked again?",
             display=_Rechecked(),
             arguments={
                 **_after_the_first_reading(),

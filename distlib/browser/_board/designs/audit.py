@@ -9,7 +9,7 @@ from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar, NamedTuple, Self
 
-from distlib.browser._board.changes.audit import Auditor, Crown, Form, Thrown, time_of_day
+from distlib.browser._board.changes.audit import Auditor, Crown, Form, Thrown, time_of_day, total_label
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
@@ -137,7 +137,7 @@ class _SlowThrow(Thrown):
     def message_from(self, source: str, message: Any) -> Label:
         if isinstance(message, DatedCrown):
             return Label("The crown", "wait", symbol="crown", detail=f"thrown {time_of_day(message.thrown_at)}")
-        return Label("Audit form", detail="who had it at noon?" if message.palace is None else "both have signed")
+        return Label("Had it at noon?") if message.palace is None else total_label(message)
 
     def explain(self, step: Happening) -> str:
         form = _final_form(step.after)
@@ -147,7 +147,7 @@ class _SlowThrow(Thrown):
 
     def stake(self, world: World) -> Stake:
         form = _latest_form(world)
-        figures = [("Real crowns", "1"), ("On the form", str(form.total() if form else 0))]
+        figures = [("Real crowns", "1"), ("Counted", str(form.total() if form else 0))]
         if self.harm(world):
             return Stake("Neither guard claims the crown at noon.", "bad", figures)
         if _final_form(world):
@@ -170,12 +170,12 @@ class _Attack(NamedTuple):
 
 _THROWN_JUST_BEFORE_NOON = (
     Move("timer x send", "It leaves at 11:59, and the engineer keeps it in the air."),
-    Move("timer x noon", "The guard writes on the form: “Not here. I threw it.”"),
+    Move("timer x noon", "“Not here. I threw it,” says the guard, and passes the question on."),
 )
-_WAITS = Move("deliver x>y Form", "The form overtakes the crown. By your rule, the Palace guard waits.")
+_WAITS = Move("deliver x>y Form", "The question overtakes the crown. By your rule, the Palace guard waits.")
 
 _TOO_SOON = _Attack(
-    (Move("deliver x>y Form", "The form overtakes the crown. By your rule, the Palace guard answers: “Not here”."),),
+    (Move("deliver x>y Form", "The question overtakes the crown. By your rule, the Palace says “Not here”."),),
     why="The crown had left the Tower, and the Palace guard answered before it landed. Both guards said “Not here”.",
     last_word="Very prompt. Has anybody thought of looking up?",
 )
@@ -251,8 +251,8 @@ BLUEPRINTS = {
                     Option("crown", "Wait until the crown lands", "A throw before noon holds up the audit.", "pause"),
                 ),
                 (
-                    Panel("@x memo", "At noon, the Tower writes “Not here. I threw it.”"),
-                    Panel("crown snail", "That audit form overtakes the crown."),
+                    Panel("@x memo", "At noon, the Tower says “Not here. I threw it.”"),
+                    Panel("crown snail", "The auditor’s question overtakes the crown."),
                     Panel("memo @y", "The Palace guard is asked: “Did you have it at noon?”"),
                 ),
             ),

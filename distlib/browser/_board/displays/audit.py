@@ -15,7 +15,7 @@ from distlib.transactions.isolation import sharded as snapshots
 from distlib.transactions.isolation.protocol import OPENING, Ok
 
 PLACES = {"x": "Tower", "y": "Palace"}
-_QUEENS_DAY = (("Tower to Palace", "suitcase"), ("One guard ready. Tea?", "cup"), ("Crown delivered", "pony"))
+_QUEENS_DAY = (("Tower to Palace", "suitcase"), ("Tea while she waits", "cup"), ("Crown delivered", "pony"))
 """The caption and picture on the Queen's card, indexed by the number of guards who have told her they are ready."""
 
 
@@ -102,8 +102,7 @@ class Audit(Story):
         "A guard who is ready won’t answer until “All done” arrives."
     )
     goal = "Make the auditor miscount the crowns."
-    prelude = ("deliver reader>x", "deliver x>reader", "deliver writer>x", "deliver x>writer")
-    opening = "The Tower guard told the auditor “It’s here”, then got ready to move it. The Palace knows nothing yet."
+    opening = "Nobody has moved or counted anything yet. Tap an envelope to deliver it."
     normal = "Both guards are busy with the move, so the auditor waits, and then finds one crown in the Palace."
     experiments = (
         Experiment(
@@ -127,7 +126,7 @@ class Audit(Story):
             lambda step: _is_right_but_stale(step.after) and not _is_right_but_stale(step.before),
         ),
     )
-    hint = "The Tower’s answer is written in ink. When would the Palace guard give the same answer?"
+    hint = "Each answer is written in ink. When would each guard say “It’s here”?"
     why = (
         "One guard answered before the move and the other after it. Both told the truth, but about different moments. "
         "When a database adds up answers like these, the error is called read skew."
@@ -185,7 +184,7 @@ class Audit(Story):
 
     def offer(self, source: str, target: str, message: Any) -> str:
         """Let the player send “Get ready”, so that the game opens with only the auditor's question."""
-        return "Send “Get ready”" if isinstance(message, snapshots.Prepare) else ""
+        return "Tell both guards “Get ready”" if isinstance(message, snapshots.Prepare) else ""
 
     def message_from(self, source: str, message: Any) -> Label:
         """Spell out a guard's answer. The same value means "here" at the Tower, but "not here" at the Palace."""
