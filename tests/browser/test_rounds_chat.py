@@ -8,7 +8,7 @@ from tests.browser.moves import note_and_win
 
 NAME = "everyone has acknowledged"
 NUMBERING = CHANGES[NAME][1]
-RESTART, BOB_REPLIES = "timer bob restart", "deliver cat>bob"
+PIZZA, RESTART, BOB_REPLIES = "timer bob send", "timer bob restart", "deliver cat>bob"
 ANN_HAS_SUSHI = ("deliver cat>ann", "deliver ann>bob")
 REPLY = "deliver bob>ann Numbered(number {}, content Ack"
 
@@ -18,17 +18,22 @@ def after(*keys):
 
 
 def test_neither_overtaking_nor_duplicates_beat_numbered_texts_without_a_restart():
-    assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments, "timers": 0}).violations
+    assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments, "timers": {("bob", "restart"): 0}}).violations
+
+
+def test_the_update_alone_does_not_beat_numbered_texts():
+    assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments, "timers": {("bob", "send"): 0}}).violations
 
 
 def test_the_board_says_why_the_earlier_attacks_fail_against_numbered_texts():
-    overtaking = (*ANN_HAS_SUSHI, BOB_REPLIES, REPLY.format(2))
+    overtaking = (PIZZA, *ANN_HAS_SUSHI, BOB_REPLIES, REPLY.format(2))
     assert "Overtaking won’t work" in after(*overtaking)[0]
     assert "Resending won’t work" in after(*overtaking, REPLY.format(2))[0]
 
 
-def test_restarting_bobs_phone_splits_the_friends_only_if_it_comes_before_his_reply():
-    assert after(RESTART, *ANN_HAS_SUSHI, BOB_REPLIES, REPLY.format(1))[1]["harm"] == "Twelve new emoji, no Ann"
+def test_restarting_bobs_phone_splits_the_friends_only_if_it_comes_between_his_two_texts():
+    assert after(PIZZA, RESTART, *ANN_HAS_SUSHI, BOB_REPLIES, REPLY.format(1))[1]["harm"] == "Twelve new emoji, no Ann"
+    assert not after(RESTART, PIZZA, *ANN_HAS_SUSHI, BOB_REPLIES, REPLY.format(2))[1]
     assert not after(BOB_REPLIES, RESTART, *ANN_HAS_SUSHI, REPLY.format(2))[1]
 
 

@@ -11,9 +11,10 @@ from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.chat import WithoutCat, dinner_of, has_seen
 from distlib.consistency.broadcast.ordering import LamportMember
 from distlib.consistency.broadcast.runs import RACE, group
-from distlib.node import Effects, Map, Message, Send, SetTimer, Step, World
+from distlib.node import CancelTimer, Effects, Map, Message, Send, SetTimer, Step, World
 
 RESTART = "restart"
+_SEND = "send"
 
 
 class Friend(LamportMember):
@@ -74,6 +75,32 @@ class NumberingFriend(Friend):
         return self, ()
 
 
+@dataclass(frozen=True)
+class _SlowTypist(NumberingFriend):
+    """A member that, if it is Bob, holds back its post until a timer fires or it has another post to acknowledge."""
+
+    draft: tuple[Any, ...] = ()  # the script, until it is sent
+
+    def on_start(self, saved: tuple[str, ...] | None) -> Step[Self]:
+        if self.name != "bob":
+            return super().on_start(saved)
+        node, effects = super(_SlowTypist, replace(self, script=(), draft=self.script)).on_start(saved)
+        return node, (*effects, SetTimer(_SEND, (1, 1)))
+
+    def on_timer(self, timer: Hashable) -> Step[Self]:
+        if timer != _SEND:
+            return super().on_timer(timer)
+        node, effects = replace(self, script=self.draft, draft=()).advance()
+        return node.counting(effects), effects
+
+    def on_message(self, source: str, message: Any) -> Step[Self]:
+        if not self.draft or source != "cat":
+            return super().on_message(source, message)
+        node, post = self.on_timer(_SEND)
+        node, reply = node.on_message(source, message)
+        return node, (CancelTimer(_SEND), *post, *reply)
+
+
 class Numbers(WithoutCat):
     """Shows each text's number, the next number on Bob's phone, and any text that Ann has put on hold."""
 
@@ -125,6 +152,8 @@ class _Updating(Numbers):
     }
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
+        if timer == _SEND:
+            return "Text “Pizza”"
         return "" if dinner_of(world.nodes[name]) else super().action(name, timer, world)
 
     def pauses(self, step: Happening) -> bool:
@@ -133,9 +162,15 @@ class _Updating(Numbers):
     def explain(self, step: Happening) -> str:
         old: Any = step.before.nodes[step.name]
         new = step.after.nodes[step.name]
+        if step.subject == _SEND:
+            return "Bob’s “Pizza” goes out as #1."
         if step.subject == RESTART:
+            if old.draft:
+                return "Bob’s phone restarts with 12 new emoji. It counts from #1, as it would have anyway."
             news = "Bob’s phone restarts with 12 new emoji, and counts from #1 again."
             return f"{news} But “Got it” has already gone out as #2." if has_seen(old, "cat") else news
+        if old.draft and step.source == "cat":
+            return f"Sushi? Bob quickly texts “#1 Pizza”, then “#2 Got it”.{' Off he goes.' if dinner_of(new) else ''}"
         number = step.subject.number
         if number < old.expected(step.source):
             return (
@@ -158,7 +193,7 @@ class _Updating(Numbers):
 NUMBERING = Change(
     title="Number the texts",
     rule="Each phone numbers its texts. Friends read them in that order, and skip repeats.",
-    so_far="It’s pizza or sushi again. Bob’s phone needs to restart to install an update.",
+    so_far="Bob is still typing “Pizza”. His phone has an update to install, which will restart it.",
     hint="Watch the next number on Bob’s card. Could “Got it” look like his first text?",
     why=(
         "You restarted Bob’s phone between his two texts, so both were #1. Ann read “Got it”, and saw no gap where "
@@ -168,5 +203,5 @@ NUMBERING = Change(
     last_word="The update did say “minor bug fixes”.",
     star=0,
     display=_Updating(),
-    arguments={"nodes": group(NumberingFriend, RACE), "messages": "set"},
+    arguments={"nodes": group(_SlowTypist, RACE), "messages": "set"},
 )

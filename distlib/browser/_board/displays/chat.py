@@ -50,12 +50,11 @@ class Chat(Story):
 
     title = "Everyone has acknowledged"
     story = (
-        "Bob texts the group “Pizza”. Cat texts “Sushi”, then her phone dies. Friends answer each idea with “Got it”, "
-        "so even Ann, who has no ideas, sends a text. Friends set off once they’ve heard from everyone, and pizza "
-        "always beats sushi."
+        "Bob texts the group “Pizza”. Cat texts “Sushi”, then her phone dies. Each idea gets the reply “Got it”. "
+        "Friends set off once they’ve heard from everyone, and pizza always beats sushi."
     )
     goal = "Send Ann and Bob to different restaurants."
-    opening = "Friends answer each idea with “Got it”, so that nobody stays silent. Tap a text to deliver it."
+    opening = "Both ideas are on their way. Tap a text to deliver it."
     normal = "Ann gets “Pizza” before leaving, so she meets Bob at the pizzeria."
     normal_moves = (
         f"deliver bob>ann {_PIZZA}",
