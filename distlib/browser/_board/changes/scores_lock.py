@@ -76,10 +76,10 @@ def _trusts_no_stuck_holder(world: World) -> bool:
 
 
 class _Checking(Scores):
-    """Shows a scoreboard that checks on the fan who has the phone."""
+    """Shows a scoreboard that checks on the fan whose turn it is."""
 
     goal = "Keep the scoreboard blank forever."
-    permit = "phone"
+    permit = "turn"
     timers: ClassVar = {"patience": "Go home", "check": "Check on the fan"}
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -90,11 +90,11 @@ class _Checking(Scores):
     def status(self, name: str, world: World) -> Label:
         node = node_of(name, world)
         if name == "cache" and node.holder:
-            return Label(f"phone lent to {holder_of(world)}")
+            return Label(f"{holder_of(world)}’s turn")
         if name in FANS and self.harm(world):
             return Label("still here" if node_of("cache", world).holder == name else "still waiting", "bad")
         if name in FANS and node.state in {"waiting", "calling"}:
-            return Label("has a phone" if node.state == "calling" else "has no phone", "wait")
+            return Label("on the phone" if node.state == "calling" else "waiting", "wait")
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
@@ -116,7 +116,7 @@ class _Checking(Scores):
 
     def message(self, message: Any) -> Label:
         labels = {
-            site.Miss: Label("The phone", symbol="phone"),
+            site.Miss: Label("Your turn", symbol="ticket"),
             site.Fetch: Label("Who’s winning?", symbol="question"),
             Ping: Label("Still there?", symbol="question"),
             Heartbeat: Label("Still here!", "good", symbol="heart"),
@@ -133,7 +133,7 @@ class _Checking(Scores):
             case "patience":
                 return "Ann goes home. This time, the scoreboard can find out."
             case "check" if node.check == "sent":
-                return f"{holder} hasn’t replied, so the scoreboard sends {holder_of(step.after)} a spare phone."
+                return f"{holder} hasn’t replied, so the turn passes to {holder_of(step.after)}."
             case "check":
                 return f"The scoreboard wants a sign of life from {holder}."
             case site.Miss() | site.Row() | Ping() if node.state == "gone":
@@ -143,11 +143,11 @@ class _Checking(Scores):
             case Ping() if node.state == "calling":
                 return f"{fan} is on the phone, and says so."
             case Ping() if node.state == "served":
-                return f"{fan} has finished with the phone, and doesn’t reply."
+                return f"{fan} has finished, and doesn’t reply."
             case Ping():
-                return f"{fan} has no phone, and can’t reply without one."
+                return f"{fan} hasn’t heard “Your turn”, and ignores the check."
             case Heartbeat():
-                return f"What a relief! {fan} may keep the phone." if fan == holder else "That reply comes too late."
+                return f"What a relief! {fan} keeps the turn." if fan == holder else "That reply comes too late."
             case site.Fetch():
                 return "The reporter picks up, and sends the answer."
             case site.Fill() if not node.pages:
@@ -167,15 +167,15 @@ class _Checking(Scores):
 
 CHECKS = Change(
     title="Check for signs of life",
-    boast="Go on, lose the phone. Send Ann home. This time I’ll notice!",
+    boast="Go on, send Ann home. This time I’ll notice!",
     last_word="I asked “Still there?” Perhaps I should have asked “Getting anywhere?”",
     star=0,
-    rule="The scoreboard phones the borrower to check. If there’s no reply, the other fan gets a spare.",
-    so_far="The phone is on its way to Ann, who can’t reply without it. You may lose one message.",
+    rule="The scoreboard now checks on the fan. If there’s no reply, the turn passes to the other fan.",
+    so_far="Ann will answer checks once she hears “Your turn”. You may lose one message.",
     hint="A silent fan gets replaced. Could Ann keep replying, and yet never hear the score?",
     why=(
-        "You lost a call or its answer, but let “Still here!” through, so a stuck fan keeps the phone forever. Such a "
-        "reply is called a heartbeat. It proves that the sender is alive, but not that any work is getting done."
+        "You cut the fan off from the reporter, but let “Still here!” through, so the turn never ends. That reply is "
+        "a heartbeat. It proves that the sender is alive, but not that any work is getting done."
     ),
     display=_Checking(),
     arguments={

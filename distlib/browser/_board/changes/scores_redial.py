@@ -115,7 +115,6 @@ class Ringing(Scores):
     """Shows who is ringing whom, and who is being kept waiting."""
 
     goal = "Keep the scoreboard blank forever."
-    permit = "phone"
     timers: ClassVar = {"check": "Check on Ann", "redial": "Redial"}
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -131,13 +130,19 @@ class Ringing(Scores):
         if name == "r2":
             return Label("still waiting", tone)
         if node.has_call_waiting:
-            return Label("1 call waiting", tone)
+            return Label("caller on hold", tone)
         return Label("line busy", tone) if name == "r1" or node.is_checking else Label("line free")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         node = node_of(name, world)
+        if name == "cache" and node.is_checking and node_of("r1", world).has_call_waiting:
+            return [Entry("↑ Waiting for Ann", shade=4, symbol="person")]
+        if name == "r1" and node_of("cache", world).has_call_waiting:
+            return [Entry("↓ Waiting for the scoreboard", shade=4, symbol="scoreboard")]
         if name == "cache" and node.is_checking:
             return [Entry("Ringing Ann", shade=2, symbol="phone")]
+        if name == "cache" and not node.pages:
+            return [Entry("No score yet", shade=2, symbol="blank")]
         if name in {"cache", "database"}:
             return super().entries(name, world)
         if node_of("cache", world).pages:
@@ -204,7 +209,7 @@ REDIAL = Change(
     boast="Lose a call, and we redial. Nothing distracts us until we get an answer!",
     last_word="Nobody gave up. I’d like that noted.",
     rule="Callers now redial until they get an answer. Meanwhile, incoming calls wait.",
-    so_far="Ann has dialled the reporter, and won’t go home. You may lose one message.",
+    so_far="Ann has dialled the reporter. You may lose one message.",
     hint="Ann can’t pick up while she’s ringing somebody. Who does she ring last, and could that line be busy too?",
     why=(
         "You got Ann and the scoreboard ringing each other. Neither picks up until its own call is answered, so "

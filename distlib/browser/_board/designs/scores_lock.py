@@ -154,7 +154,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_PING, "Her line is busy: she is ringing the reporter."),
             Move(_LOSE, "The engineer loses her call."),
         ),
-        "why": "Ann’s only call was lost, so the reporter had no answer to repeat. Ann keeps the phone forever.",
+        "why": "Ann’s only call was lost, so the reporter had no answer to repeat. Her turn never ends.",
         "last_word": "Your reporter can’t answer a phone that never rings.",
     },
     "thrice": {
@@ -166,7 +166,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_REDIAL, "Third time lucky?"),
             Move(_LOSE, "No."),
         ),
-        "why": "The network can lose three calls in a row. Ann then stops dialling, and keeps the phone forever.",
+        "why": "The network can lose three calls in a row. Ann then stops dialling, and her turn never ends.",
         "last_word": "Thank you for telling me the number. I can count to three.",
     },
     "retry": {
@@ -208,7 +208,7 @@ def _draft(calling: str, crossing: str) -> Draft:
 BLUEPRINTS = {
     "a page for two": Blueprint(
         goal="Get the score up.",
-        premise="Ann has the phone, and won’t go home. Any message can be slow or lost.",
+        premise="Round 2 dealt with Ann going home. Now she stays, but any message can be slow or lost.",
         decisions=(
             Decision(
                 "calling",

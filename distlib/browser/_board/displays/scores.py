@@ -21,11 +21,6 @@ from distlib.browser._board.displays.scores_story import (
 )
 from distlib.node import World
 
-_SETTING = (
-    "Ann and Bob want the football score, but the web page’s scoreboard is blank. One of them must phone the reporter "
-    "and post the answer."
-)
-
 
 def _has_expired(fan: str, world: World) -> bool:
     """Return whether a fan's lease has expired and the cache is still empty."""
@@ -49,6 +44,12 @@ def _is_waiting_for_ann(name: str, world: World) -> bool:
 def _is_abandoned(name: str, world: World) -> bool:
     """Return whether the node is Bob and he is waiting for Ann, who has left without an answer."""
     return _is_waiting_for_ann(name, world) and has_ann_walked_off(world) and not _has_sent(world, site.Row)
+
+
+def _loose_end(world: World) -> str:
+    """Return a question about the query that Ann has left in flight, once Bob has been told to wait."""
+    is_ringing = has_called("r1", world) and not (_has_ann_hung_up(world) or _has_sent(world, site.Row))
+    return "Could her last call still save Bob?" if is_ringing and "Bob" in told(world, site.Wait) else ""
 
 
 def lease_clock(world: World) -> list[Entry]:
@@ -85,30 +86,30 @@ def _is_refusal(step: Happening) -> bool:
 
 
 class Locked(Scores):
-    """The story of a lock that never expires, told as the loan of the only phone."""
+    """The story of a lock that never expires, told as a turn to phone the reporter."""
 
     title = "A page for two"
     plays_on = True
     story = (
-        f"{_SETTING} To spare the reporter a flood of calls, there is only one phone, which the scoreboard lends out. "
-        "The first fan to ask borrows the only phone, and returns it with the score."
+        "Ann and Bob want the football score, but the scoreboard is blank. "
+        "The first to ask gets a turn to phone the reporter, and the other waits until the score is posted."
     )
     prelude = ("timer r1 come",)
-    opening = "Ann has asked for the score, but the scoreboard is blank. A fan will have to phone the reporter."
+    opening = "Ann has asked the scoreboard for the score."
     stand_ins = WITH_LOCK
-    permit = "phone"
+    permit = "turn"
     timers: ClassVar = {**Scores.timers, "patience": "Go home"}
     experiments = (
         Experiment(
             "Join the queue",
-            "Get one fan turned away because the other has the phone.",
+            "Get one fan refused because it’s the other’s turn.",
             "The scoreboard says “Wait”, which spares the reporter a second call.",
             _is_refusal,
         ),
         Experiment(
             "But it’s me!",
-            "Make the scoreboard say “Wait” to Bob while he has the phone.",
-            "Once the phone is lent out, the scoreboard doesn’t check who is asking. It only waits for the score.",
+            "Make the scoreboard say “Wait” to Bob during his own turn.",
+            "During a turn, the scoreboard doesn’t check who is asking. It only waits for the score.",
             _makes_bob_wait_for_bob,
         ),
         Experiment(
@@ -118,14 +119,14 @@ class Locked(Scores):
             lambda step: isinstance(step.subject, site.Fill) and has_ann_walked_off(step.before),
         ),
     )
-    hint = "Losing Bob’s request won’t help, because he asks again. What must come back before he gets an answer?"
+    hint = "Losing Bob’s request won’t help, because he asks again. Who is he waiting for?"
     on_loss = "The score is up, so Bob can keep asking until a reply gets through."
     why = (
-        "The phone was lent out and never came back, so the scoreboard tells Bob to wait forever. The phone is a "
-        "lock: only its holder may act. A holder who never finishes blocks everybody."
+        "You stopped the fan who had the turn. Only posting the score ends a turn, so Bob waits forever. The turn is "
+        "a lock, and a holder who never finishes blocks everybody."
     )
     boast = "Lose Bob’s requests if you like. He’ll just ask again."
-    last_word = "I thought hard about lending the phone. Less so about getting it back."
+    last_word = "I thought hard about how a turn starts. Less so about how it ends."
 
     def outlook(self, world: World) -> str:
         if not holder_of(world):
@@ -140,7 +141,7 @@ class Locked(Scores):
 
     def status(self, name: str, world: World) -> Label:
         if name == "cache" and (holder := holder_of(world)):
-            return Label(f"phone lent to {holder}")
+            return Label(f"{holder}’s turn")
         if name == "database" and _has_ann_hung_up(world):
             return Label("Ann hung up")
         return super().status(name, world)
@@ -154,7 +155,7 @@ class Locked(Scores):
 
     def message(self, message: Any) -> Label:
         if isinstance(message, site.Miss):
-            return Label("The phone", symbol="phone")
+            return Label("Your turn", symbol="ticket")
         return (
             Label("Who’s winning?", symbol="question") if isinstance(message, site.Fetch) else super().message(message)
         )
@@ -162,21 +163,29 @@ class Locked(Scores):
     def explain(self, step: Happening) -> str:
         match step.subject:
             case site.Get() if has_ann_walked_off(step.before) and step.source == "r2":
-                return "It tells Bob to wait for Ann, who is fast asleep."
+                return f"It tells Bob to wait for Ann, who is fast asleep. {_loose_end(step.after)}".strip()
+            case site.Get() if holder_of(step.before) not in {"", FANS[step.source or ""]}:
+                return f"It’s {holder_of(step.before)}’s turn, so {FANS[step.source or '']} must wait."
+            case site.Get() if not holder_of(step.before) and holder_of(step.after):
+                return f"It gives {holder_of(step.after)} the turn, and waits for the score."
+            case site.Miss() if node_of(step.name, step.before).state == "waiting":
+                return f"{FANS[step.name]} phones the reporter."
+            case site.Fill() if holder_of(step.before):
+                return "Up goes the score, which ends the turn. Any fan who asks will get an answer."
             case site.Miss() if node_of(step.name, step.before).state == "gone":
-                return "The phone lands on Ann’s empty seat, so nobody calls the reporter."
+                return "It’s Ann’s turn, but she’s in bed, so nobody phones the reporter."
             case site.Wait() if _is_abandoned(step.name, step.after):
                 return "Bob waits. The match ends. The season ends. Bob waits."
             case site.Wait() if _is_waiting_for_ann(step.name, step.after):
                 return "However often he asks, he must wait for Ann. He pulls up a chair."
             case site.Wait() if step.name == "r2" and holder_of(step.before) == "Bob" and self.harm(step.after):
-                return "Bob must wait until the phone comes back from Bob."
+                return "Bob must wait until Bob has finished."
             case site.Fetch() if _has_ann_hung_up(step.after):
-                return "The reporter picks up, but Ann has already hung up."
+                return "But Ann is in bed, so she’ll never post the score."
             case site.Fetch() if _starts_query(step):
                 return "The reporter picks up, and checks the score."
             case "patience" if has_ann_walked_off(step.after) and has_called("r1", step.before):
-                return "Ann gives up and goes home, with the phone in her pocket."
+                return f"Ann goes home in the middle of her turn. {_loose_end(step.after)}".strip()
             case "patience":
                 return "Ann gives up and goes home. Nobody tells the scoreboard."
         return super().explain(step)
@@ -219,7 +228,11 @@ class Leased(Scores):
     """The story of a lock that does expire."""
 
     title = "A page for two, for a while"
-    story = f"{_SETTING} They take ten-second turns, known as leases. Only one fan at a time gets a lease to call."
+    story = (
+        "Ann and Bob want the football score, but the web page’s scoreboard is blank. One of them must phone the "
+        "reporter and post the answer. They take ten-second turns, known as leases. Only one fan at a time gets a "
+        "lease to call."
+    )
     prelude = ("timer r1 come", "deliver r1>cache", "deliver cache>r1", "deliver r1>database", "timer r2 come")
     opening = "Ann has the lease, so it’s her turn to call. Bob wants a turn too."
     stand_ins = WITH_LEASE

@@ -83,7 +83,7 @@ class Scores(Story):
     normal_timers = (("r1", "come"), ("database", "slice"), ("r2", "come"))
     permit = "lease"
     """What the cache gives to the fan who may fetch the score."""
-    when_stuck = "The phone is never coming back."
+    when_stuck = "This turn will never end."
     stand_ins: ClassVar[Mapping[type, Any]] = {}
     """Maps each chapter class to its version with ghost fields."""
 
