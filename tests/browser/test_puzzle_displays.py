@@ -188,9 +188,7 @@ def test_the_cache_waits_for_the_holder_and_the_database_never_answers_once_bob_
     wins = [scene for scene in precomputed.every_scene(tour("a page for two").board, 5_000) if scene["won"]]
     frames = [frame for scene in wins for frame in scene["won"]["aftermath"]]
     fans = ("Ann", "Bob")
-    assert {frame["scene"]["nodes"][2]["status"]["text"] for frame in frames} == {
-        f"phone lent to {fan}" for fan in fans
-    }
+    assert {frame["scene"]["nodes"][2]["status"]["text"] for frame in frames} == {f"{fan}’s turn" for fan in fans}
     assert {frame["scene"]["nodes"][2]["entries"][0]["text"] for frame in frames} == {
         f"Waiting for {fan}" for fan in fans
     }

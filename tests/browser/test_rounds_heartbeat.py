@@ -15,19 +15,19 @@ CHECK = ("timer cache", "deliver cache>r1")
 
 
 @pytest.mark.parametrize("attack", [("lose cache>r1",), ("deliver cache>r1", "timer r1")])
-def test_bob_gets_a_spare_phone_if_anns_is_lost_or_she_goes_home(attack):
+def test_bob_gets_the_turn_if_anns_is_lost_or_she_goes_home(attack):
     note, won = note_and_win(CHECKS.board(games.arguments(LOCK)), *attack, *CHECK, "timer cache")
-    assert "sends Bob a spare" in note
+    assert "passes to Bob" in note
     assert not won
 
 
-def test_a_holder_whose_call_is_lost_keeps_the_phone_by_answering_checks():
+def test_a_holder_whose_call_is_lost_keeps_the_turn_by_answering_checks():
     moves = ("deliver cache>r1", "lose r1>database", *CHECK, "deliver r1>cache")
     _, won = note_and_win(CHECKS.board(games.arguments(LOCK)), *moves)
     assert won["harm"] == "Alive, but useless"
 
 
-def test_bob_is_also_locked_out_if_the_phone_is_lost_on_its_way_to_him():
+def test_bob_is_also_locked_out_if_the_turn_is_lost_on_its_way_to_him():
     _, won = note_and_win(games.board(LOCK), "timer r2 come", "deliver r2>cache", "deliver r2>cache")
     assert won["harm"] == "Bob is locked out"
 

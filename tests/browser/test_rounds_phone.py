@@ -14,17 +14,17 @@ def test_ann_can_go_home_from_the_first_move():
     assert [timer["text"] for timer in nodes[0]["timers"] if timer["text"]] == ["Go home"]
 
 
-def test_bob_is_locked_out_if_ann_goes_home_with_the_phone():
+def test_bob_is_locked_out_if_ann_goes_home_during_her_turn():
     board = games.board(NAME)
     moves = (*board.display.prelude, "deliver r1>cache", "deliver cache>r1", "timer r1 patience")
-    assert "phone in her pocket" in note_and_win(board, *moves)[0]
+    assert "middle of her turn" in note_and_win(board, *moves)[0]
     _, won = note_and_win(board, *moves, "timer r2 come", "deliver r2>cache")
     assert won["harm"] == "Bob is locked out"
 
 
-def test_a_win_without_the_button_loses_the_phone_and_tells_bob_to_wait():
+def test_a_win_without_the_button_loses_the_turn_and_tells_bob_to_wait():
     board = games.board(NAME)
     _, won = note_and_win(board, *board.display.prelude, "deliver r1>cache", "timer r2 come", "deliver r2>cache")
     events = [frame["event"] for frame in won["aftermath"]]
     told = [(event["kind"], event["envelope"]["text"]) for event in events]
-    assert told == [("lose", "The phone"), ("deliver", "Wait")]
+    assert told == [("lose", "Your turn"), ("deliver", "Wait")]

@@ -62,7 +62,7 @@ TAKEAWAYS = {
     ),
     "a page for two": Takeaway(
         "Locks",
-        "The phone is a lock: one fan fetches the score while the others wait. ZooKeeper frees a lock when its "
+        "The turn is a lock: one fan fetches the score while the others wait. ZooKeeper frees a lock when its "
         "holder’s heartbeats stop, but that won’t help if the holder is alive and stuck. Retry lost requests, and "
         "never let two machines wait for each other.",
     ),
