@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from distlib import explore
 from distlib.browser._board.board import Board
 from distlib.browser._board.changes.puzzles import CHANGES
 from distlib.browser._board.displays.puzzles import DISPLAYS
 from distlib.puzzles import puzzle
-from tests.browser.moves import note_and_win
+from tests.browser.moves import last_frame, note_and_win
 
 NAME = "a lock with fencing tokens"
 READ, ANSWER, SET = "deliver bob>disk Read", "deliver disk>bob Count", "timer bob 0"
@@ -54,7 +53,7 @@ def test_anns_old_write_erases_dolly_only_between_her_new_read_and_her_new_write
     win = second_round(BOB_WRITES, *ANN_READS_AGAIN, OLD_WRITE)[1]
     assert win["harm"] == "A pony among the stars"
     assert not win["aftermath"]
-    new_write = ("deliver disk>ann Count", f"{ANN_WRITES}(token 3")
+    new_write = ("deliver disk>ann Count", "timer ann 1", f"{ANN_WRITES}(token 3")
     assert not second_round(BOB_WRITES, OLD_WRITE)[1]
     assert not second_round(BOB_WRITES, *ANN_READS_AGAIN, *new_write, OLD_WRITE)[1]
 
@@ -79,10 +78,25 @@ def third_round(*keys):
 def test_a_retry_counts_rex_twice_only_if_it_reads_the_first_write():
     first, second = (f"{ANN_WRITES}(token {token}" for token in (1, 2))
     retry = ("timer lock", "deliver lock>ann", "deliver ann>disk Read", "deliver disk>ann Count")
-    assert third_round(first, *retry, second)[1]["harm"] == "A ghost on the Ferris wheel"
-    note, win = third_round(*retry, first, second)
+    assert third_round(first, *retry, "timer ann 1", second)[1]["harm"] == "A ghost on the Ferris wheel"
+    note, win = third_round(*retry, "timer ann 0", first, second)
     assert "No harm" in note
     assert not win
+
+
+def test_a_late_acknowledgement_stops_anns_retry():
+    keys = (OLD_WRITE, *ANN_READS_AGAIN, "deliver disk>ann Count", "deliver disk>ann Written")
+    assert "she stops" in third_round(*keys)[0]
+    board = CHANGES[NAME][1].board(puzzle(NAME))
+    moves = board.scene(last_frame(board, *keys)["run"])["moves"]
+    assert not [move for move in moves if move["key"].startswith("timer ann 1")]
+
+
+def test_dolly_replaces_rex_on_the_tallys_card():
+    board = Board(display=DISPLAYS[NAME], **puzzle(NAME))
+    steps = board._steps_of([*KEY_EXPIRES, READ, ANSWER, SET, ANN_WRITES, BOB_WRITES])[-2:]
+    cards = [board.display.entries("disk", board.space.world(step.state)) for step in steps]
+    assert [[entry.symbol for entry in card] for card in cards] == [["puppy"], ["pony"]]
 
 
 def test_the_figures_show_a_ghost_as_one_more_than_is_on_the_wheel():
@@ -91,6 +105,6 @@ def test_the_figures_show_a_ghost_as_one_more_than_is_on_the_wheel():
     assert figures == {("On the wheel", "1"), ("Counted", "2"), ("Ghosts", "1")}
 
 
-def test_nobody_is_erased_while_bob_waits_for_ann():
-    arguments = {**puzzle(NAME), **CHANGES[NAME][1].arguments}
-    assert {*explore(**arguments).violations} == {"counted once"}
+def test_a_ghost_is_the_only_way_to_win_while_bob_waits_for_ann():
+    scenes = CHANGES[NAME][1].level(puzzle(NAME))["scenes"]
+    assert {scene["won"]["harm"] for scene in scenes if scene["won"]} == {"A ghost on the Ferris wheel"}

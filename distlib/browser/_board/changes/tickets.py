@@ -33,6 +33,19 @@ class PromptDesk(office.Worker):  # type: ignore[misc]
         return self.ask("disk", office.Write(token, count + 1)) if self.waits_for(office.Read, token) else (self, ())
 
 
+class _Desk(PromptDesk):
+    """A worker that writes when the player says so, as in the first round, and stops at any acknowledgement."""
+
+    on_count = office.Worker.on_count
+
+    def on_written(self, disk: str, token: int) -> Any:
+        desk: Any = self
+        if desk.done:
+            return desk, ()
+        cancels = (CancelTimer(name) for name in ("again", *range(len(RIDERS))))  # a timer is named after the count
+        return replace(desk, done=1, asks=None), (*cancels, Send("lock", office.Release(desk.token)))
+
+
 @dataclass(frozen=True)
 class _QueueLock(office.Lock):  # type: ignore[misc]
     """A lock that sends Ann the next token when one expires, and passes to the `waiting` desk when it is released."""
@@ -80,10 +93,10 @@ def _both_are_writing() -> dict[str, Any]:
     """Return a game in which Ann's token has expired, Bob has read 0 after her, and both writes are in flight."""
     lock, counter = _QueueLock(token=2, holder="bob", waiting="ann"), _ReservedCounter(newest=2, reader="bob")
     return {
-        "nodes": {"ann": PromptDesk(), "bob": PromptDesk(), "lock": lock, "disk": counter},
+        "nodes": {"ann": _Desk(), "bob": _Desk(), "lock": lock, "disk": counter},
         "start": {
-            "ann": PromptDesk(token=1).ask("disk", office.Write(1, 1)),
-            "bob": PromptDesk(token=2).ask("disk", office.Write(2, 1)),
+            "ann": _Desk(token=1).ask("disk", office.Write(1, 1)),
+            "bob": _Desk(token=2).ask("disk", office.Write(2, 1)),
             "lock": (lock, (lock.expiry(),)),
         },
     }
@@ -97,8 +110,6 @@ class _Hotfix(Tickets):
         match step.subject:
             case office.Refused():
                 return f"{clerk} needs a newer key."
-            case office.Count(count=value) if not step.is_ignored:
-                return f"{clerk} adds {RIDERS[step.name]} to {value}, and sends “Set to {value + 1}”."
             case office.Release() if not step.is_ignored and (lock := step.after.of(_QueueLock)[0]).holder:
                 return f"{str(step.source).title()} has finished, so it’s {lock.holder.title()}’s turn."
         return super().explain(step)
@@ -166,11 +177,11 @@ class _RewritableCounter(mistakes.WriteDisk):  # type: ignore[misc]
 
 def _ann_is_writing() -> dict[str, Any]:
     """Return a game in which Ann has token 1, her write is in flight, and Bob is waiting for the lock."""
-    lock, bob = _QueueLock(token=1, holder="ann", waiting="bob"), PromptDesk(asks=("lock", office.Acquire(0)))
+    lock, bob = _QueueLock(token=1, holder="ann", waiting="bob"), _Desk(asks=("lock", office.Acquire(0)))
     return {
-        "nodes": {"ann": PromptDesk(), "bob": bob, "lock": lock, "disk": _RewritableCounter()},
+        "nodes": {"ann": _Desk(), "bob": bob, "lock": lock, "disk": _RewritableCounter()},
         "start": {
-            "ann": PromptDesk(token=1).ask("disk", office.Write(1, 1)),
+            "ann": _Desk(token=1).ask("disk", office.Write(1, 1)),
             "bob": (bob, ()),
             "lock": (lock, (lock.expiry(),)),
         },
@@ -192,22 +203,18 @@ class _Renewing(_Hotfix):
         counter: Any = step.before.nodes["disk"]
         match step.subject:
             case "over":
-                return "The booth sends key 2 to Ann. Bob is still waiting, so he can’t erase Rex."
+                return "The booth sends key 2 to Ann. Bob must wait, so he can’t erase Rex."
             case office.Granted() if step.name == "ann" and not step.is_ignored:
                 return "Ann hasn’t heard “Done!”, so she starts over by reading the tally."
-            case office.Written() if step.is_ignored and not self._has_finished(step):
-                return "Ann has started over, so she ignores replies about her old key."
+            case office.Written() if step.name == "ann" and not step.is_ignored:
+                return "Now Ann knows that Rex is counted, so she stops and hands back the key."
             case office.Read():
-                return f"It answers {counter.count}. It keeps only a number, so it can’t say who is counted."
+                return f"It answers {counter.count}: just a number, with no names."
             case office.Write(token=token, count=count) if step.source == "ann" and 0 < counter.written < token:
                 if count == counter.count:
                     return "Ann read 0 both times, so she sets the tally to 1 again. No harm done."
                 return f"Key {token} is new, so the tally takes this for a new rider."
         return super().explain(step)
-
-    def _has_finished(self, step: Happening) -> bool:
-        desk: Any = step.before.nodes[step.name]
-        return bool(desk.done)
 
     def stake(self, world: World) -> Stake:
         return head_count(world, *self._note(world), shows_ghosts=True)
@@ -220,7 +227,7 @@ class _Renewing(_Hotfix):
         if counter.count == len(RIDERS):
             return "Rex and Dolly are counted once each.", "good"
         if ann.done:
-            return "Ann knows that Rex is counted, so she won’t retry.", "good"
+            return "Ann knows that Rex is counted, so she has stopped.", "good"
         if counter.count:
             return "Rex is counted, but Ann doesn’t know that yet.", "wait"
         return "Rex isn’t counted yet, and Bob is waiting.", "wait"

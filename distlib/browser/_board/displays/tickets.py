@@ -20,7 +20,6 @@ _OTHER = {"ann": "bob", "bob": "ann"}
 RIDERS = {"ann": "Rex", "bob": "Dolly"}
 """The rider that each desk must count."""
 _SECOND_KEY = 2
-_DANGER = "An erased rider is stuck up there all night."
 _PICTURES = {"ann": "puppy", "bob": "pony"}
 
 
@@ -94,17 +93,13 @@ class Tickets(Story):
         return Label(f"has key {node.token}")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Show who has the key, the count, or a desk's rider and its new count."""
+        """Show who has the key, the riders on the tally, or a desk's rider and its new count."""
         node: Any = world.nodes[name]
         if name == "lock":
             text = f"{node.holder.title()} has key {node.token}" if node.holder else "No key is out"
             return [Entry(text, shade=3, is_firm=bool(node.holder), symbol="lock")]
         if name == "disk":
-            return [
-                Entry(
-                    _riders(node.count), shade=2, is_firm=bool(node.count), symbol="ticket" if node.count else "blank"
-                )
-            ]
+            return self._tally(world)
         if self.is_erased(name, world):
             return [rider(name, "{} is erased!", shade=4)]
         if node.done:  # a desk knows only once the counter's reply has arrived
@@ -112,6 +107,16 @@ class Tickets(Story):
         if (value := self.value_read(name, world)) is not None:
             return [rider(name, f"{_riders(value)} + " + f"{{}} = {value + 1}".replace(" ", "\N{NO-BREAK SPACE}"))]
         return [rider(name, "Must count {}", is_firm=False)]
+
+    def _tally(self, world: World) -> Sequence[Entry]:
+        """Draw the riders whom the count includes, with a ghost for a rider who was counted twice."""
+        count, writers = _count(world), self.writers(world)
+        if not count:
+            return [Entry(_riders(0), shade=2, is_firm=False, symbol="blank")]
+        if count == 1:
+            return [rider(writers[-1], "1 rider: {}", shade=2)]
+        riders = [rider(desk, shade=2) for desk in dict.fromkeys(writers)]
+        return riders + [Entry("Ghost", shade=4, symbol="mask")] * (count - len(riders))
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
@@ -148,7 +153,9 @@ class Tickets(Story):
             return head_count(world, "One rider was counted twice, but nobody was erased.", "wait")
         if _count(world) == len(_OTHER):
             return head_count(world, "Rex and Dolly are counted, and will get home tonight.")
-        return head_count(world, _DANGER, "wait")
+        if _count(world):
+            return head_count(world, f"Only {RIDERS[self.writers(world)[-1]]} is counted so far.", "wait")
+        return head_count(world, "Nobody is counted yet.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if office.nothing_lost(world) else "Stranded on the Ferris wheel"
@@ -178,11 +185,11 @@ class _LateWrite(Tickets):
 
     title = "A lock with fencing tokens"
     story = (
-        "Ann counts Rex the dog onto the Ferris wheel, and Bob counts Dolly the pony. "
-        "They take turns with numbered keys, which can expire. "
+        "At closing time, only riders on the tally get off the Ferris wheel. "
+        "Ann and Bob take turns to count them, using numbered keys. "
         "Once key 2 has set the tally, key 1 can’t change it."
     )
-    goal = "Get Rex counted, then erased."
+    goal = "Get Rex the dog counted, then erased."
     normal = "The booth lends Ann a key, and then Bob. Each reads the tally and sets it one higher."
     normal_moves = (
         *_routine("ann"),
@@ -191,7 +198,7 @@ class _LateWrite(Tickets):
         "deliver bob>disk Write",
     )
     prelude = _routine("ann")
-    opening = "Ann read 0 on the tally, and sent “Set to 1”."
+    opening = "Ann read 0, added Rex, and sent “Set to 1”."
     experiments = (
         Experiment(
             "Yesterday’s key",
@@ -259,7 +266,7 @@ class _LateWrite(Tickets):
             return "Two riders, and the tally has said “0” twice."
         if _has_expired("ann", world):
             return "Ann’s key has expired, but she carries on."
-        return _DANGER
+        return "Rex isn’t counted yet."
 
     def _after_a_write(self, world: World) -> str:
         """Say whether the second desk's write would erase the rider who has been counted."""
@@ -375,7 +382,8 @@ def _explain_counter(step: Happening) -> str:
     if request.token == counter.written:
         return "It has seen this write before, so it only repeats its answer."
     if request.count <= counter.count:
-        return f"Key {request.token} is the newest, so the tally obeys, although {clerk}’s count is stale."
+        new, old = RIDERS[str(step.source)], RIDERS[_OTHER[str(step.source)]]
+        return f"Key {request.token} is the newest, so the tally obeys: {new} replaces {old}."
     if _has_expired(str(step.source), step.before):
         return f"{clerk}’s key has expired, but no write has used a newer one, so this write gets in."
     return f"{RIDERS[str(step.source)]} is counted. No older key can set the tally now."
