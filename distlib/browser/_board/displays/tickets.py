@@ -116,7 +116,10 @@ class Tickets(Story):
         if count == 1:
             return [rider(writers[-1], "1 rider: {}", shade=2)]
         riders = [rider(desk, shade=2) for desk in dict.fromkeys(writers)]
-        return riders + [Entry("Ghost", shade=4, symbol="mask")] * (count - len(riders))
+        riders += [Entry("Ghost", shade=4, symbol="mask")] * (count - len(riders))
+        if count > len(RIDERS):  # three names don't fit on a phone
+            return [each._replace(text=str(number)) for number, each in enumerate(riders, 1)]
+        return riders
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing can crash, so the disk doesn't matter
