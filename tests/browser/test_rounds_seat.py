@@ -16,18 +16,25 @@ def scene_after(*keys, change=1):
 
 
 def test_a_slip_in_flight_no_longer_lets_ann_in():
-    scene = scene_after(*CRASH, ANSWER)
+    scene = scene_after(ANSWER)
     assert "keeping Ann out" in str(scene["nodes"])
 
 
-def test_bob_reminds_the_box_office_if_it_crashes_after_he_has_signed():
-    scene = scene_after(BOB_BOOKS[0], SIGNATURE, *CRASH, ANSWER)
+def test_the_last_round_starts_after_the_crash_with_the_promise_only_on_disk():
+    scene = scene_after()
+    assert {letter["text"] for letter in scene["flying"]} == {"Book for Ann", "Hold slip", "I have no slip"}
+    assert "no promise" in str(scene["nodes"])
+    assert str(scene["nodes"]).count("promise to Bob") == 1
+
+
+def test_a_signature_that_follows_the_answer_leaves_the_promise_in_memory():
+    scene = scene_after(BOB_BOOKS[0], ANSWER, SIGNATURE)
     assert "keeping Ann out" in str(scene["nodes"])
 
 
 def test_bob_is_refused_if_his_signature_overtakes_his_answer():
     slip, booking = BOB_BOOKS
-    assert scene_after(*CRASH, slip, SIGNATURE, ANSWER, ANN_BOOKS, booking)["won"]["harm"] == "Signed, sealed, refused"
+    assert scene_after(slip, SIGNATURE, ANSWER, ANN_BOOKS, booking)["won"]["harm"] == "Signed, sealed, refused"
 
 
 def test_asking_bob_fails_only_if_his_slip_is_still_in_flight():

@@ -79,9 +79,16 @@ class _Signature(Message):
 
 @dataclass(frozen=True)
 class SavingOffice(_AskingOffice):
-    """An acceptor that still asks Bob after a crash, but keeps its promise on disk until he acknowledges it."""
+    """An acceptor that keeps its promise on disk until Bob acknowledges it.
+
+    After a crash, it has no promise in memory until Bob replies. It then prefers its disk to his answer.
+    """
 
     is_on_disk: bool = False
+
+    def on_start(self, saved: Any) -> Step[Any]:
+        node, question = super().on_start(saved)
+        return replace(node, promised=node.accepted[0]), question
 
     def on_prepare(self, proposer: str, ballot: int) -> Step[Self]:
         node, reply = super().on_prepare(proposer, ballot)
@@ -94,14 +101,14 @@ class SavingOffice(_AskingOffice):
         if isinstance(message, _Signature):
             return self.erase_promise()
         if isinstance(message, Reminder) and self.is_on_disk:
-            return replace(self, is_closed=False), ()
+            return replace(self, promised=BOBS_BALLOT, is_closed=False), ()
         return super().on_message(source, message)
 
     def erase_promise(self) -> Step[Self]:
-        """Remove the promise from the disk. A closed office also forgets it, and relies on Bob's reply."""
+        """Remove the promise from the disk, but not from memory."""
         if not self.is_on_disk or self.accepted != FREE:
             return self, ()
-        node = replace(self, is_on_disk=False, promised=0 if self.is_closed else self.promised)
+        node = replace(self, is_on_disk=False)
         return node, (Save(replace(node, promised=0, is_closed=False)),)
 
 
@@ -123,6 +130,15 @@ def _slip_is_sent(office: type[_AskingOffice], app: type[RemindingApp]) -> dict[
         "a1": nodes["a1"].on_prepare("q", BOBS_BALLOT),
     }
     return {"nodes": nodes, "start": start, "always": {"slip is honoured": slip_is_honoured}}
+
+
+def _bob_has_answered() -> dict[str, Any]:
+    """Return a game that starts after the crash, with Bob's slip and his "I have no slip" both in flight."""
+    game = _slip_is_sent(SavingOffice, SigningApp)
+    office, save_and_slip = game["start"]["a1"]
+    restarted, _ = office.on_start(office)
+    start = {**game["start"], "q": game["nodes"]["q"].on_message("a1", _Question()), "a1": (restarted, save_and_slip)}
+    return {**game, "start": start, "crashes": 0}
 
 
 class _CheckingSeat(Seat):
@@ -198,36 +214,32 @@ class SavingSeat(_AskingSeat):
     def message(self, message: Any) -> Label:
         return Label("Signature") if isinstance(message, _Signature) else super().message(message)
 
+
+class _SignedSeat(SavingSeat):
+    """Shows Bob being turned away with a slip that he has signed for."""
+
+    goal = "Let Bob sign, then get him turned away."
+
+    def harm(self, world: World) -> str:
+        return super().harm(world) and "Signed, sealed, refused"
+
     def explain(self, step: Happening) -> str:
         saved: Any = step.before.saved["a1"]
         is_on_disk = saved.is_on_disk and saved.accepted == FREE
         if self.harm(step.after):
             return "“Lovely signature, sir, but you told us that you had no slip.”"
-        if step.kind is Kind.CRASH and is_on_disk:
-            return "The promise is safe on disk."
-        if step.kind is Kind.START and is_on_disk:
-            return "It finds the promise on its disk. As always, it stays closed until Bob replies."
         match step.subject:
             case _Signature() if is_on_disk:
-                return "Bob has his slip and can speak for himself, so the office erases its saved promise."
+                return "Bob has his slip and can speak for himself, so the office erases the promise from its disk."
             case _Signature():
                 return "There’s no promise on the disk to erase."
             case Reminder(0) if not step.is_ignored:
                 if is_on_disk:
-                    return "Your old trick fails. The promise is still on disk, so the office still refuses Ann."
+                    return "Your old trick fails: it finds the promise on its disk, and keeps Ann out."
                 return "There’s no promise on disk, so the office takes Bob’s word for it."
-            case Reminder() if not step.is_ignored:
-                return "It reopens, and keeps its promise to Bob."
             case Promise() if not step.is_ignored:
                 return "Bob signs for his slip with a flourish, and sends his booking."
         return super().explain(step)
-
-
-class _SignedSeat(SavingSeat):
-    """Shows Bob being turned away with a slip that he has signed for."""
-
-    def harm(self, world: World) -> str:
-        return super().harm(world) and "Signed, sealed, refused"
 
 
 CHANGES: dict[str, tuple[Change, ...]] = {
@@ -252,15 +264,15 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             boast="Slip in the post? The disk knows. Slip delivered? Bob knows. No gaps!",
             last_word="Nobody lied this time either. I’m starting to dislike honest people.",
             star=0,
-            rule="The office still asks Bob after a crash, but keeps the promise on disk until he signs for his slip.",
-            so_far="Bob’s slip is on its way. The box office will take his word only if it holds no promise.",
+            rule="The promise stays on disk until Bob signs for his slip. The office checks its disk when it reopens.",
+            so_far="A crash has wiped the office’s memory again. It has asked Bob, and he has replied.",
             hint="Bob’s answer is true when he sends it. Must it still be true when it arrives?",
             why=(
                 "Bob’s signature overtook his “I have no slip”. The box office erased the promise from its disk, and "
                 "then believed an answer that was stale: true when sent, but false on arrival."
             ),
             display=_SignedSeat(),
-            arguments=_slip_is_sent(SavingOffice, SigningApp),
+            arguments=_bob_has_answered(),
         ),
     ),
 }

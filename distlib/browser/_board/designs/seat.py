@@ -38,9 +38,10 @@ class _Office(SavingOffice):
     def on_message(self, source: str, message: Message) -> Step[Self]:
         if message == Reminder(0) and self.is_closed and self.is_on_disk and self.accepted == FREE:
             if self.erase == "denied":
-                return replace(self, promised=0, is_closed=False).erase_promise()
+                return replace(self, is_closed=False).erase_promise()
             if self.erase == "sold":
-                return replace(self, is_closed=False), (Send(source, Promise(BOBS_BALLOT, FREE)),)
+                node, _ = super().on_message(source, message)
+                return node, (Send(source, Promise(BOBS_BALLOT, FREE)),)
         return super().on_message(source, message)
 
 
@@ -59,7 +60,7 @@ _NO_SLIP = Move("deliver a1>q _Question", "Bob’s slip is still in flight, so h
 _CRASH = (
     Move(_REQUEST),
     Move("crash a1", "The engineer pulls the plug, but the promise is on disk."),
-    Move("start a1", "The box office finds the promise, and asks Bob."),
+    Move("start a1", "The box office restarts, and asks Bob if he has a slip."),
     _NO_SLIP,
 )
 _BOB_BOOKS = Move(_SLIP, "Now Bob gets his slip, and sends his booking.")
@@ -170,7 +171,7 @@ _DOUBT = (
 BLUEPRINTS = {
     "a promise in memory": Blueprint(
         goal="Never refuse Bob’s slip.",
-        premise="The box office can crash at any moment. It then reads its disk, and asks Bob if he has a slip.",
+        premise="The box office can crash at any moment. It then asks Bob if he has a slip, and checks its disk.",
         decisions=(
             Decision("save", "When is the promise saved?", _SAVES, _PROMISE),
             Decision("erase", "When is it erased from the disk?", _ERASURES, _DOUBT),

@@ -180,7 +180,7 @@ class Seat(Story):
             return f"{self.name(step.name)} prints the ticket, and there are no refunds."
         if step.name == "p":
             return "Ann can’t believe her luck, and sends her booking."
-        return "Bob sends his booking with the slip attached. He isn’t worried about Ann, because he has a guarantee."
+        return "Bob sends his booking with the slip attached."
 
     def stake(self, world: World) -> Stake:
         if self.harm(world):
