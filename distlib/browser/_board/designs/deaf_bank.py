@@ -94,6 +94,8 @@ class _ListeningManager(PizzaOrder):
             return Label("on guard"), Entry("Note: “Refuse the next one”", shade=2, symbol="ban")
         if SMALL in log and log[SMALL].state == tpc.IN_DOUBT:
             return Label("ready with #2", "good"), Entry("$10 in pennies", shade=3, symbol=PENNIES)
+        if SMALL in log and log[SMALL].state == tpc.COMMITTED:
+            return Label("remembers #1 is off", "good"), Entry("$10 paid", shade=2, symbol="check")
         if BIG in log:
             return Label("knows it’s off", "good"), Entry("Note: “#1 is off”", shade=2, symbol="tombstone")
         return Label("no orders"), super().card(name, world)[1]
@@ -185,6 +187,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_PREPARE, "Your first trick: order #1 arrives late. Its number is on his note, so he refuses."),
             Move(_PREPARE, "Your second trick: a duplicate. The note is still there, so he refuses again."),
             Move(_PREPARE_SMALL, "Order #2 isn’t on his note, so he counts out $10."),
+            Move(f"deliver p1>coordinator Vote(transfer {SMALL}", "Alice says “Go ahead” for order #2."),
+            Move(f"deliver coordinator>p1 Decision(transfer {SMALL}", "He pays $10, and Alice gets her dinner."),
         ),
         "why": (
             "The note names order #1, so it stops that order and no other. The manager can’t know when the last "

@@ -248,10 +248,7 @@ class _DeafManager(PizzaOrder):
         ),
     )
     hint = "Her money moves only after “Go ahead”. Can you get Alice to say that once she has cancelled?"
-    why = (
-        "The bank pays only on “Go ahead”, which never follows “Cancel”. "
-        "Getting ready first and then deciding once is called two-phase commit."
-    )
+    why = "The bank pays only on “Go ahead”. As long as Alice has just one order, that never follows “Cancel”."
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
         """Make both participants record what they have ignored. Stored links include such steps by both."""
