@@ -106,7 +106,7 @@ TAKEAWAYS = {
         "Paxos",
         "Paxos is how a group of servers agrees on one value, such as who gets a seat. It typically has three or five "
         "box offices, called acceptors, and a decision needs a majority of them. That works only if every acceptor "
-        "saves its promise to disk before sending it, and never forgets it.",
+        "saves its promise to disk before sending it, and keeps it as long as anyone may rely on it.",
     ),
     "everyone has acknowledged": Takeaway(
         "Total-order broadcast",
