@@ -39,7 +39,8 @@ def test_reordered_directions_break_only_the_second_guarantee():
 def count_after(*phrases):
     """Deliver the edits with these phrases and then the word count, and return the note and the win."""
     edits = [f"deliver s1>s2 Edit(phrase {phrase}" for phrase in phrases]
-    return note_and_win(CHANGES[NAME][1].board(games.arguments(NAME)), *edits, "timer s2", "deliver s2>s1")
+    count = ("timer client", "deliver client>s2", "deliver s2>s1")
+    return note_and_win(CHANGES[NAME][1].board(games.arguments(NAME)), *edits, *count)
 
 
 @pytest.mark.parametrize("phrases", [(), *combinations(EDITS, 3)])

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
@@ -18,7 +18,7 @@ HOPS_IN_A_LOOP = 3  # there, back and there again
 _PHRASES = ("My tutor is", "sort of", "truly", "an old bore", "a real genius")
 """Every phrase that Ann's essay can contain, in reading order."""
 _DRAFT, _FINAL = ("My tutor is", "sort of", "an old bore"), ("My tutor is", "truly", "a real genius")
-_REPORT = SetTimer("report", (10.0, 10.0))
+_CHECK = SetTimer("check", (10.0, 10.0))
 
 
 # The changed protocols ------------------------------------------------------------------------------------------------
@@ -61,6 +61,15 @@ def in_reading_order(phrases: set[str]) -> tuple[str, ...]:
     return tuple(sorted(phrases, key=_PHRASES.index))
 
 
+_EDITS = (Edit("an old bore", is_cut=True), Edit("truly"), Edit("sort of", is_cut=True), Edit("a real genius"))
+"""The edits that turn the draft into the final version, in the order in which Ann made them."""
+
+
+@dataclass(frozen=True)
+class Count(Message):
+    """Client to new server: a request to tell the old server the length of its copy."""
+
+
 @dataclass(frozen=True)
 class WordCount(Message):
     """New server to old server: the length of its copy."""
@@ -83,9 +92,9 @@ class _CountingServer(Node[Any, Any]):
 
     def on_edit(self, server: str, phrase: str, is_cut: bool) -> Any:
         text = Edit(phrase, is_cut).applied_to(self.text)
-        return replace(self, text=text), (Save(text), _REPORT)
+        return replace(self, text=text), (Save(text),)
 
-    def on_timer(self, report: str) -> Any:
+    def on_count(self, client: str) -> Any:
         return self, (Send("s1", WordCount(_word_count(self.text))),)
 
     def on_word_count(self, server: str, words: int) -> Any:
@@ -98,6 +107,14 @@ class Author(Node[Any, Any]):
 
     def on_start(self, saved: None) -> Any:
         return self, ()
+
+
+@dataclass(frozen=True)
+class _CheckingAuthor(Author):
+    """A client that has finished editing, and asks the servers to compare their word counts."""
+
+    def on_timer(self, check: str) -> Any:
+        return self, (Send("s2", Count()), _CHECK)
 
 
 def text_of(world: World, name: str) -> tuple[str, ...]:
@@ -122,13 +139,13 @@ def _hops(world: World) -> int:
 
 def _with_four_edits_in_flight() -> dict[str, Any]:
     """Return a game in which the new server has the draft, and the old server has forwarded the edits to it."""
-    old, new = _CountingServer(_FINAL), _CountingServer(_DRAFT)
-    edits = (Edit("an old bore", is_cut=True), Edit("truly"), Edit("sort of", is_cut=True), Edit("a real genius"))
+    old, new, ann = _CountingServer(_FINAL), _CountingServer(_DRAFT), _CheckingAuthor()
     return {
-        "nodes": {"s1": old, "s2": new, "client": Author()},
+        "nodes": {"s1": old, "s2": new, "client": ann},
         "start": {
-            "s1": (old, (Save(_FINAL), *(Send("s2", edit) for edit in edits))),
-            "s2": (new, (Save(_DRAFT), _REPORT)),
+            "s1": (old, (Save(_FINAL), *(Send("s2", edit) for edit in _EDITS))),
+            "s2": (new, (Save(_DRAFT),)),
+            "client": (ann, (_CHECK,)),
         },
         "messages": "multiset",
         "timers": 2,  # enough to see the check work once, and then to fool it
@@ -156,14 +173,14 @@ class Forwarded(CarefulMove):
     def outlook(self, world: World) -> tuple[str, str]:
         if disks_with_essay(world):
             return super().outlook(world)
-        return "Ann’s save is looking for a home." if _hops(world) else "Ann’s essay is due at nine.", "wait"
+        return f"Times forwarded: {_hops(world)} of {HOPS_IN_A_LOOP}.", "wait"
 
     def harm(self, world: World) -> str:
         return super().harm(world) if no_forwarding_loop(world) else "Round and round it goes"
 
 
 class _Looping(Forwarded):
-    goal = "Make Ann’s save bounce between the servers."
+    goal = "Get Ann’s save forwarded three times."
 
     def explain(self, step: Happening) -> str:
         is_refused = not disks_with_essay(step.after)
@@ -177,22 +194,20 @@ class _Looping(Forwarded):
             case Forward() if is_refused:
                 return "This save looks familiar. The old server still isn’t in charge, so off it goes again."
             case sharding.Write() | Forward():
-                return "This server is in charge, so it writes the essay into Ann’s file. No bouncing needed."
+                return "This server is in charge, so it writes the essay into Ann’s file. The save stops here."
         return super().explain(step)
 
 
 class Counted(Story):
     """Shows both copies of the essay, word for word."""
 
-    goal = "Make Ann hand in the wrong words."
     top = SERVERS
     without_plug = (*SERVERS, "client")
     names = Essay.names
-    timers: ClassVar = {_REPORT.name: "Send word count"}
 
     def status(self, name: str, world: World) -> Label:
         if name == "client":
-            return Label("will hand in the new copy" if text_of(world, "s1") else "has handed it in")
+            return Label("will hand in:" if text_of(world, "s1") else "has handed it in")
         words = _word_count(text_of(world, name))
         return Label(f"{words} words" if words else "now a fish tank")
 
@@ -209,16 +224,33 @@ class Counted(Story):
         return "" if name in SERVERS else None
 
     def message(self, message: Any) -> Label:
-        if isinstance(message, WordCount):
-            return Label(f"I have {message.words} words")
         return Label(f"{'Cut' if message.is_cut else 'Add'} “{message.phrase}”")
+
+
+class _WordCounted(Counted):
+    """Shows Ann's numbered edits, and the word count that is meant to catch a missing one."""
+
+    goal = "Make Ann hand in the wrong words."
+    hides_senders = True
+    timers: ClassVar = {_CHECK.name: "Compare word counts"}
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        return super().action(name, timer, world) if text_of(world, "s1") else ""
+
+    def message(self, message: Any) -> Label:
+        match message:
+            case Count():
+                return Label("Count your words", "wait")
+            case WordCount(words):
+                return Label(f"I have {words} words", "wait")
+        return Label(f"{_EDITS.index(message) + 1}. {super().message(message).text}")
 
     def stake(self, world: World) -> Stake:
         if self.harm(world):
             return Stake(f"Ann hands in “{' '.join(text_of(world, 's2'))}”.", "bad")
         if text_of(world, "s2") == _FINAL:
             return Stake("It worked: the new copy has all four edits.")
-        return Stake("Ann is waiting for the word counts to match.", "wait")
+        return Stake("When they match, Ann hands in the new copy.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if _final_version_is_kept(world) else "Right length, wrong essay"
@@ -234,7 +266,9 @@ class Counted(Story):
                 return f"The old server has {own} words, not {words}. An edit must be missing, so it keeps its copy."
             case WordCount():
                 return "The counts match! The old server wipes its disk, and the new copy goes to the tutor."
-        return "The new server counts the words in its copy, and tells the old server."
+            case Count():
+                return "It sends its word count to the old server."
+        return "Ann asks the new server to count the words in its copy."
 
 
 # The changes ----------------------------------------------------------------------------------------------------------
@@ -243,7 +277,7 @@ class Counted(Story):
 _SHORTCUTS = (
     Change(
         title="Forward the save",
-        boast="No more fish, and no more asking for directions. We have mail forwarding!",
+        boast="No more feeding the fish. A save that goes to the wrong address gets forwarded!",
         last_word="Zero downtime! Both servers have never been busier.",
         star=2,
         rule="A server that isn’t in charge of the file forwards saves to the other server.",
@@ -266,14 +300,14 @@ _SHORTCUTS = (
         boast="No more bouncing. And hold back any edit you like: I count every word.",
         last_word="Seven words out, seven in. I don’t read them, I’m not nosy.",
         star=0,
-        rule="The old server stays in charge until the word counts match. Then Ann hands in the new copy.",
-        so_far="Ann made four edits after her rude draft had moved. The old server saved and forwarded them.",
+        rule="The old server forwards edits, and stays in charge until the word counts match.",
+        so_far="Ann’s essay got through at last, but it’s rude! Her four polite edits are still in flight.",
         why=(
             "“An old bore” and “a real genius” are both three words long, so the count couldn’t tell them apart. "
             "Real systems compare a checksum, a number that depends on what the text says, not just its length."
         ),
         hint="One missing edit changes the count. What about two?",
-        display=Counted(),
+        display=_WordCounted(),
         arguments=_with_four_edits_in_flight(),
     ),
 )

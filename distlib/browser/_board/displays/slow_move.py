@@ -193,8 +193,8 @@ class _SlowMove(_Deadline):
             headline="The guppy ate my homework",
             why=(
                 "Ann’s save arrived after the fish, so it went to a stale (outdated) address. "
-                "Only a server that stores the essay says “Saved”. "
-                "Until one does, Ann keeps her copy, and obeys any directions that arrive."
+                "A server writes to disk and then replies, but a guppy just chews. "
+                "Until Ann gets a reply, she obeys any directions that arrive."
             ),
             last_word="It’s our new liquid-cooled storage.",
             on_loss="A lost save lands nowhere. It has to be delivered.",
