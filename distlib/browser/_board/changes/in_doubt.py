@@ -139,9 +139,9 @@ class _Rebound(Wedding):
         if name == _DAN:
             is_married = _has_married_dan(world)
             suitor = Entry("Ready to elope", symbol="heart")
-            return [Entry("Husband no. 1", shade=1, symbol="rings") if is_married else suitor]
+            return [Entry("Ann’s husband", shade=1, symbol="rings") if is_married else suitor]
         if name in COUPLE and self.harm(world):
-            return [Entry("Ann + Dan + Bob" if name == "p1" else "Husband no. 2", shade=2, symbol="rings")]
+            return [Entry("Ann + Dan + Bob" if name == "p1" else "Also Ann’s husband", shade=2, symbol="rings")]
         if name == "p1" and _has_married_dan(world):
             return [Entry("Ann + Dan", shade=1, symbol="rings")]
         return super().entries(name, world)
@@ -210,8 +210,8 @@ _EVERYBODY_IN_DOUBT = (
         ),
         so_far="The couple’s notes caused panic, so they’re banned. The registrar has Ann’s “I do”, but not Bob’s.",
         why=(
-            "The crash made the registrar forget that she was waiting for Bob, so she mistook an unfinished wedding "
-            "for a finished one. She should have written “Wait for Bob” in the register, which survives a crash."
+            "The crash made the registrar forget that she was waiting for Bob, so she took a blank register to mean "
+            "“Married”. A default must be safe even when a crash has wiped your memory."
         ),
         hint="The registrar hasn’t written down that she is waiting for Bob. What will she tell Ann if she forgets?",
         boast="No more cold feet. Most weddings go ahead, so I’ve made that the default.",
@@ -222,7 +222,7 @@ _EVERYBODY_IN_DOUBT = (
     ),
     Change(
         title="Make it official",
-        rule="No more guessing: only the registrar can cancel. After “It’s off”, Ann says “I do” only to Dan.",
+        rule="No more guessing: only the registrar can cancel. If Ann reads “It’s off”, she elopes with Dan.",
         so_far=(
             "Ann never got her “Do you?”, so wedding 1 is off. Bob can’t take a hint, and wants wedding 2. You can’t "
             "lose messages."

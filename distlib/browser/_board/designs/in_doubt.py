@@ -125,7 +125,7 @@ _NEEDLESS_WAIT: dict[str, Any] = {
     "script": (*_ANN_ASKS, Move(_QUESTION, "The register is blank, so she keeps quiet. The cake grows cobwebs.")),
     "why": (
         "Ann waits for ever, quite needlessly. The registrar always signs the register before she posts “Married”, so "
-        "a blank register proves that she never posted it."
+        "a blank register proves that nobody is married."
     ),
     "last_word": "I do love a long engagement.",
 }
