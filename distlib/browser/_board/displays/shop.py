@@ -118,8 +118,8 @@ class BikeShop(Story):
             hint="The shop works through a to-do list. What if it crashes halfway, and then gets the order again?",
             headline="Paid for, never sent",
             why=(
-                "An order must be written on two disks: the shop’s and the warehouse’s. You crashed the shop after "
-                "the first write, so Mia’s retry looked like a finished job. This is the dual-write problem."
+                "You crashed the shop just after it charged Mia. When she retried, it saw “#1 paid” and skipped "
+                "“Ship #1”. This is the dual-write problem: the order needed two disks, and reached only one."
             ),
             last_word="We remembered to take her money. I always put the important step first.",
             on_loss="Lost messages come in round 2. First, make the shop forget to ask for the bike.",
