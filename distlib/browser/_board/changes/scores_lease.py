@@ -229,7 +229,7 @@ class Live(Scores):
             case Fill() if step.is_ignored:
                 return f"No lease is in {fan}’s name, so the scoreboard refuses the post."
             case Fill(lease=lease) if lease != old.lease:
-                return f"Wrong lease, but the right name, so the post goes up. That uses up lease {old.lease}."
+                return "Wrong lease, but the right name, so the post goes up."
             case Fill():
                 return f"The lease is in {fan}’s name, so the scoreboard posts {new.pages}."
             case site.Get() if new.lease > old.lease:
@@ -308,7 +308,7 @@ _SHORTCUTS = (
         hint="“Goal!” must arrive first, but it cancels Ann’s lease. Could she get another before her score arrives?",
         why=(
             "Ann asked again, so the scoreboard put lease 2 in her name. It checks only names, so it accepted her old "
-            f"{OLD}, which used up lease 2 and left no way to correct it. An outdated value like this is called stale."
+            f"{OLD} from lease 1, after “Goal!” had come and gone. An outdated value like this is called stale."
         ),
         star=1,
         display=_Stale(),

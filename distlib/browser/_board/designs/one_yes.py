@@ -131,7 +131,7 @@ _STORIES: dict[str, dict[str, Any]] = {
         ),
         "why": (
             "The ringmaster can safely call it off, because nobody swings before his “Go!” But once Hugo is ready, "
-            "either order may have been given, so he must ask instead of guessing. That’s two-phase commit."
+            "either order may have been given, so Hugo must ask instead of guessing. That’s two-phase commit."
         ),
         "last_word": "It holds! Now, what do I do with 900 litres of custard?",
     },
