@@ -10,7 +10,7 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import adds_up, voting
 from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
-from distlib.browser._board.displays.horse import MAYOR, RUSTY, SPARKY, Horse, part
+from distlib.browser._board.displays.horse import MAYOR, RUSTY, SPARKY, Horse, has_forgotten, part
 from distlib.browser._board.displays.payments import change_in
 from distlib.node import Map, Message, Save, Send, SetTimer, World
 from distlib.puzzles import banks as mistakes
@@ -20,7 +20,7 @@ JOB = "job"
 """The name of the timer that offers a robot a pizza delivery, and of the log entry that records its acceptance."""
 _BUSY = "busy"
 """The name of the log entry that is present while a robot's sign says BUSY."""
-_MARK = tpc.Entry(tpc.COMMITTED, 0)
+MARK = tpc.Entry(tpc.COMMITTED, 0)
 _DELIVERING = "The horse delivers pizza"
 
 
@@ -89,26 +89,10 @@ class _CheckedBank(mistakes.HastyBank):  # type: ignore[misc]
 
 
 class WorkingRobot(tpc.Bank):  # type: ignore[misc]
-    """A participant that accepts another job unless it is reserved for the transaction."""
-
-    def is_reserved(self) -> bool:
-        return TRANSFER in self.log and self.log[TRANSFER].state != tpc.ABORTED
+    """A participant that is offered one pizza order."""
 
     def await_job(self) -> tuple[SetTimer, ...]:
         return () if JOB in self.log else (SetTimer(JOB, self.timeout),)
-
-    def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
-        if JOB in self.log and transfer not in self.log:
-            return self, (Send(coordinator, tpc.Vote(transfer, "no")),)
-        return super().on_prepare(coordinator, transfer, amount)
-
-    def on_timer(self, name: str) -> Any:
-        if name != JOB:
-            return super().on_timer(name)
-        if self.is_reserved():
-            return self, self.await_job()
-        log = self.log | {JOB: _MARK}
-        return replace(self, log=log), (Save(log),)
 
 
 @dataclass(frozen=True)
@@ -125,15 +109,15 @@ class _RobotWithSign(WorkingRobot):
 
     def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
         if transfer in self.log or _BUSY in self.log:
-            is_promised = transfer in self.log and self.is_reserved()
+            is_promised = transfer in self.log and self.log[transfer].state != tpc.ABORTED
             return self, (Send(coordinator, tpc.Vote(transfer, "yes" if is_promised else "no")),)
-        log = self.log | {_BUSY: _MARK, transfer: tpc.Entry(tpc.IN_DOUBT, amount)}
+        log = self.log | {_BUSY: MARK, transfer: tpc.Entry(tpc.IN_DOUBT, amount)}
         return replace(self, log=log), (Save(log), Send(coordinator, tpc.Vote(transfer, "yes")))
 
     def on_timer(self, name: str) -> Any:
         if _BUSY in self.log:
             return self, self.await_job()
-        log = self.log | {_BUSY: _MARK, JOB: _MARK}
+        log = self.log | {_BUSY: MARK, JOB: MARK}
         return replace(self, log=log), (Save(log),)
 
     def on_message(self, source: str, message: Any) -> Any:
@@ -147,7 +131,7 @@ def _after_delivery() -> dict[str, Any]:
     """Return a game in which Rusty is still locked for an earlier job, whose release is in flight."""
     game = voting(tpc.Coordinator, _RobotWithSign, counted=[SPARKY])
     mayor, (save, *effects) = game["start"][MAYOR]
-    rusty = replace(game["nodes"][RUSTY], log=Map({_BUSY: _MARK}))
+    rusty = replace(game["nodes"][RUSTY], log=Map({_BUSY: MARK}))
     game["start"][MAYOR] = mayor, (save, Send(RUSTY, _JobDone()), *effects)
     game["start"][RUSTY] = rusty, (Save(rusty.log), *rusty.await_job())
     return game
@@ -195,6 +179,13 @@ class _HealthCheck(Horse):
                 return "A yes is no longer enough. The mayor also needs an “All fine” from Rusty."
         return super().explain(step)
 
+    def warning(self, world: World) -> str:
+        if has_forgotten(RUSTY, world):
+            return "Rusty said yes, and forgot its part!"
+        if state_of(RUSTY, world) == tpc.COMMITTED:
+            return "Rusty is dressed, but Sparky needs “Go!”"
+        return "Sparky is dressed, but Rusty needs “Go!”" if state_of(SPARKY, world) == tpc.COMMITTED else ""
+
 
 class Pizza(Horse):
     """Shows the pizza delivery that Rusty can take on."""
@@ -217,9 +208,6 @@ class Pizza(Horse):
             return Label("in costume", "bad")  # the parade may still be waiting for Sparky
         is_working = name == RUSTY and has_job(world)
         return Label("busy", "wait") if is_working else super().status(name, world)
-
-    def disk(self, name: str, saved: Any) -> str:
-        return super().disk(name, saved) or ("pizza order" if JOB in (saved or {}) else "")
 
     def harm(self, world: World) -> str:
         return super().harm(world) if one_job_at_a_time(world) else _DELIVERING
@@ -323,7 +311,7 @@ _VOTE_THEN_SAVE = (
     ),
     Change(
         title="Add a BUSY sign",
-        rule="Rusty also delivers pizza, so it saves BUSY before it takes any job. “Job done” makes it FREE.",
+        rule="Rusty now delivers pizza too. Taking a job makes it BUSY, and “Job done” makes it FREE.",
         so_far=(
             "Saving first has replaced the health check. "
             "Rusty is BUSY with the mayor’s pizza, and won’t take a second job."

@@ -1,49 +1,95 @@
-"""The blueprint for "vote, then save": when a robot votes, and what it does with its promise after a restart."""
+"""The blueprint for "vote, then save": when a robot votes, what it does on restart, and what releases its lock."""
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
 from distlib.browser._board.changes.payments import same_outcome
 from distlib.browser._board.changes.script import Move
-from distlib.browser._board.changes.vote_then_save import JOB, Pizza, WorkingRobot, one_job_at_a_time
+from distlib.browser._board.changes.vote_then_save import JOB, MARK, Pizza, WorkingRobot, one_job_at_a_time
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
+from distlib.browser._board.display import Entry, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.horse import MAYOR, ROBOTS, RUSTY
 from distlib.browser._board.displays.payments import REQUEST
-from distlib.node import Map, Save, World
+from distlib.node import Map, Message, Save, Send, World
 from distlib.puzzles import tpc as chapter
+
+_OLD_PIZZA, _HORSE, _NEW_PIZZA = "pizza", "horse", "new pizza"
+"""The jobs that can hold a robot's lock. The first is the mayor's pizza, which Rusty has just delivered."""
+
+
+def _lock_in(log: Map) -> str:
+    """Return the name of the log entry that is the robot's lock, or an empty string if the robot is free."""
+    return next((name for name in log if name.startswith("BUSY")), "")
+
+
+@dataclass(frozen=True)
+class _JobDone(Message):
+    """A notice that the named job has ended."""
+
+    job: str
 
 
 @dataclass(frozen=True)
 class _Robot(WorkingRobot):
-    """A participant whose `order` says when it sends its vote, and whose `recovery` says what it does after a crash."""
+    """A participant that saves a lock along with each job.
 
-    log: Map = Map()  # on disk: the parade and the pizza order
+    `order` says when it sends its vote, and `recovery` what it does after a crash. `release` says how it guards against
+    a duplicate release: by a list in "memory", or by the job's "name" on the lock.
+    """
+
+    log: Map = Map()  # on disk: the lock, the parade and the pizza order
     order: str = "after"
     recovery: str = "hold"
+    release: str = "name"
     delivers_pizza: bool = False
-    is_lock_lifted: bool = False  # in memory: whether it restarted in doubt and didn't reacquire its lock
+    finished: frozenset[str] = frozenset()  # in memory: the jobs whose release has arrived
+
+    def lock_for(self, job: str) -> str:
+        return f"BUSY: {job}" if self.release == "name" else "BUSY"
 
     def on_start(self, saved: Map | None) -> Any:
         node, effects = super().on_start(saved)
         if node.in_doubt() and self.recovery == "go":
             node, effects = node.settle(TRANSFER, tpc.COMMITTED)
-        elif node.in_doubt() and self.recovery == "ask":
-            node = replace(node, is_lock_lifted=True)
         return node, (*effects, *(node.await_job() if self.delivers_pizza else ()))
 
-    def is_reserved(self) -> bool:
-        return super().is_reserved() and not (self.is_lock_lifted and self.in_doubt())
-
     def on_prepare(self, coordinator: str, transfer: str, amount: int) -> Any:
-        node, effects = super().on_prepare(coordinator, transfer, amount)
+        if transfer in self.log:
+            return super().on_prepare(coordinator, transfer, amount)
+        if _lock_in(self.log):
+            return self, (Send(coordinator, tpc.Vote(transfer, "no")),)
+        locked = replace(self, log=self.log | {self.lock_for(_HORSE): MARK})
+        node, effects = tpc.Bank.on_prepare(locked, coordinator, transfer, amount)
         if self.order == "during":  # a save takes effect only when the disk finishes, which may be after the vote
             effects = tuple(sorted(effects, key=lambda effect: isinstance(effect, Save)))
         return node, effects
+
+    def settle(self, transfer: str, state: str) -> Any:
+        is_released = state == tpc.ABORTED and self.in_doubt()
+        node = replace(self, log=self.log - {self.lock_for(_HORSE)}) if is_released else self
+        return tpc.Bank.settle(node, transfer, state)
+
+    def on_timer(self, name: str) -> Any:
+        if name != JOB:
+            return super().on_timer(name)
+        if _lock_in(self.log):
+            return self, self.await_job()
+        log = self.log | {self.lock_for(_NEW_PIZZA): MARK, JOB: MARK}
+        return replace(self, log=log), (Save(log),)
+
+    def on_message(self, source: str, message: Message) -> Any:
+        if not isinstance(message, _JobDone):
+            return super().on_message(source, message)
+        if message.job in self.finished:
+            return self, ()
+        node = replace(self, finished=self.finished | {message.job}) if self.release == "memory" else self
+        log = self.log - {self.lock_for(message.job)}
+        return (node, ()) if log == self.log else (replace(node, log=log), (Save(log),))
 
 
 def _all_or_nothing(world: World) -> bool:
@@ -53,7 +99,24 @@ def _all_or_nothing(world: World) -> bool:
 
 
 class _Parade(Pizza):
-    """Adds the mayor's timeout, and a restarted robot's question to the mayor."""
+    """Adds the mayor's timeout, a restarted robot's question to the mayor, and Rusty's lock."""
+
+    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+        log: Any = world.saved[name] or Map()
+        if name == RUSTY and [*log] == [_lock_in(log)]:
+            return [Entry("Mayor’s pizza", shade=3, symbol="pizza")]
+        return super().entries(name, world)
+
+    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+        if name != RUSTY or node.release != "memory":
+            return None
+        return [("", "“Job done”")] if node.finished else []
+
+    def disk(self, name: str, saved: Any) -> str:
+        return (_lock_in(saved or Map()) or "FREE") if name == RUSTY else ""
+
+    def message(self, message: Any) -> Label:
+        return Label("Job done", symbol="pizza") if isinstance(message, _JobDone) else super().message(message)
 
     def timer(self, name: str, timer: Hashable) -> str:
         return "Give up" if name == MAYOR else super().timer(name, timer)
@@ -67,10 +130,15 @@ _QUESTION, _PIZZA = "deliver coordinator>p1 Prepare", f"timer p1 {JOB}"
 _TELL_RUSTY, _TELL_SPARKY = "deliver coordinator>p1 Decision", "deliver coordinator>p2 Decision"
 _CRASH = Move(_QUESTION, "Rusty saves its promise and says yes, and the engineer pulls the plug.", 2)
 _GO = Move("deliver p1>coordinator Vote", "That’s a yes from each end, so the mayor shouts “Go!”")
+_JOB_DONE = "deliver coordinator>p1 _JobDone"
+_BUSY_SO_FAR = "Sparky has promised to be the head. Rusty is BUSY with the mayor’s pizza."
+_FREE_SO_FAR = "Sparky has promised to be the head. The mayor is asking Rusty to be the tail."
 
 _ENDINGS: dict[str, dict[str, Any]] = {
     "during": {
+        "so_far": _FREE_SO_FAR,
         "script": (
+            Move(_JOB_DONE),
             Move(_QUESTION, "Rusty says yes, and the engineer pulls the plug while the disk is still writing.", 1),
             _GO,
         ),
@@ -81,7 +149,9 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         "last_word": "It was 99% saved. I do love a progress bar.",
     },
     "go": {
+        "so_far": _FREE_SO_FAR,
         "script": (
+            Move(_JOB_DONE),
             _CRASH,
             Move("timer coordinator", "The engineer delays that yes until the mayor gives up and calls it off."),
             Move(_TELL_SPARKY),
@@ -93,31 +163,37 @@ _ENDINGS: dict[str, dict[str, Any]] = {
         ),
         "last_word": "Such a loyal robot. Such a short horse.",
     },
-    "ask": {
+    "memory": {
+        "so_far": _BUSY_SO_FAR,
         "script": (
+            Move(_JOB_DONE, "The mayor has the pizza. Rusty is FREE, and adds “Job done” to its list."),
             _CRASH,
             _GO,
-            Move("start p1", "Rusty finds its promise, and asks the mayor whether the horse is still on."),
-            Move(_PIZZA, "The engineer orders a pizza. Rusty has had no answer yet, so it takes the order."),
+            Move("start p1", "Rusty’s disk still says BUSY, but the list in its memory is gone."),
+            Move(_JOB_DONE, "The engineer duplicates the old “Job done”. It looks new, so Rusty is FREE again."),
+            Move(_PIZZA, "The engineer orders a pizza. Rusty is FREE, so it takes the order."),
         ),
         "why": (
-            "While Rusty is waiting for news, the mayor may already have shouted “Go!” If Rusty takes a pizza order "
-            "in the meantime, it has committed to two jobs."
+            "A crash wipes Rusty’s memory, and the list with it. After that, a duplicate “Job done” looks new, and "
+            "frees Rusty from its promise to be the tail."
         ),
-        "last_word": "I delayed one little question, and I got lunch out of it.",
+        "last_word": "Your trick, plus one goat, and I got lunch out of it.",
     },
-    "hold": {
+    "name": {
+        "so_far": _BUSY_SO_FAR,
         "script": (
+            Move(_JOB_DONE, "This “Job done” is about the pizza, and so is the BUSY sign. Rusty is FREE."),
             _CRASH,
             _GO,
             Move("start p1", "This time, the promise is on its disk. Rusty asks the mayor for news, and waits."),
+            Move(_JOB_DONE, "The engineer duplicates the pizza’s “Job done”. The sign says “horse”, so it stays up."),
             Move(_PIZZA, "The engineer orders a pizza. “Sorry, I’m a horse today.”"),
             Move(_TELL_RUSTY, "Rusty knows its part and has no pizza to deliver, so it climbs into the tail."),
             Move(_TELL_SPARKY, "Sparky takes the head. The crash only made the parade late."),
         ),
         "why": (
-            "Rusty saves before it says yes, so no crash can erase a promise that the mayor has heard. That’s "
-            "write-ahead logging. And because only the mayor knows the outcome, Rusty stays BUSY until it is told."
+            "Rusty saves before it says yes, so no crash can erase its promise. That’s write-ahead logging. It then "
+            "waits for the mayor’s decision, and its lock names the job, so an old “Job done” can’t free it."
         ),
         "last_word": "It’s slow, it’s right, and I never got my pizza.",
     },
@@ -125,15 +201,21 @@ _ENDINGS: dict[str, dict[str, Any]] = {
 """Each attack and its explanation, keyed by the option that determines the verdict."""
 
 
-def _draft(order: str, recovery: str) -> Draft:
-    nodes = chapter.banks(2, bank=partial(_Robot, order=order, recovery=recovery))
-    nodes[RUSTY] = replace(nodes[RUSTY], delivers_pizza=True)
+def _draft(order: str, recovery: str, release: str) -> Draft:
+    nodes = chapter.banks(2, bank=partial(_Robot, order=order, recovery=recovery, release=release))
+    rusty = nodes[RUSTY] = replace(nodes[RUSTY], delivers_pizza=True)
+    log = Map({rusty.lock_for(_OLD_PIZZA): MARK})
+    mayor, effects = nodes[MAYOR].on_start(None)
+    start = {
+        RUSTY: (replace(rusty, log=log), (Save(log), *rusty.await_job())),
+        MAYOR: (mayor, (*effects, Send(RUSTY, _JobDone(_OLD_PIZZA)))),
+    }
     claims = {"all or nothing": _all_or_nothing, "one job at a time": one_job_at_a_time}
-    ending = _ENDINGS[recovery if order == "after" else order]
+    ending = _ENDINGS[order if order == "during" else recovery if recovery == "go" else release]
     return Draft(
         display=_Parade(),
-        arguments={"nodes": nodes, "always": claims},
-        so_far="Sparky has promised to be the head. The mayor is asking Rusty to be the tail.",
+        arguments={"nodes": nodes, "start": start, "always": claims},
+        so_far=ending["so_far"],
         script=(*_SPARKY_VOTES, *ending["script"]),
         why=ending["why"],
         last_word=ending["last_word"],
@@ -162,14 +244,26 @@ BLUEPRINTS = {
                 "recovery",
                 "What does Rusty do after a crash?",
                 (
-                    Option("go", "On restart, join the parade", "A promise is a promise, so off it trots.", "pony"),
                     Option("hold", "On restart, ask and sit idle", "No pizzas until the mayor answers.", "pause"),
-                    Option("ask", "On restart, ask and keep working", "Pizzas until the mayor answers.", "pizza"),
+                    Option("go", "On restart, join the parade", "A promise is a promise, so off it trots.", "pony"),
                 ),
                 (
                     Panel("rusty/shocked goat", "Rusty saves its promise and says yes. The goat bites."),
-                    Panel("rusty/worried floppy-disk", "Rusty restarts an hour later. Its disk says “I’m the tail”."),
+                    Panel("rusty/worried floppy-disk", "Rusty restarts an hour later. Its promise is on disk."),
                     Panel("telephone pizza", "No word from the mayor. The phone rings: “One pizza!”"),
+                ),
+            ),
+            Decision(
+                "release",
+                "How does Rusty spot an old “Job done”?",
+                (
+                    Option("memory", "Remember each “Job done”", "Rusty keeps a list of them in memory.", "check"),
+                    Option("name", "Name the job on the sign", "“Job done” must match the BUSY sign.", "ticket"),
+                ),
+                (
+                    Panel("mayor/happy pizza", "The mayor gets a pizza, and sends “Job done”."),
+                    Panel("rusty/happy tail", "Rusty promises to be the tail, so it’s BUSY again."),
+                    Panel("envelope goat", "A duplicate “Job done” is on its way. So is the goat."),
                 ),
             ),
         ),

@@ -90,6 +90,8 @@ class Horse(Story):
             return [Entry("Two heads", shade=2, symbol="heads")]
         if len(_robots_that_are(tpc.COMMITTED, world)) == len(ROBOTS):
             return [Entry(f"The {end}", shade=2, symbol="pony")]
+        if record.state == tpc.IN_DOUBT and not harm:
+            return [Entry(f"Will be the {end}", shade=2, is_firm=False, symbol=end)]
         is_parading = record.state == tpc.COMMITTED and bool(harm)
         return [Entry(harm if harm == _HALF else f"Horse’s {end}", shade=2, is_firm=is_parading, symbol=end)]
 
