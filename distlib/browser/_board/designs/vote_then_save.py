@@ -170,7 +170,7 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             _CRASH,
             _GO,
             Move("start p1", "Rusty’s disk still says BUSY, but the list in its memory is gone."),
-            Move(_JOB_DONE, "The engineer duplicates the old “Job done”. It looks new, so Rusty is FREE again."),
+            Move(_JOB_DONE, "The duplicate looks new, so Rusty is FREE again."),
             Move(_PIZZA, "The engineer orders a pizza. Rusty is FREE, so it takes the order."),
         ),
         "why": (
@@ -182,11 +182,11 @@ _ENDINGS: dict[str, dict[str, Any]] = {
     "name": {
         "so_far": _BUSY_SO_FAR,
         "script": (
-            Move(_JOB_DONE, "This “Job done” is about the pizza, and so is the BUSY sign. Rusty is FREE."),
+            Move(_JOB_DONE, "That’s about the pizza, and so is the BUSY sign, so Rusty is FREE."),
             _CRASH,
             _GO,
             Move("start p1", "This time, the promise is on its disk. Rusty asks the mayor for news, and waits."),
-            Move(_JOB_DONE, "The engineer duplicates the pizza’s “Job done”. The sign says “horse”, so it stays up."),
+            Move(_JOB_DONE, "That’s about the pizza, but the sign says “horse”, so Rusty stays BUSY."),
             Move(_PIZZA, "The engineer orders a pizza. “Sorry, I’m a horse today.”"),
             Move(_TELL_RUSTY, "Rusty knows its part and has no pizza to deliver, so it climbs into the tail."),
             Move(_TELL_SPARKY, "Sparky takes the head. The crash only made the parade late."),
