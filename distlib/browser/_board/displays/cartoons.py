@@ -122,7 +122,7 @@ CARTOONS = {
     "Half a horse": "drum tail trumpet",
     "A parade with no horse": "-head drum -tail",
     "A horse with two heads": "drum heads trumpet",
-    "The horse delivers pizza": "pizza horse motor-scooter",
+    "The horse delivers pizza": "pizza tail motor-scooter",
     "One whole horse": "drum horse trumpet",
     # The puppy
     "One lap, one guppy": "chequered-flag tropical-fish trophy",
