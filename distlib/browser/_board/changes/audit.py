@@ -326,7 +326,7 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             rule="If the count reaches two, the Tower guard is asked again.",
             so_far=(
                 "The Queen is in jail, so the guards move the crown by throwing it. "
-                "The Tower said “It’s here”, and passed the question on."
+                "The Tower said “It’s here”, then forwarded the question."
             ),
             why=(
                 "The crown left and came back, so the Tower looked as if nothing had happened. That’s called the ABA "

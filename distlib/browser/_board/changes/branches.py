@@ -70,7 +70,7 @@ class ObedientBranch(MarkingBranch):
 
 @dataclass(frozen=True)
 class RelayingBranch(MarkingBranch):
-    """A branch that has counted. It adds anybody's late money until the shared marker arrives, and passes that on."""
+    """A branch that has counted. It adds any late money until the shared marker arrives, then forwards the marker."""
 
     def on_marker(self, sender: str) -> Step[Self]:
         return replace(self, awaiting_marker=frozenset()), tuple(Send(each, snapshot.Marker()) for each in self.others)
@@ -92,7 +92,7 @@ def adds_up(world: World) -> bool:
 
 
 def _ends_right(world: World) -> bool:
-    """A final total is exactly $300."""
+    """The total, once final, is exactly $300."""
     return not is_final(world) or adds_up(world)
 
 

@@ -77,7 +77,7 @@ class NumberingFriend(Friend):
 
 @dataclass(frozen=True)
 class _SlowTypist(NumberingFriend):
-    """A member that, if it is Bob, holds back its post until a timer fires or it has another post to acknowledge."""
+    """A group member. Bob delays his post until a timer fires or he has to acknowledge Cat's."""
 
     draft: tuple[Any, ...] = ()  # the script, until it is sent
 
@@ -166,7 +166,7 @@ class _Updating(Numbers):
             return "Bob’s “Pizza” goes out as #1."
         if step.subject == RESTART:
             if old.draft:
-                return "Bob’s phone restarts with 12 new emoji. It counts from #1, as it would have anyway."
+                return "Bob’s phone restarts with 12 new emoji. It hasn’t texted yet, so it’s still on #1."
             news = "Bob’s phone restarts with 12 new emoji, and counts from #1 again."
             return f"{news} But “Got it” has already gone out as #2." if has_seen(old, "cat") else news
         if old.draft and step.source == "cat":
@@ -193,7 +193,7 @@ class _Updating(Numbers):
 NUMBERING = Change(
     title="Number the texts",
     rule="Each phone numbers its texts. Friends read them in that order, and skip repeats.",
-    so_far="Bob is still typing “Pizza”. His phone has an update to install, which will restart it.",
+    so_far="Bob is still typing “Pizza”. His phone needs to restart to install an update.",
     hint="Watch the next number on Bob’s card. Could “Got it” look like his first text?",
     why=(
         "You restarted Bob’s phone between his two texts, so both were #1. Ann read “Got it”, and saw no gap where "

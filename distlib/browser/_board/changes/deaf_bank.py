@@ -245,7 +245,7 @@ _DEAF_BANK = (
         so_far="Alice ordered 100 pizzas ($1,000), said “Cancel that”, and ordered just one ($10) instead.",
         hint="Alice says “Go ahead” only after “$10 ready”. Could a different order be on the desk by then?",
         why=(
-            "You swapped the orders, so the “Go ahead” for $10 paid the cancelled $1,000. Round 1’s guarantee held "
+            "You swapped the orders, so the “Go ahead” for $10 released the cancelled $1,000. Round 1’s guarantee held "
             "because Alice had just one order. With two, every message needs an order number, or transaction ID."
         ),
         boast="No more shredder, so duplicates won’t fool him. I’ve shrunk his desk instead.",

@@ -211,7 +211,7 @@ _EVERYBODY_IN_DOUBT = (
         so_far="The couple’s notes caused panic, so they’re banned. The registrar has Ann’s “I do”, but not Bob’s.",
         why=(
             "The crash made the registrar forget that she was waiting for Bob, so she took a blank register to mean "
-            "“Married”. A default must be safe even when a crash has wiped your memory."
+            "“Married”. A default must be safe even after a crash has wiped memory."
         ),
         hint="The registrar hasn’t written down that she is waiting for Bob. What will she tell Ann if she forgets?",
         boast="No more cold feet. Most weddings go ahead, so I’ve made that the default.",

@@ -81,7 +81,7 @@ class _Signature(Message):
 class SavingOffice(_AskingOffice):
     """An acceptor that keeps its promise on disk until Bob acknowledges it.
 
-    After a crash, it has no promise in memory until Bob replies. It then prefers its disk to his answer.
+    After a crash, it has no promise in memory until Bob replies. A promise on disk then overrides his answer.
     """
 
     is_on_disk: bool = False
@@ -235,7 +235,7 @@ class _SignedSeat(SavingSeat):
                 return "There’s no promise on the disk to erase."
             case Reminder(0) if not step.is_ignored:
                 if is_on_disk:
-                    return "Your old trick fails: it finds the promise on its disk, and keeps Ann out."
+                    return "Your old trick fails: the office finds the promise on disk and keeps Ann out."
                 return "There’s no promise on disk, so the office takes Bob’s word for it."
             case Promise() if not step.is_ignored:
                 return "Bob signs for his slip with a flourish, and sends his booking."

@@ -189,11 +189,11 @@ CHANGES: dict[str, tuple[Change, ...]] = {
             title="Keep a reminder",
             boast="Go on, crash my shop again. It leaves itself a reminder now.",
             last_word="We’ve also sent her a voucher, for the disappointment.",
-            rule="The shop retries “Ship #1” until answered. An empty shelf means “Sold out” and a refund.",
+            rule="The shop retries “Ship #1” until it hears back. An empty shelf means “Sold out” and a refund.",
             so_far="Mia is buying the last bike. To answer the shop, the warehouse looks at its shelf.",
             hint="Who could buy the last bike before a “Ship #1” arrives? The shop acts on the first answer it gets.",
             why=(
-                "One “Ship #1” took the last bike. The warehouse answered the duplicate from its shelf, not its disk: "
+                "One “Ship #1” took the last bike. For the duplicate, the warehouse checked its shelf, not its disk: "
                 "“Sold out”. A request should be idempotent: a duplicate changes nothing, and gets the same answer."
             ),
             star=1,

@@ -67,7 +67,7 @@ _EDITS = (Edit("an old bore", is_cut=True), Edit("truly"), Edit("sort of", is_cu
 
 @dataclass(frozen=True)
 class Count(Message):
-    """Client to new server: a request to tell the old server the length of its copy."""
+    """Client to new server: a request to send its word count to the old server."""
 
 
 @dataclass(frozen=True)
@@ -250,7 +250,7 @@ class _WordCounted(Counted):
             return Stake(f"Ann hands in “{' '.join(text_of(world, 's2'))}”.", "bad")
         if text_of(world, "s2") == _FINAL:
             return Stake("It worked: the new copy has all four edits.")
-        return Stake("When they match, Ann hands in the new copy.", "wait")
+        return Stake("When the counts match, Ann hands in the new copy.", "wait")
 
     def harm(self, world: World) -> str:
         return "" if _final_version_is_kept(world) else "Right length, wrong essay"

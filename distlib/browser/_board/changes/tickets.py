@@ -34,7 +34,7 @@ class PromptDesk(office.Worker):  # type: ignore[misc]
 
 
 class _Desk(PromptDesk):
-    """A worker that writes when the player says so, as in the first round, and stops at any acknowledgement."""
+    """A worker that writes when the player says so, as in round 1, and stops on any acknowledgement."""
 
     on_count = office.Worker.on_count
 

@@ -163,7 +163,7 @@ _STOP = Decision(
     "When should Ann stop adding?",
     (
         Option("first", "Stop adding at the first marker", "She adds nothing more.", "bolt"),
-        Option("last", "Stop adding at the last marker", "She still adds Bob’s money and Cat’s.", "parcel"),
+        Option("last", "Stop adding at the last marker", "She still adds money from Bob and Cat.", "parcel"),
         Option("each", "Stop adding friend by friend", "She still adds Cat’s money, but not Bob’s.", "lens"),
     ),
     (

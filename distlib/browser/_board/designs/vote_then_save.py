@@ -38,8 +38,8 @@ class _JobDone(Message):
 class _Robot(WorkingRobot):
     """A participant that saves a lock along with each job.
 
-    `order` says when it sends its vote, and `recovery` what it does after a crash. `release` says how it guards against
-    a duplicate release: by a list in "memory", or by the job's "name" on the lock.
+    `order` says when it sends its vote, and `recovery` what it does after a crash. `release` says how it detects a
+    duplicate release: with a list in "memory", or with the job's "name" on the lock.
     """
 
     log: Map = Map()  # on disk: the lock, the parade and the pizza order
@@ -182,17 +182,17 @@ _ENDINGS: dict[str, dict[str, Any]] = {
     "name": {
         "so_far": _BUSY_SO_FAR,
         "script": (
-            Move(_JOB_DONE, "That’s about the pizza, and so is the BUSY sign, so Rusty is FREE."),
+            Move(_JOB_DONE, "The message and the BUSY sign both say “pizza”, so Rusty is FREE."),
             _CRASH,
             _GO,
             Move("start p1", "This time, the promise is on its disk. Rusty asks the mayor for news, and waits."),
-            Move(_JOB_DONE, "That’s about the pizza, but the sign says “horse”, so Rusty stays BUSY."),
+            Move(_JOB_DONE, "The duplicate says “pizza”, but the sign says “horse”, so Rusty stays BUSY."),
             Move(_PIZZA, "The engineer orders a pizza. “Sorry, I’m a horse today.”"),
             Move(_TELL_RUSTY, "Rusty knows its part and has no pizza to deliver, so it climbs into the tail."),
             Move(_TELL_SPARKY, "Sparky takes the head. The crash only made the parade late."),
         ),
         "why": (
-            "Rusty saves before it says yes, so no crash can erase its promise. That’s write-ahead logging. It then "
+            "Rusty saves before it says yes, so no crash can erase its promise. That’s write-ahead logging. Rusty then "
             "waits for the mayor’s decision, and its lock names the job, so an old “Job done” can’t free it."
         ),
         "last_word": "It’s slow, it’s right, and I never got my pizza.",

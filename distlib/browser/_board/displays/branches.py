@@ -203,7 +203,7 @@ class _Markers(Friends):
                 return f"{friend} counts ${node.balance} and mails “Count!” to the others."
             case snapshot.Marker() if node.recorded is None:
                 other = self.name("c" if step.name == "b" else "b")
-                return f"{friend} counts ${node.balance}, and mails {other} “I’ve counted”."
+                return f"{friend} counts ${node.balance}, and mails “I’ve counted” to {other}."
             case snapshot.Marker() if _is_open(step.name, step.before) and not _is_open(step.name, step.after):
                 payer = self.name(PAYERS[step.name])
                 return f"Now {friend} knows that {payer} has counted."
@@ -272,7 +272,7 @@ class _Savings(_Markers):
     story = (
         "Ann, Bob and Cat have saved exactly $300 for a puppy. Ann wants to check that it’s all there, but Bob is "
         "about to mail Cat $20. Mail from one friend to another arrives in order. Bob and Cat count as soon "
-        "as any letter arrives, and then mail each other “I’ve counted”."
+        "as any letter arrives, then mail “I’ve counted” to each other."
     )
     goal = "Get a final total that isn’t $300."
     prelude = ("timer a b", "deliver a>b Money", "timer a look")

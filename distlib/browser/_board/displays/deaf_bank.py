@@ -248,7 +248,7 @@ class _DeafManager(PizzaOrder):
         ),
     )
     hint = "Her money moves only after “Go ahead”. Can you get Alice to say that once she has cancelled?"
-    why = "The bank pays only on “Go ahead”. As long as Alice has just one order, that never follows “Cancel”."
+    why = "The bank pays only on “Go ahead”. With just one order, Alice never says that after “Cancel”."
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
         """Make both participants record what they have ignored. Stored links include such steps by both."""

@@ -47,7 +47,7 @@ def _is_abandoned(name: str, world: World) -> bool:
 
 
 def _loose_end(world: World) -> str:
-    """Return a question about the query that Ann has left in flight, once Bob has been told to wait."""
+    """Return a hint about Ann's in-flight query, once Bob has been told to wait."""
     is_ringing = has_called("r1", world) and not (_has_ann_hung_up(world) or _has_sent(world, site.Row))
     return "Could her last call still save Bob?" if is_ringing and "Bob" in told(world, site.Wait) else ""
 
@@ -86,7 +86,7 @@ def _is_refusal(step: Happening) -> bool:
 
 
 class Locked(Scores):
-    """The story of a lock that never expires, told as a turn to phone the reporter."""
+    """The story of a lock that never expires, in which fans take turns phoning the reporter."""
 
     title = "A page for two"
     plays_on = True
@@ -102,7 +102,7 @@ class Locked(Scores):
     experiments = (
         Experiment(
             "Join the queue",
-            "Get one fan refused because it’s the other’s turn.",
+            "Get one fan turned away during the other’s turn.",
             "The scoreboard says “Wait”, which spares the reporter a second call.",
             _is_refusal,
         ),

@@ -109,7 +109,7 @@ class Tickets(Story):
         return [rider(name, "Must count {}", is_firm=False)]
 
     def _tally(self, world: World) -> Sequence[Entry]:
-        """Draw the riders whom the count includes, with a ghost for a rider who was counted twice."""
+        """Draw the riders included in the count, with a ghost for a rider who was counted twice."""
         count, writers = _count(world), self.writers(world)
         if not count:
             return [Entry(_riders(0), shade=2, is_firm=False, symbol="blank")]
@@ -189,7 +189,7 @@ class _LateWrite(Tickets):
     title = "A lock with fencing tokens"
     story = (
         "At closing time, only riders on the tally get off the Ferris wheel. "
-        "Ann and Bob take turns to count them, using numbered keys. "
+        "Ann and Bob take turns counting riders, using numbered keys. "
         "Once key 2 has set the tally, key 1 can’t change it."
     )
     goal = "Get Rex the dog counted, then erased."
