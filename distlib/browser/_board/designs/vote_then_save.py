@@ -192,8 +192,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_TELL_SPARKY, "Sparky takes the head. The crash only made the parade late."),
         ),
         "why": (
-            "Rusty saves before it says yes, so no crash can erase its promise. That’s write-ahead logging. Rusty then "
-            "waits for the mayor’s decision, and its lock names the job, so an old “Job done” can’t free it."
+            "Rusty saves before it says yes, so no crash can erase a yes it has sent. That’s write-ahead logging. "
+            "Rusty then waits for the mayor’s decision, and its lock names the job, so an old “Job done” can’t free it."
         ),
         "last_word": "It’s slow, it’s right, and I never got my pizza.",
     },
