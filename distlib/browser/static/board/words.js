@@ -145,7 +145,7 @@ dsBoard.WORDS = {
   breakOrSkip: "Can you find out how it breaks? If you’d rather not, skip to the true one.",
   checkLast: "Check the last guarantee",
   leftover: "The other one is false:",
-  breakLeftover: "Break it",
+  breakLeftover: "Disprove it",
   mustHold: "Attack it as much as you like. The *model checker* can then try every other attack for you.",
   stillStanding: "It has held so far. Keep trying, or let the *model checker* try every attack for you.",
   attackingGuarantee: "A program called a model checker now tries every possible attack on this guarantee: *{text}*",
