@@ -465,7 +465,7 @@ def test_the_legend_explains_how_to_lose_a_message_only_if_one_is_in_flight(page
 
 def test_the_legend_mentions_resend_even_in_a_round_that_is_won_without_it(page):
     page.goto("/book/puzzles.html")
-    assert "Tap Resend to duplicate a message." in board_of(page, "a bank times out").locator(".db-key").inner_text()
+    assert "Resend can copy a delivered message." in board_of(page, "a bank times out").locator(".db-key").inner_text()
 
 
 def test_a_round_that_opens_without_mail_says_how_to_deliver_the_first_envelope(page):

@@ -170,7 +170,8 @@ class _Updating(Numbers):
             news = "Bob’s phone restarts with 12 new emoji, and counts from #1 again."
             return f"{news} But “Got it” has already gone out as #2." if has_seen(old, "cat") else news
         if old.draft and step.source == "cat":
-            return f"Sushi? Bob quickly texts “#1 Pizza”, then “#2 Got it”.{' Off he goes.' if dinner_of(new) else ''}"
+            reply = "Sushi? Bob quickly texts “#1 Pizza”, then “#2 Got it”."
+            return f"{reply} Off he goes." if dinner_of(new) else reply
         number = step.subject.number
         if number < old.expected(step.source):
             return (

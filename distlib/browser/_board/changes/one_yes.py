@@ -252,8 +252,7 @@ _ONE_YES = (
         title="Take a roll call",
         rule="Whenever both names are ticked, the ringmaster shouts “Go!” If he times out, he shouts “It’s off”.",
         so_far=(
-            "He now ticks names instead of counting calls. Lola has called “Ready!” "
-            "Acrobats obey the first order that reaches them."
+            "The ringmaster now ticks names. Lola has called “Ready!” Acrobats obey the first order that reaches them."
         ),
         hint="Only “It’s off” sends an acrobat home now. Can you make the ringmaster give both orders?",
         why=(

@@ -130,7 +130,7 @@ class Ringing(Scores):
         if name == "r2":
             return Label("still waiting", tone)
         if node.has_call_waiting:
-            return Label("caller on hold", tone)
+            return Label("busy, a call is waiting", tone)
         return Label("line busy", tone) if name == "r1" or node.is_checking else Label("line free")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:

@@ -373,7 +373,7 @@ _SHORT_LOG = (
         so_far="Alice (request #7) and Dan (#8) have rooms on hold. Dan is driving, but Alice’s flight is sold out.",
         hint="Suppose the hotel misses “Cancel”, and has to ask. What could change the agent’s answer?",
         why=(
-            "You kept “Cancel” from the hotel, so it asked about #7. By then Dan’s booking had moved the log to "
+            "The hotel didn’t get “Cancel”, so it asked about #7. By then Dan’s booking had moved the log to "
             "“booked up to #8”, which wrongly includes #7. This log has no way to say “#8 is booked, but #7 isn’t”."
         ),
         boast="I cancel properly, I number everything, and my log fits on a stamp.",

@@ -300,7 +300,7 @@ _SHORTCUTS = (
         boast="No more bouncing. And hold back any edit you like: I count every word.",
         last_word="Seven words out, seven in. I don’t read them, I’m not nosy.",
         star=0,
-        rule="The old server forwards edits, and stays in charge until the word counts match.",
+        rule="The old server forwards edits, and keeps its copy until the word counts match.",
         so_far="Ann’s essay got through at last, but it’s rude! Her four polite edits are still in flight.",
         why=(
             "“An old bore” and “a real genius” are both three words long, so the count couldn’t tell them apart. "

@@ -180,8 +180,8 @@ BLUEPRINTS = {
                 "before",
                 "What does Dan do?",
                 (
-                    Option("ask", "Before a yes, ask for lunch", "Dan stays until head office answers.", "timer"),
-                    Option("leave", "Before a yes, just leave", "If he’s asked later, Dan says no.", "sushi"),
+                    Option("ask", "Not promised? Ask to leave", "Dan stays until head office answers.", "timer"),
+                    Option("leave", "Not promised? Just leave", "If he’s asked later, Dan says no.", "sushi"),
                 ),
                 (
                     Panel("@coordinator envelope", "11:50. Head office sends Dan “Can you help?”"),

@@ -98,6 +98,15 @@ _OLD_TRICK = (
     Move("deliver p2>coordinator Ask", "Last time it said “Abort”. Now it reads its disk and says “Commit”."),
     Move("deliver coordinator>p2 Decision", "Bob gets his $40. The crash only made him wait."),
 )
+_EMPTY_DISK = (
+    *_VOTING,
+    Move("crash coordinator", "Your old trick is no use now, so the engineer crashes it before it decides."),
+    Move("start coordinator"),
+    Move("deliver coordinator>p1 _Inquiry"),
+    Move("deliver p1>coordinator _Report"),
+    Move("deliver coordinator>p1 Decision", "Alice keeps her $40, and can try again later."),
+    Move("deliver coordinator>p2 Decision", "Both banks have cancelled, so no money has moved."),
+)
 
 
 def _draft(order: str, guess: str) -> Draft:
@@ -121,7 +130,7 @@ def _draft(order: str, guess: str) -> Draft:
         why = "The decision is on disk before any bank hears it, so an empty disk proves that no money has moved."
         return Draft(
             so_far=so_far,
-            script=_OLD_TRICK,
+            script=_OLD_TRICK if guess == "abort" else _EMPTY_DISK,
             why=why + (" Save, then send." if guess == "abort" else " You didn’t even need to ask."),
             last_word="Your design works. I’ll be presenting it as a team effort.",
             **protocol,

@@ -241,7 +241,7 @@ def _draft(election: str, check: str) -> Draft:
         ),
         why=(
             "Any two groups of three share at least two voters, and only one can be Mal. An honest voter won’t vote "
-            "both ways, so only one item can win. Such a group is called a Byzantine quorum."
+            "both ways, so only one item can win. Such a group is a Byzantine quorum. The date keeps old votes out."
         ),
         last_word="Mal voted twice and still came up short. I’ll sign this design.",
         **protocol,

@@ -231,8 +231,8 @@ _ENDINGS: dict[str, dict[str, Any]] = {
             Move(_OLD_SYNC, "The old sync arrives. The phone lets in only #3 and up, so it turns #1 away."),
         ),
         "why": (
-            "Copies keep their numbers, so the phone can refuse any #1 or #2 without a tombstone. Photos that Ann "
-            "keeps are already on the phone, and stay there. The count is called a high-water mark."
+            "The phone took #1 and #2 itself. If either is missing, Ann must have deleted it, so the phone needs no "
+            "tombstone to refuse a copy. The count is called a high-water mark."
         ),
         "last_word": "Beaten by the number 2. It doesn’t even take twelve bytes.",
     },
@@ -281,7 +281,9 @@ BLUEPRINTS = {
                         "Bin each one when the laptop says “Deleted it too”.",
                         "link",
                     ),
-                    Option("count", "Keep a count of photos taken", "Ann took 2, so let in only #3 and up.", "ticket"),
+                    Option(
+                        "count", "Keep a count of photos taken", "Ann took 2, so refuse copies of #1 and #2.", "ticket"
+                    ),
                     Option("newest", "Keep the newest tombstone", "Block #2, which Ann deleted last.", "tombstone"),
                 ),
                 (

@@ -230,7 +230,7 @@ BLUEPRINTS = {
                 (
                     Option("warn", "Ann first sends “Don’t ring me”", "After that, no check may start.", "send"),
                     Option("rare", "Check only once an hour", "Posting a score takes just a second.", "timer"),
-                    Option("yield", "Any call interrupts a check", "The check may never get its reply.", "cross"),
+                    Option("yield", "Let a caller interrupt a check", "The scoreboard gives way.", "cross"),
                 ),
                 (
                     Panel("ann/happy mobile-phone", "Ann has the score, and is about to phone it in."),

@@ -309,7 +309,7 @@ class _EagerMove(TrustedSave):
         """Say so if the file has left without the essay, but don't suggest what to do instead."""
         is_blank = any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight)
         if is_blank and not disks_with_essay(world):
-            return "A blank file has left. Ann still has to save.", "wait"
+            return "The file has left without Ann’s essay.", "wait"
         return super().outlook(world)
 
 

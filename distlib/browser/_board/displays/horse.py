@@ -274,8 +274,8 @@ class _VoteThenSave(Horse):
         is_dressing = step.name == RUSTY and change_in(step) == (tpc.IN_DOUBT, tpc.COMMITTED)
         if is_dressing and state_of(SPARKY, step.after) in ("", tpc.IN_DOUBT):
             return (
-                "Rusty has its answer, so it can’t ask “Still on?” again. "
-                "It waits for Sparky, who hasn’t pulled out and would still obey “Go!”"
+                "Rusty waits, because Sparky hasn’t pulled out and would still obey “Go!” "
+                "Only a Sparky who has quit for good leaves half a horse."
             )
         return super().explain(step)
 

@@ -96,7 +96,7 @@ dsBoard.WORDS = {
   beginWithoutMail: "Nothing is in flight yet. Use the buttons on the cards.",
   keyLose: "Tap {symbol} to lose a message.",
   keyCrash: "Tap {symbol} to cause a crash.",
-  keyResend: "Tap Resend to duplicate a message.",
+  keyResend: "Resend can copy a delivered message.",
   keyButtons: "The yellow buttons are moves too.",
   quietOrResend: "Nothing is in flight. You can use the buttons on the cards, or duplicate a message with *Resend*.",
   quiet: "Nothing is in flight. You can use the buttons on the cards, or undo a move.",
