@@ -165,18 +165,28 @@ def test_the_gold_ring_forfeits_the_star_until_a_guarantee_is_broken_without_it(
     expect(board.locator(".db-stars")).to_have_accessible_name("Stars: 1 of 3")
 
 
-def test_the_deaf_banks_recovery_restarts_the_coordinator_and_has_the_bank_ask(page):
-    board = open_puzzle(page, "a-deaf-bank")
-    abort_too_early = ("timer coordinator", "deliver coordinator>p1 Decision", "deliver coordinator>p1 Prepare")
-    press(board, *abort_too_early)
+def test_a_recovery_restarts_the_coordinator_and_has_the_banks_ask(page):
+    board = open_the_stress_test(page)
+    block_both = ("deliver coordinator>p1 Prepare", "deliver coordinator>p2 Prepare", "crash coordinator")
+    press(board, *block_both)
     bet(board, rightly=False)
-    block_both = ("deliver coordinator>p1 Prepare", "crash coordinator", "timer p2", "deliver p2>p1")
     press(board, *block_both, "declare")
-    expect(board.locator(".db-stamp .db-held")).to_have_text("Not a penny lost")
-    expect(board.locator(".db-card .db-pill")).to_have_text(["back on, says “Cancel”", *["has cancelled"] * 2])
+    expect(board.locator(".db-stamp .db-held")).to_have_text("Every dollar is safe")
+    expect(board.locator(".db-card .db-pill")).to_have_text(["aborted"] * 3)
     press(board, "replay")
     board.get_by_role("slider").press("End")
-    expect(board.locator(".db-diagram")).to_contain_text("What do I do?")
+    expect(board.locator(".db-diagram")).to_contain_text("Any news?")
+
+
+def test_a_link_replays_a_crash_and_a_timer_that_have_no_buttons(page):
+    errors = []
+    page.on("pageerror", lambda error: errors.append(str(error)))
+    board = open_puzzle(page, "a-deaf-bank")
+    run = "Pj0VyAPeUed6vPaDyDBHgP8o"  # the coordinator crashes, the second bank asks the first, and it restarts
+    page.goto(page.evaluate("run => book.link.write('d', {board: 'a-deaf-bank', run})", run))
+    board.get_by_role("slider").press("End")
+    expect(board.locator(".db-position")).to_have_text("Step 8 of 8")
+    assert not errors
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])

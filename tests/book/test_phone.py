@@ -236,7 +236,7 @@ def test_a_to_do_list_that_covers_the_commentary_can_be_tapped_and_does_not_hide
 def test_a_photo_does_not_cover_the_button_on_its_card(phone):
     phone.goto("/book/puzzles.html")
     board = enter(phone, "back-from-the-dead")
-    for name in ("Phone: Sync", "Deliver"):
+    for name in ("Phone: Tidy and sync", "Deliver"):
         board.get_by_role("button", name=name).click()
     expect(board.get_by_role("group", name="Laptop", exact=True)).to_contain_text("has the photo")
     assert not board.locator(".db-stage").evaluate(COVERED_BUTTONS)
