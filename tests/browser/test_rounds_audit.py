@@ -62,4 +62,4 @@ def test_a_slow_throw_needs_both_one_timestamp_and_a_wait_for_the_crown():
 def test_waiting_for_the_crown_never_stalls_the_audit_for_good():
     blueprint = BLUEPRINTS[NAME]
     arguments = blueprint.draft(timestamp="throw", wait="crown").arguments
-    assert not explore(**arguments, eventually_possible={"done": blueprint.is_done}).stuck
+    explore(**arguments, eventually_possible={"done": blueprint.is_done}).require_holds()

@@ -18,11 +18,11 @@ def after(*keys):
 
 
 def test_neither_overtaking_nor_duplicates_beat_numbered_texts_without_a_restart():
-    assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments, "timers": {("bob", "restart"): 0}}).violations
+    explore(**{**games.arguments(NAME), **NUMBERING.arguments, "timers": {("bob", "restart"): 0}}).require_holds()
 
 
 def test_the_update_alone_does_not_beat_numbered_texts():
-    assert not explore(**{**games.arguments(NAME), **NUMBERING.arguments, "timers": {("bob", "send"): 0}}).violations
+    explore(**{**games.arguments(NAME), **NUMBERING.arguments, "timers": {("bob", "send"): 0}}).require_holds()
 
 
 def test_the_board_says_why_the_earlier_attacks_fail_against_numbered_texts():

@@ -11,7 +11,7 @@ JOB_DONE, QUESTION = "deliver coordinator>p1 _JobDone", "deliver coordinator>p1 
 
 
 def test_no_crash_beats_the_busy_sign_without_a_duplicate():
-    assert not explore(**{**games.arguments(NAME), **BUSY_SIGN.arguments, "messages": "multiset"}).violations
+    explore(**{**games.arguments(NAME), **BUSY_SIGN.arguments, "messages": "multiset"}).require_holds()
 
 
 def test_a_duplicate_from_an_earlier_job_releases_the_lock_for_the_parade():

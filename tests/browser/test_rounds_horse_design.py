@@ -9,7 +9,10 @@ NAME = "vote, then save"
 
 def is_broken(release, **more):
     draft = BLUEPRINTS[NAME].draft(order="after", recovery="hold", release=release)
-    return bool(explore(**{**games.arguments(NAME), **draft.arguments, **more}, stop_at_violation=True).violations)
+    found = explore(**{**games.arguments(NAME), **draft.arguments, **more}, stop_at_violation=True)
+    if not found.violations:
+        found.require_holds()  # an unfinished search proves nothing
+    return bool(found.violations)
 
 
 def test_a_list_in_memory_stops_a_duplicate_only_until_a_crash():

@@ -19,5 +19,4 @@ def test_the_winning_design_can_always_sell_the_seat_even_after_three_crashes():
         "eventually_possible": {"sold": BLUEPRINTS[NAME].is_done},
     }
     found = explore(**{**games.arguments(NAME), **draft.arguments, **harder}, repair=True)
-    assert not found.violations
-    assert not found.stuck
+    found.require_holds()

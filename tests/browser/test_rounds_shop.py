@@ -21,7 +21,7 @@ def mias_picture_after(*keys):
 
 
 def test_delaying_or_losing_swaps_wins_nothing_unless_they_are_reordered():
-    assert not explore(**{**SWAPPING.arguments, "messages": "fifo"}).violations
+    explore(**{**SWAPPING.arguments, "messages": "fifo"}).require_holds()
     assert mias_picture_after(*ORDER, BIKE, SHIP) == "No parcel yet"
 
 
@@ -46,7 +46,7 @@ def test_a_crash_after_the_charge_no_longer_loses_the_order():
 def test_the_right_design_holds_even_if_the_network_duplicates_messages():
     arguments = {**games.arguments(SHOP), **BLUEPRINTS[SHOP].draft("together", "repeat", "name").arguments}
     del arguments["losses"]
-    assert not explore(**{**arguments, "messages": "set"}).violations
+    explore(**{**arguments, "messages": "set"}).require_holds()
 
 
 def test_a_retry_earns_a_refund_only_if_its_answer_reaches_the_shop_first():
