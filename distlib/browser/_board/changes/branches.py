@@ -25,7 +25,7 @@ class MarkingBranch(snapshot.Branch):  # type: ignore[misc]
     awaiting_marker: frozenset[str] = frozenset()
     in_flight: int = 0
     passes_to: tuple[str, ...] = ()  # it may pay one of these branches, and may pass on money that it receives
-    aside: int = 0  # unspent money that arrived behind a marker, before this branch counted
+    aside: int = 0  # unspent money that arrived after a marker, before this branch counted
 
     def record_state(self) -> Step[Self]:
         if self.recorded is not None:
@@ -56,7 +56,7 @@ class MarkingBranch(snapshot.Branch):  # type: ignore[misc]
 
 @dataclass(frozen=True)
 class ObedientBranch(MarkingBranch):
-    """A branch that counts only when Ann says so. Until then, it sets aside money that arrives behind a marker."""
+    """A branch that counts only when Ann says so. Until then, it sets aside money that arrives after a marker."""
 
     def counts_at(self, sender: str) -> bool:
         return sender == "a"

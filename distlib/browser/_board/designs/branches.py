@@ -21,7 +21,7 @@ from distlib.node import Step, World
 
 @dataclass(frozen=True)
 class _PaidFirstBranch(MarkingBranch):
-    """A branch that counts when Ann says so, or after taking a payment that arrives behind a marker."""
+    """A branch that counts when Ann says so, or after taking a payment that arrives after a marker."""
 
     def counts_at(self, sender: str) -> bool:
         return sender == "a"
