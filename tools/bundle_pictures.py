@@ -12,6 +12,7 @@ from pathlib import Path
 
 from distlib.browser._board.designs.puzzles import BLUEPRINTS
 from distlib.browser._board.displays.cartoons import CARTOONS, props_in
+from distlib.browser._board.tableaux.pieces import PICTURES
 from tools import _npm
 
 PACKAGE = {
@@ -92,10 +93,11 @@ def _heap(coin: str) -> str:
 
 
 def _in_cartoons() -> set[str]:
-    """Return the pictures that the cartoons and the comic strips need. The board draws the snapshot itself."""
+    """Return the pictures that the cartoons, comic strips and tableaux need. The board draws the snapshot itself."""
     decisions = [decision for blueprint in BLUEPRINTS.values() for decision in blueprint.decisions]
     scenes = [*CARTOONS.values(), *(panel.picture for decision in decisions for panel in decision.situation)]
-    return {prop["picture"] for scene in scenes for prop in props_in(scene) if "picture" in prop} - {"snapshot"}
+    props = {prop["picture"] for scene in scenes for prop in props_in(scene) if "picture" in prop}
+    return (props | PICTURES) - {"snapshot"}
 
 
 def _style_sheet() -> str:

@@ -361,7 +361,7 @@ class Board(Game):
     def _cards_and_stake(self, display: Display, world: World) -> Json:
         """Return a state as another display would draw it, without any buttons."""
         scene = Painter(display, self.space.names).scene(world, dict.fromkeys(self.space.names, ()))
-        return {"nodes": scene["nodes"], "stake": scene["stake"]}
+        return {key: scene.get(key) for key in ("nodes", "stake", "tableau")}
 
     def _ignored(self, state: int) -> Iterator[Json]:
         """Yield the deliveries that change nothing. A search omits them if messages may arrive any number of times."""

@@ -11,10 +11,11 @@ Label(text='Vote', tone='calm', detail='transfer: t1, answer: yes', symbol='')
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Hashable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import fields, is_dataclass
 from typing import Any, NamedTuple
 
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.figures.wording import words
 from distlib.node import World, spaced
 from distlib.runtimes.trace import Kind
@@ -112,7 +113,8 @@ class Guarantee(NamedTuple):
     stage, explains `why` it broke, and gives the engineer the `last_word`. A `rule` is the part of the protocol that
     this guarantee rests on, which the board highlights in place of the story's key sentence. `on_loss` takes the place
     of the display's attribute of that name. If the guarantee is about a simpler protocol than the one being played, its
-    own `display` draws the cards and the stake when the guarantee breaks.
+    own `display` draws the cards, the stake and the tableau when the guarantee breaks. `dead_end` takes the place of
+    the display's method of that name.
     """
 
     text: str
@@ -124,6 +126,7 @@ class Guarantee(NamedTuple):
     rule: str = ""
     on_loss: str = ""
     display: Display | None = None
+    dead_end: Callable[[World], str] | None = None
 
 
 def plain(value: object) -> str:
@@ -195,6 +198,8 @@ class Display:
 
     offstage: Sequence[str] = ()
     """The nodes that get no card, because the `prelude` ends their part. Messages to them must be redundant."""
+    acted_out: Sequence[str] = ()
+    """The nodes whose `entries` the `tableau` shows, so that their cards can leave them out and make room for it."""
     without_plug: Sequence[str] = ()
     """The nodes whose cards get no plug, because crashing them would only distract. No win or medal may need it."""
     without_timers: Sequence[str] = ()
@@ -274,6 +279,17 @@ class Display:
     def stake(self, world: World) -> Stake | None:
         """Return what is at stake, or None to show the claims instead."""
         return None
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Return the pieces with which the characters act out a state in front of the `scenery`."""
+        return ()
+
+    def dead_end(self, world: World) -> str:
+        """Return why the player can no longer win, or an empty string.
+
+        The board shows this only where the model checker agrees, so it needn't decide whether the state is a dead end.
+        """
+        return ""
 
     def harm(self, world: World) -> str:
         """Return a headline such as "$40 vanished" if harm is visible in this state, or else an empty string.

@@ -1,7 +1,7 @@
 """Convert the states and effects of a protocol to the JSON values that the board draws.
 
-A *scene* has a card for each node, an envelope for each message in flight, and the stake. Games and replays share this
-format. The board treats every string as text, so a scene can't inject markup into a page.
+A *scene* has a card for each node, an envelope for each message in flight, the stake, and perhaps a tableau. Games and
+replays share this format. The board treats every string as text, so a scene can't inject markup into a page.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from functools import cache
 from typing import Any, NamedTuple, TypeAlias
 
 from distlib.browser._board.display import Display, Label
+from distlib.browser._board.tableaux.pieces import as_json
 from distlib.figures.wording import words
 from distlib.node import CancelTimer, Complete, Invoke, Save, Send, SetTimer, World
 
@@ -57,14 +58,17 @@ class Painter:
         texts |= {"boast": display.boast, "lastWord": display.last_word}
         layout = {"top": [*top], "keySentence": display.key_sentence, "scenery": display.scenery}
         layout |= {"offstage": [*display.offstage], "withoutPlug": [*display.without_plug]}
+        layout |= {"actedOut": [*display.acted_out]}
         return {**texts, "experiments": experiments, **layout}
 
     def scene(self, world: World, timers: Mapping[str, Iterable[Any]]) -> Json:
         """Return the scene for a state, given each node's pending timers."""
+        extras = {"tableau": as_json(self.display.tableau(world)), "deadEnds": self._dead_ends(world)}
         return {
             "nodes": [self._card(name, world, timers[name]) for name in self.names],
             "flying": [self.envelope(*message) for message in world.in_flight],
             "stake": self._stake(world),
+            **{key: value for key, value in extras.items() if value},
         }
 
     def envelope(self, source: str, target: str, message: Any) -> Json:
@@ -139,6 +143,12 @@ class Painter:
             self._has_disk.add(name)
         self._unread_saves[name].clear()
         return name in self._has_disk
+
+    def _dead_ends(self, world: World) -> list[Json]:
+        """Return why this state would be a dead end for each guarantee, or for the goal if there are no guarantees."""
+        explainers = [each.dead_end for each in self.display.guarantees] or [self.display.dead_end]
+        reasons = [explain(world) if explain else "" for explain in explainers]
+        return [{"text": reason} for reason in reasons] if any(reasons) else []
 
     def _stake(self, world: World) -> Json | None:
         stake = self.display.stake(world)

@@ -15,13 +15,13 @@ from distlib.browser._board.precomputed import required_scenes
 from distlib.browser._board.scene import Json, pack
 
 SCRIPTS = (
-    *("words", "dom", "faces", "scenery", "cast", "cards", "trays", "mail", "diagram"),
+    *("words", "dom", "faces", "puppets", "scenery", "tableau", "cast", "cards", "trays", "mail", "diagram"),
     *("steady", "todo", "ending", "view", "watch"),
     *("run", "adviser", "experiments", "guarantees", "opponent", "panels", "recovery", "play"),
     *("search", "attack", "designer", "rounds"),
 )
 """The scripts in `static/board`, in the order in which they must run."""
-STYLES = ("board", "faces", "scenery", "ending", "opponent", "guarantees", "rounds", "designer")
+STYLES = ("board", "faces", "scenery", "tableau", "ending", "opponent", "guarantees", "rounds", "designer")
 
 PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>The board</title>
 <meta name="viewport" content="width=device-width, initial-scale=1"><link rel="icon" href="data:,">

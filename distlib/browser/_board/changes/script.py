@@ -51,7 +51,7 @@ def attack_frames(board: Board, script: Sequence[Move] = ()) -> tuple[list[Json]
 
 
 def _picture(scene: Json) -> Json:
-    return {key: scene[key] for key in ("nodes", "flying", "stake")}
+    return {key: scene[key] for key in ("nodes", "flying", "stake", "tableau") if key in scene}
 
 
 def _event(scene: Json, move: Json, outcome: Json) -> Json:

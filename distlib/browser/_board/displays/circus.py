@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import REQUEST, change_in, has_sent_yes
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.circus import Doing, trapeze_act
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
@@ -46,6 +48,7 @@ class Circus(Story):
     scenery = "circus"
     top: Sequence[str] = (RINGMASTER,)
     offstage: Sequence[str] = ("customer",)
+    acted_out: Sequence[str] = (*ACROBATS,)
     without_plug: Sequence[str] = (RINGMASTER, *ACROBATS)
     names: ClassVar = {**ACROBATS, RINGMASTER: "Ringmaster", "customer": "The crowd"}
     symbols: ClassVar = dict.fromkeys(names, "person")
@@ -89,6 +92,21 @@ class Circus(Story):
             return [_CARDS[state][1]]
         picture = _BACKSTAGE[name]
         return [picture._replace(text=f"Quits if {_PARTNER[name]} says “Hurry up!”") if self.can_hurry else picture]
+
+    def doing(self, name: str, world: World) -> Doing:
+        """Return an acrobat's part in the tableau."""
+        state = state_of(name, world)
+        if name == self.victim(world):
+            return "splashed"
+        if state == tpc.COMMITTED:
+            return "caught" if is_caught(world) else "swinging"
+        if state == tpc.ABORTED:
+            return "sent home" if has_sent_yes(name, world) or state_of(RINGMASTER, world) == state else "quit"
+        return "ready" if state else "backstage"
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        lola, hugo = (self.doing(name, world) for name in ACROBATS)
+        return trapeze_act(lola, hugo, is_ringmaster_splashed=self.victim(world) == RINGMASTER)
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # the pictures show what is on the disks
@@ -155,6 +173,13 @@ class Circus(Story):
         if gone and not decision:
             return f"{ACROBATS[gone[0]]} has quit. The ringmaster has no idea."
         return ""
+
+    def dead_end(self, world: World) -> str:
+        if state_of(RINGMASTER, world) == tpc.ABORTED:
+            return "The act is off, so nobody will swing out."
+        if acrobats_who_are("", world) or acrobats_who_are(tpc.ABORTED, world):
+            return ""
+        return "Both acrobats have promised, so neither can quit now."
 
     def verdict(self, world: World) -> str:
         """Return how the harm came about."""

@@ -27,15 +27,18 @@
 
   dsBoard.Card = class {
     constructor(name, hue) {
-      this.parts = Object.fromEntries(["head", "controls", "entries", "memory", "disk", "sticker"].map((part) => [part, el(`.${part}`)]));
-      const { head, controls, entries, memory, disk, sticker } = this.parts;
+      this.parts = Object.fromEntries(["head", "controls", "entries", "memory", "disk", "sticker", "doing"].map((part) => [part, el(`.${part}`)]));
+      const { head, controls, entries, memory, disk, sticker, doing } = this.parts;
       const attributes = { role: "group", "aria-label": name, "data-hue": hue };
-      this.element = el(".card", attributes, head, controls, entries, el(".stores", {}, memory, disk), sticker);
+      this.element = el(".card", attributes, head, controls, entries, doing, el(".stores", {}, memory, disk), sticker);
     }
 
-    /* Show a node with its buttons and the `result` of an experiment. If `isLively`, draw attention to what has changed. */
-    draw(node, buttons, { isWorking, isLively, result }) {
-      const { head, controls, entries, memory, disk, sticker } = this.parts;
+    /* Show a node with its buttons and the `result` of an experiment. If `isLively`, draw attention to what has changed.
+     * If `isActedOut`, the tableau shows its entries, so the card reduces them to a caption. */
+    draw(whole, buttons, { isWorking, isActedOut, isLively, result }) {
+      const { head, controls, entries, memory, disk, sticker, doing } = this.parts;
+      const node = isActedOut ? { ...whole, entries: null, ...(whole.isLogOnDisk && { isLogOnDisk: false, disk: whole.disk || null }) } : whole;
+      fill(doing, isActedOut && whole.entries?.map(({ text: words }) => words).filter(Boolean).join(" · "));
       fill(sticker, result);
       const status = node.isUp ? node.status : { text: text("crashed"), tone: "bad" };
       this.element.classList.toggle("db-down", !node.isUp);

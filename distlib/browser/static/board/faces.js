@@ -138,8 +138,8 @@
     silly: { eyes: ["wide", "shut"], brows: ["high", "level"], mouth: tongue, extra: blush, tilt: 10 },
   };
 
-  /* Return the portrait of `who`, an untranslated name, in one of the MOODS. “Ann’s laptop” gets Ann’s face. */
-  dsBoard.face = (who, wanted) => {
+  /* Return the parts of `who`, an untranslated name, in one of the MOODS. “Ann’s laptop” looks like Ann. */
+  dsBoard.likeness = (who, wanted) => {
     const [owner] = String(who).toLowerCase().split("’s ");
     const [backdrop, [skin, shadow], cut, hair, top, garment, ...accessories] = CHARACTERS.get(owner) ?? stranger(owner);
     const mood = Object.hasOwn(MOODS, wanted) ? wanted : "calm";
@@ -148,26 +148,27 @@
     const tilted = (...parts) => moved(`rotate(${tilt} 32 42)`, parts);
     const lashes = accessories.includes(mask) ? WHITE : INK;
     const brow = (name) => line(BROWS[name], INK, owner === "engineer" ? 2.6 : 1.9);
-    const bust = svg(
-      "g.bust",
-      { "stroke-linecap": "round", "stroke-linejoin": "round" },
-      mane && tilted(shape(mane, hair)),
-      shape("M6 66c1-11 10-15 26-15s25 4 26 15z", top),
-      shape("M26 45h12v7c-2 5-10 5-12 0z", shadow),
-      garment?.(),
-      tilted(
-        pair(dot(15.5, 35, 3.4, shadow)),
-        shape("M16 28c0-10 7-15 16-15s16 5 16 15v7c0 10-7 16.5-16 16.5S16 45 16 35z", skin),
-        pair(dot(21, 40.5, 3, "#f0605a", 0.22)),
-        shape(fringe, hair),
-        accessories.map((draw) => draw(hair, mood)),
-        line("M30.5 38.3q1.5 1.4 3 0", shadow),
-        svg("g.eyes", {}, EYES[eyes[0]](look, lashes), mirrored(EYES[eyes[1]](-look, lashes))),
-        svg("g.brows", {}, brow(brows[0]), mirrored(brow(brows[1]))),
-        mouth(),
-        extra?.(),
-      ),
+    const head = tilted(
+      pair(dot(15.5, 35, 3.4, shadow)),
+      shape("M16 28c0-10 7-15 16-15s16 5 16 15v7c0 10-7 16.5-16 16.5S16 45 16 35z", skin),
+      pair(dot(21, 40.5, 3, "#f0605a", 0.22)),
+      shape(fringe, hair),
+      accessories.map((draw) => draw(hair, mood)),
+      line("M30.5 38.3q1.5 1.4 3 0", shadow),
+      svg("g.eyes", {}, EYES[eyes[0]](look, lashes), mirrored(EYES[eyes[1]](-look, lashes))),
+      svg("g.brows", {}, brow(brows[0]), mirrored(brow(brows[1]))),
+      mouth(),
+      extra?.(),
     );
+    const neck = shape("M26 45h12v7c-2 5-10 5-12 0z", shadow);
+    return { mood, backdrop, skin, top, behind: mane && tilted(shape(mane, hair)), neck, garment: garment?.(), head };
+  };
+
+  /* Return the portrait of `who`, in one of the MOODS. */
+  dsBoard.face = (who, wanted) => {
+    const { mood, backdrop, top, behind, neck, garment, head } = dsBoard.likeness(who, wanted);
+    const shoulders = shape("M6 66c1-11 10-15 26-15s25 4 26 15z", top);
+    const bust = svg("g.bust", { "stroke-linecap": "round", "stroke-linejoin": "round" }, behind, shoulders, neck, garment, head);
     return svg("svg.face", { viewBox: "0 0 64 64", "aria-hidden": true, "data-mood": mood }, shape("M0 0h64v64H0z", backdrop), bust);
   };
 

@@ -225,14 +225,14 @@
   const hasLostMail = ({ frames, start }) =>
     frames.slice(start).some(({ event, scene }) => event?.kind === "lose" && scene.nodes.find(({ id }) => id === event.node).isUp);
 
-  /* A lost message often looks like a win, so a level may say why it isn't one. */
-  const whyDeadEnd = ({ run, level, guarantees }) => (hasLostMail(run) && (guarantees.current ?? level).onLoss) || text("deadEndWhy");
+  /* Return the scene's own reason. Otherwise, since a lost message often looks like a win, a level may say why it isn't one. */
+  const whyDeadEnd = ({ run, level, guarantees, deadEnd }) => deadEnd || (hasLostMail(run) && (guarantees.current ?? level).onLoss) || text("deadEndWhy");
 
   const guidance = (game) => {
     const { advice, isGuided, run } = game;
     if (advice?.verdict === "safe" && (isGuided || !run.job)) {
       const playedOut = game.isPlayedOut && !game.message && el(".remark", {}, say(game.isHuntingMedals ? "noMedalAhead" : game.showsGuarantees ? "stillStanding" : "playedOut"));
-      if (!isGuided && (game.isHuntingMedals || !game.isKnownBreakable)) return playedOut;
+      if (!isGuided && (game.isHuntingMedals || !(game.isKnownBreakable || game.deadEnd))) return playedOut;
       if (advice.isHopeless) return el(".remark", {}, text("noWay"));
       const rewind = offer(game, "rewind", () => game.rewind(), { look: "primary", symbol: "undo" }, text("rewind"));
       return el(".actions", {}, el(".remark", {}, el("b", {}, text("deadEnd")), " ", whyDeadEnd(game)), rewind);

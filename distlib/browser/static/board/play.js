@@ -150,12 +150,18 @@
       }
     }
 
-    /* Whether to point out a dead end unasked. A puzzle's first round waits until the player has had a fair try, and
-     * does so whether or not the protocol can be broken, so that the answer isn't given away. */
+    /* The reason why the current scene can't lead to a win, if the display has given one. */
+    get deadEnd() {
+      const { run, guarantees } = this;
+      return this.showsGuarantees ? guarantees.hasTarget && run.now.scene.deadEnds?.[guarantees.current.number]?.text : run.now.scene.deadEnds?.[0].text;
+    }
+
+    /* Whether to point out a dead end unasked. Unless the scene has a reason to offer, a puzzle's first round waits until
+     * the player has had a fair try. */
     get watchesForDeadEnds() {
       const { run, options } = this;
       const hasTried = run.length >= (run.now.flying.length ? STEPS_BEFORE_DEAD_END : STEPS_BEFORE_QUIET_END);
-      return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || options.par || this.guarantees.hasTarget || run.flawedFrame || this.hasGuessedWrongly));
+      return options.showsDeadEnds || (options.isPuzzle && !run.job && (hasTried || this.deadEnd || options.par || this.guarantees.hasTarget || run.flawedFrame || this.hasGuessedWrongly));
     }
 
     /* Look ahead, if the player has asked for hints or the level points out dead ends. */

@@ -31,6 +31,7 @@
   const line = (paint, width, ...outlines) => path(outlines, { "data-paint": paint, stroke: "currentColor", "stroke-width": width });
   const at = (x, y, scale, ...parts) => svg("g", { transform: `translate(${x} ${y}) scale(${scale})` }, parts);
   const mirrored = (draw) => [draw(), svg("g", { transform: "scale(-1 1)" }, draw())];
+  const standIn = (...parts) => svg("g.stand-in", {}, parts); // hidden when a tableau is shown
   const BRIGHT = ["red", "gold", "blue", "green"];
   const motley = (outlines) => BRIGHT.map((paint, turn) => fill(paint, outlines.filter((_, i) => i % 4 === turn)));
 
@@ -238,16 +239,10 @@
         line("gold", 6, "M-100-70h200"), fill("lit", "M-26 0q20-24 26-58q6 34 26 58z"))),
     ],
     circus: () => [
-      fill("red", across(130, (x) => `M0-700L${x * 1.5 - 48}-190h96z`)), fill("near", below(-204)), bunting(-372),
-      times(3, (row) => motley(across(26, (x) => disc(x + (row % 2) * 13, row * 24 - 204, 9) + arch(x + (row % 2) * 13 - 12, row * 24 - 176, 24, 20)))),
-      fill("ground", below(-134)), line("red", 14, "M-520-134H520"), line("pale", 6, across(44, (x) => `M${x} -134h.01`)), fill("beam", disc(0, -84, 190, 40)),
-      mirrored(() => [
-        line("deep", 3, "M206-80v-620M230-80v-620", times(30, (i) => `M206 ${-96 - i * 20}h24`))]),
-      at(0, -98, 1, svg("g.tub", {},
-        svg("g.splash", {},
-          line("tights", 14, "M-10-84l-20-84M10-84l12-54l28-26"), line("boots", 13, "M-29-164l-2-8l-17 3M46-160l7-7l12 11"),
-          fill("custard", "M-70-84q-6-30-30-50q40 6 56 32q6-16 18-22q6 24 26 26q22-4 28-22q12 8 16 20q18-28 56-34q-24 22-30 50z",
-            [[-116, -152, 9], [-74, -166, 7], [4, -172, 6], [92, -176, 7], [120, -150, 9]].map((drop) => disc(...drop)))),
+      fill("red", across(130, (x) => `M0-700L${x * 1.5 - 48}-90h96z`)), fill("near", below(-104)), bunting(-272),
+      times(3, (row) => motley(across(26, (x) => disc(x + (row % 2) * 13, row * 24 - 104, 9) + arch(x + (row % 2) * 13 - 12, row * 24 - 76, 24, 20)))),
+      fill("ground", below(-34)), line("red", 14, "M-520-34H520"), line("pale", 6, across(44, (x) => `M${x} -34h.01`)), fill("beam", disc(0, 18, 200, 34)),
+      standIn(mirrored(() => line("deep", 3, "M206 20v-620M230 20v-620", times(30, (i) => `M206 ${4 - i * 20}h24`))), at(0, 2, 1,
         fill("blue", "M-92-84l10 88q82 22 164 0l10-88z"), line("pale", 5, "M-87-44q87 22 174 0M-83-12q83 22 166 0"),
         fill("custard", disc(0, -84, 94, 15), [[-66, 34], [-30, 22], [22, 40], [58, 26]].map(([x, drip]) => `M${x} -80h14v${drip}a7 7 0 0 1-14 0z`)))),
     ],

@@ -68,7 +68,7 @@
           words && moves.has(`timer ${which}`) && button("probe", () => {}, { look: "timer", symbol: !isNamed && "timer" }, words);
         const cardProbe = (node) => {
           const card = new Card(cast.name(id), cast.hue(id));
-          card.draw(node, [copies("[data-do^=send]"), node.timers.map(timer), copies(".db-crash")], { isWorking: false });
+          card.draw(node, [copies("[data-do^=send]"), node.timers.map(timer), copies(".db-crash")], { isWorking: false, isActedOut: this.view.isActedOut(id) });
           return card.element;
         };
         const pictures = wordiest(scenes.map(({ nodes }) => nodes.find((node) => node.id === id)));

@@ -65,7 +65,9 @@
       this.reader = el(".reader", { role: "status" });
       this.diagram = el(".diagram", { role: "group", "aria-label": text("spacetime"), tabindex: 0 });
       this.network = el(".network", { role: "group", "aria-label": text("messages") }, this.stamp, this.todo);
-      this.stage = el(".stage", {}, dsBoard.scenery(level.scenery), row(true), this.network, row(false));
+      const scenery = dsBoard.scenery(level.scenery);
+      this.tableau = new dsBoard.Tableau(scenery, this.network);
+      this.stage = el(".stage", {}, scenery, row(true), this.network, row(false));
       const arena = el(".arena", {}, this.stage, this.diagram, this.sheet);
       this.table = el(".table", {}, el(".gauges", {}, this.stake, el(".sidelines", {}, this.opponent, this.experiments)), arena, this.note, this.tools);
       this.root = el(level.isChange ? ".layout.later" : ".layout", {}, this.brief, this.table, this.reader);
@@ -128,6 +130,11 @@
       else if (bottom > innerHeight) this.root.scrollIntoView({ block: "end", behavior });
     }
 
+    /* Return whether the tableau takes the place of the pictures on a node's card. */
+    isActedOut(id) {
+      return this.tableau.isShown && Boolean(this.level.actedOut?.includes(id));
+    }
+
     control(action) {
       return [...this.root.querySelectorAll("[data-do]")].find((one) => one.dataset.do === action && one.offsetParent);
     }
@@ -161,9 +168,10 @@
       drawStake(this.stake, scene, level.claims ?? [], isLively);
       fill(this.opponent, opponent);
       fill(this.experiments, experiments);
+      this.tableau.draw(scene.tableau);
       for (const node of scene.nodes) {
         const result = badge?.node === node.id && badge.content;
-        this.cards.get(node.id)?.draw(node, buttons?.(node), { isWorking: node.id === working, isLively, result });
+        this.cards.get(node.id)?.draw(node, buttons?.(node), { isWorking: node.id === working, isActedOut: this.isActedOut(node.id), isLively, result });
       }
       this.padlock.draw(scene.nodes, isLively);
       // A narrow board is read from top to bottom, so its invitation to the next round follows the explanation.
@@ -182,6 +190,7 @@
       this.mail.draw(flying, envelope ?? resting, { obstacle: this.todo, isLively });
       if (history) drawDiagram(this.diagram, this.cast, history.frames, history.index, level.offstage);
       if (mode === "play" && mood !== "fresh") this.holdHeight();
+      this.tableau.aim();
       if (this.wanted !== undefined && (!focused || !focused.isConnected || !focused.offsetParent)) this.refocus();
       this.wanted = undefined;
     }
@@ -210,6 +219,7 @@
       this.steadier.steady();
       if (!this.todo.hidden) dsBoard.placeTodo(this, this.working, this.mail.envelopes.size > 0);
       this.mail.arrange(this.todo);
+      this.tableau.aim();
       if (this.history) drawDiagram(this.diagram, this.cast, this.history.frames, this.history.index, this.level.offstage);
     }
 

@@ -164,7 +164,7 @@ dsBoard.WORDS = {
   deadEnd: "Dead end.",
   deadEndWhy: "Nothing can break it from here.",
   playedOut: "This run is safe now. *Start over* and try another attack, or decide that nobody can break it.",
-  rewind: "Back to your last chance",
+  rewind: "Rewind",
   noWay: "There is no winning move to show you. What does that tell you?",
   wrong: "Not so: it can be broken.",
   keepGoing: "Your moves are still on the board, so keep looking.",

@@ -1,0 +1,99 @@
+/* The tableau in which a puzzle's characters act out the current scene. `tableaux/pieces.py` describes its pieces.
+ * A camera pans and zooms the tableau, together with the scenery behind it, to keep it clear of the envelopes. */
+"use strict";
+(() => {
+  const { el, svg, fill, least } = dsBoard;
+  const [WIDTH, ABOVE, BELOW] = [490, 170, 10]; // the acting area, measured from the floor
+  const SCENERY_WIDTH = 1000;
+  const [SMALLEST_UNIT, LARGEST_UNIT] = [0.56, 1.2]; // pixels
+  const WORTH_ZOOMING = 1.25;
+  const PUPPET_UNIT = 1.15;
+
+  const styled = (element, numbers) => {
+    for (const [name, value] of Object.entries(numbers)) element.style.setProperty(`--db-${name}`, Number(value));
+    return element;
+  };
+
+  const DRAWINGS = {
+    person: ({ portrait, mood, pose, holding, scale }) => {
+      const [x, y] = dsBoard.handIn(pose);
+      const held = holding && styled(el("span.in-hand", { "data-picture": holding }), { x, y });
+      return styled(el("span.person", {}, dsBoard.puppet(portrait, mood, pose), held), { size: scale * PUPPET_UNIT });
+    },
+    prop: ({ picture, size, is_crossed_out: isCrossedOut }) => {
+      const selector = isCrossedOut ? "span.thing.crossed-out" : "span.thing";
+      return styled(picture === "snapshot" ? el(selector, {}, dsBoard.snapshot("ann")) : el(selector, { "data-picture": picture }), { size });
+    },
+    sign: ({ text, look, size }) => styled(el("span.sign", { "data-look": look }, text), { size }),
+    shape: ({ path, colour, width, is_dashed: isDashed }) => {
+      const paint = width ? { stroke: "currentColor", "stroke-width": width, "stroke-dasharray": isDashed && 2.5 * width } : { fill: "currentColor" };
+      return svg("svg.shape", { "data-colour": colour }, svg("path", { d: path, ...paint }));
+    },
+  };
+
+  /* Return the tallest part of a band that none of the `obstacles` reaches into. Each has a top and a bottom. */
+  const tallestGap = (band, obstacles) => {
+    const gaps = [];
+    let { top } = band;
+    for (const obstacle of [...obstacles.sort((one, other) => one.top - other.top), { top: band.bottom, bottom: band.bottom }]) {
+      gaps.push({ top, bottom: Math.min(obstacle.top, band.bottom) });
+      top = Math.max(top, obstacle.bottom);
+    }
+    return least(gaps, (gap) => gap.top - gap.bottom);
+  };
+
+  dsBoard.Tableau = class {
+    constructor(scenery, network) {
+      Object.assign(this, { scenery, network, element: el("span.tableau") });
+      this.pieces = new Map(); // each piece's element, by its key
+      this.isShown = false;
+      this.camera = null;
+    }
+
+    /* Show a scene's pieces. A page without the pictures has no tableau, and its cards tell the story instead. */
+    draw(pieces) {
+      const { scenery, element } = this;
+      this.isShown = Boolean(pieces?.length && scenery && getComputedStyle(scenery).getPropertyValue("--db-cartoon"));
+      scenery?.classList.toggle("db-staged", this.isShown);
+      if (!this.isShown) return element.remove();
+      if (!element.parentNode) scenery.append(element);
+      const before = this.pieces;
+      this.pieces = new Map(pieces.map(({ key }) => [key, before.get(key) ?? element.appendChild(el("span.piece", { "data-key": key }))]));
+      for (const [key, holder] of before) if (!this.pieces.has(key)) holder.remove();
+      for (const [depth, piece] of pieces.entries()) {
+        const { kind, key, x = 0, y = 0, turn = 0, is_flipped: isFlipped, is_faint: isFaint, motion } = piece;
+        const holder = styled(this.pieces.get(key), { x, y, turn, depth, facing: isFlipped ? -1 : 1, opacity: isFaint ? 0.38 : 1 });
+        if (Object.hasOwn(DRAWINGS, kind)) fill(holder, el("span.moving", { "data-motion": motion }, DRAWINGS[kind](piece)));
+      }
+      return undefined;
+    }
+
+    /* Return the boxes that could hide the tableau. An envelope counts where it will land, even while it is moving. */
+    obstacles() {
+      const { network } = this;
+      const { top: origin } = network.getBoundingClientRect();
+      const at = (top, part) => ({ top: origin + top, bottom: origin + top + part.offsetHeight });
+      const all = (selector) => [...network.querySelectorAll(selector)];
+      return [
+        ...all(".db-envelope[style*=top]").map((part) => at(parseFloat(part.style.top), part)),
+        ...all(".db-tray rect, .db-todo[data-place=network], .db-stamp:not(:empty)").map((part) => part.getBoundingClientRect()),
+      ];
+    }
+
+    /* Point the camera at the largest clear band of the network, moving it no further than necessary. */
+    aim() {
+      const { scenery, network, camera } = this;
+      if (!this.isShown || !scenery.offsetWidth) return;
+      const { top: origin, width } = scenery.getBoundingClientRect();
+      const { top, bottom } = tallestGap(network.getBoundingClientRect(), this.obstacles());
+      const fitting = Math.min(width / WIDTH, LARGEST_UNIT, Math.max((bottom - top) / (ABOVE + BELOW), SMALLEST_UNIT, width / SCENERY_WIDTH));
+      const isSteady = camera?.width === width && camera.unit <= fitting && fitting < camera.unit * WORTH_ZOOMING;
+      const unit = isSteady ? camera.unit : fitting;
+      const [highest, lowest] = [top - origin + ABOVE * unit, bottom - origin - BELOW * unit];
+      const floor = isSteady && highest <= camera.floor && camera.floor <= lowest ? camera.floor : (highest + lowest) / 2;
+      if (camera) scenery.classList.add("db-panning"); // the first picture appears without a pan
+      this.camera = { width, unit, floor };
+      styled(scenery, { unit, floor });
+    }
+  };
+})();
