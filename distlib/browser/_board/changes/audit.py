@@ -2,13 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.audit import PLACES, Audit, clock, cushion, in_words, logbook, tally_sheet
+from distlib.browser._board.displays.audit import (
+    PLACES,
+    Audit,
+    clock,
+    cushion,
+    in_words,
+    last_line,
+    logbook,
+    tally_sheet,
+)
+from distlib.browser._board.tableaux.audit import Guard, crown_audit
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import CancelTimer, Map, Message, Node, Send, SetTimer, Step, World
 from distlib.transactions.isolation.sharded import Writer
 
@@ -35,6 +46,10 @@ class Form(Message):
     def total(self) -> int:
         """Return the number of crowns on the form."""
         return self.tower + (self.palace or 0)
+
+    def tally(self) -> dict[str, int]:
+        """Return the answers that have been filled in, by guard."""
+        return {"x": self.tower} | ({} if self.palace is None else {"y": self.palace})
 
 
 @dataclass(frozen=True)
@@ -88,6 +103,11 @@ def _find_form(world: World) -> tuple[str, Form]:
     return next((target, message) for _, target, message in world.in_flight if isinstance(message, Form))
 
 
+def _holder(world: World) -> str | None:
+    """Return the guard who has the crown, or None while it is in flight."""
+    return next((name for name in PLACES if getattr(world.nodes[name], "crowns", 0)), None)
+
+
 def _counts_one_crown(world: World) -> bool:
     """A completed form shows exactly one crown."""
     target, form = _find_form(world)
@@ -127,9 +147,19 @@ class _Rechecked(Thrown):
         if isinstance(node, _Guard):
             return [cushion(bool(node.crowns), shade)]
         if isinstance(node, Auditor):
-            _, form = _find_form(world)
-            return tally_sheet({"x": form.tower} | ({} if form.palace is None else {"y": form.palace}), shade)
+            return tally_sheet(_find_form(world)[1].tally(), shade)
         return []
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        (auditor,), (target, form) = world.of(Auditor), _find_form(world)
+        is_rechecked = target == "reader" and bool(form.palace)
+        guards = {"x": Guard(("Gone!", "Still here!")[form.tower] if is_rechecked else ""), "y": Guard()}
+        return crown_audit(_holder(world), guards, form.tally(), "jailed", is_over=bool(auditor.form))
+
+    def dead_end(self, world: World) -> str:
+        if _find_form(world)[1].palace:
+            return "The Tower’s cushion was empty at the second check."
+        return "The Palace had no crown when it was asked, so the total stays at one."
 
     def message_from(self, source: str, message: Any) -> Label:
         if isinstance(message, Crown):
@@ -156,16 +186,15 @@ class _Rechecked(Thrown):
 
     def stake(self, world: World) -> Stake:
         target, form = _find_form(world)
-        figures = [("Real crowns", "1"), ("Counted", str(form.total()))]
         if self.harm(world):
-            return Stake("The same crown was seen three times.", "bad", figures)
+            return Stake("The same crown was seen three times.", "bad")
         if target == "y":
-            return Stake("The Tower said “It’s here”.", "good", figures)
+            return Stake("The Tower said “It’s here”.")
         if target == "x":
-            return Stake("Two crowns, but the check is still to come.", "wait", figures)
+            return Stake("Two crowns, but the check is still to come.", "wait")
         if form.total() > 1:
-            return Stake("Both crowns have passed the check…", "wait", figures)
-        return Stake("The check has corrected the total." if form.palace else "That adds up.", "good", figures)
+            return Stake("Both crowns have passed the check…", "wait")
+        return Stake("The check has corrected the total." if form.palace else "That adds up.")
 
     def harm(self, world: World) -> str:
         (auditor,) = world.of(Auditor)
@@ -270,8 +299,21 @@ class _Logged(Thrown):
         (auditor,) = world.of(Auditor)
         form = auditor.form
         if node is auditor:
-            return tally_sheet({"x": form.tower, "y": form.palace or 0} if form else {}, shade, " at noon")
+            return tally_sheet(form.tally() if form else {}, shade, " at noon")
         return []
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        (auditor,) = world.of(Auditor)
+        guards = {}
+        for node in world.of(_LoggingGuard):
+            moved_at = "" if node.logged_at is None else time_of_day(node.logged_at)
+            now = time_of_day(_true_time(world) + node.skew)
+            guards[node.name] = Guard(last_line(moved_at, has_crown=bool(node.crowns)), clock=now)
+        tally = auditor.form.tally() if auditor.form else {}
+        return crown_audit(_holder(world), guards, tally, "jailed", is_over=bool(auditor.form))
+
+    def dead_end(self, world: World) -> str:
+        return "Both clocks are past noon, and the logbooks agree about who had the crown."
 
     def message_from(self, source: str, message: Any) -> Label:
         if isinstance(message, Crown):
@@ -295,19 +337,17 @@ class _Logged(Thrown):
 
     def stake(self, world: World) -> Stake:
         guards, now = world.of(_LoggingGuard), _true_time(world)
-        tower, palace = (time_of_day(now + guard.skew) for guard in guards)
-        figures = [("Tower clock", tower), ("Palace clock", palace)]
         total = sum(guard.crowns_at_noon for guard in guards)
         claim = f"{'Both logbooks claim' if total else 'Neither logbook claims'} the crown at noon."
         if self.harm(world):
-            return Stake(claim, "bad", figures)
+            return Stake(claim, "bad")
         if not any(guard.crowns for guard in guards):
-            return Stake("Time stands still until you deliver the crown.", "wait", figures)
+            return Stake("Time stands still until you deliver the crown.", "wait")
         if total != 1:
-            return Stake(claim, "wait", figures)
+            return Stake(claim, "wait")
         if now > 0:
-            return Stake("Only one logbook claims the crown at noon.", "good", figures)
-        return Stake("The audit starts once both clocks pass noon.", "good", figures)
+            return Stake("Only one logbook claims the crown at noon.")
+        return Stake("The audit starts once both clocks pass noon.")
 
     def harm(self, world: World) -> str:
         (auditor,) = world.of(Auditor)

@@ -165,6 +165,16 @@ class _SecondThoughts(RollCall):
     def victim(self, world: World) -> str:
         return "" if _acrobats_agree(world) else super().victim(world)
 
+    def dead_end(self, world: World) -> str:
+        ringmaster: Any = world.nodes[RINGMASTER]
+        if len(acrobats_who_are(tpc.ABORTED, world)) == len(ACROBATS):
+            return super().dead_end(world)
+        if any(not has_sent_yes(name, world) for name in acrobats_who_are(tpc.ABORTED, world)):
+            return "One acrobat left without calling “Ready!”, so there will never be two ticks."
+        if not ringmaster.missing and state_of(RINGMASTER, world) == tpc.ABORTED:
+            return "The ringmaster has put his list away, so he won’t shout “Go!”"
+        return "Nobody can be sent home now, so both acrobats will swing out."
+
     def status(self, name: str, world: World) -> Label:
         node: Any = world.nodes[name]
         if name == RINGMASTER and node.missing:

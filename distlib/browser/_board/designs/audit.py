@@ -5,7 +5,7 @@ Both questions and every attack follow one run, in which the crown is thrown at 
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar, NamedTuple, Self
 
@@ -13,7 +13,9 @@ from distlib.browser._board.changes.audit import Auditor, Crown, Form, Thrown, t
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.audit import logbook, tally_sheet
+from distlib.browser._board.displays.audit import last_line, logbook, tally_sheet
+from distlib.browser._board.tableaux.audit import Guard, QueensDay, crown_audit
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import CancelTimer, Map, Message, Node, Send, SetTimer, Step, World
 from distlib.transactions.isolation.sharded import Writer
 
@@ -131,8 +133,19 @@ class _SlowThrow(Thrown):
         if not isinstance(node, Auditor):
             return []
         form = _latest_form(world)
-        answers = {"x": form.tower, "y": form.palace} if form else {}
-        return tally_sheet({guard: each for guard, each in answers.items() if each is not None}, shade, " at noon")
+        return tally_sheet(form.tally() if form else {}, shade, " at noon")
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        (tower,), (palace,), form = world.of(_Tower), world.of(_Palace), _latest_form(world)
+        left, arrived = ("" if each is None else time_of_day(each) for each in (tower.logged_at, palace.logged_at))
+        guards = {"x": Guard(last_line(left, has_crown=False)), "y": Guard(last_line(arrived, has_crown=True))}
+        holder = "y" if arrived else None if left else "x"
+        is_over = _final_form(world) is not None
+        queen: QueensDay = "pardoned" if is_over and not self.harm(world) else "jailed"
+        return crown_audit(holder, guards, form.tally() if form else {}, queen, is_over=is_over)
+
+    def dead_end(self, world: World) -> str:
+        return ""  # the player only watches
 
     def message_from(self, source: str, message: Any) -> Label:
         if isinstance(message, DatedCrown):
@@ -146,13 +159,11 @@ class _SlowThrow(Thrown):
         return "One crown, as it should be." if form.total() == 1 else "Two guards, and both say “Not here”!"
 
     def stake(self, world: World) -> Stake:
-        form = _latest_form(world)
-        figures = [("Real crowns", "1"), ("Counted", str(form.total() if form else 0))]
         if self.harm(world):
-            return Stake("Neither guard claims the crown at noon.", "bad", figures)
+            return Stake("Neither guard claims the crown at noon.", "bad")
         if _final_form(world):
-            return Stake("Only one guard claims the crown at noon.", "good", figures)
-        return Stake("The audit asks who had the crown at noon.", "wait", figures)
+            return Stake("Only one guard claims the crown at noon.")
+        return Stake("The audit asks who had the crown at noon.", "wait")
 
     def harm(self, world: World) -> str:
         if _counts_one_crown(world):

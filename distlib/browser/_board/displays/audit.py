@@ -5,11 +5,13 @@ The crown stands for the amount that the transaction transfers from shard `x` (t
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.audit import Guard, QueensDay, crown_audit
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
 from distlib.transactions.isolation import sharded as snapshots
 from distlib.transactions.isolation.protocol import OPENING, Ok
@@ -58,11 +60,12 @@ def in_words(crowns: int) -> str:
 
 
 def tally_sheet(tally: Mapping[str, int], shade: int, when: str = "") -> list[Entry]:
-    """Return a picture of each guard's answer, or a question mark if there is none yet. `when` ends each caption."""
+    """Return a picture of each guard's answer, or a question mark if there is none yet. `when` follows its place."""
     symbols = {guard: "crown" if crowns else "cross" for guard, crowns in tally.items()}
+    captions = {guard: f"{place}{when}: {tally.get(guard, '?')}" for guard, place in PLACES.items()}
     return [
-        Entry(place + when, shade=shade, is_firm=guard in tally, symbol=symbols.get(guard, "question"))
-        for guard, place in PLACES.items()
+        Entry(caption, shade=shade, is_firm=guard in tally, symbol=symbols.get(guard, "question"))
+        for guard, caption in captions.items()
     ]
 
 
@@ -85,6 +88,11 @@ def logbook(moved_at: str, shade: int, *, has_crown: bool) -> Entry:
     else:
         line = "crown\xa0here" if has_crown else "no\xa0crown"
     return Entry(f"Log: {line}", shade=shade, is_firm=has_crown, symbol="crown" if has_crown else "page")
+
+
+def last_line(moved_at: str, *, has_crown: bool) -> str:
+    """Return the move that a guard has logged, as the guard would announce it, or an empty string."""
+    return moved_at and f"{'Arrived' if has_crown else 'Left'} {moved_at}"
 
 
 def _is_right_but_stale(world: World) -> bool:
@@ -135,6 +143,7 @@ class Audit(Story):
     boast = "No guard answers mid-move, so the crown can’t be counted twice."
     last_word = "Each answer was true. I never said they were true at the same time."
     scenery = "castle"
+    acted_out: Sequence[str] = ("writer", "reader", *PLACES)
     names: ClassVar = {"writer": "Queen", "reader": "Auditor", "x": "Tower guard", "y": "Palace guard"}
     symbols: ClassVar = dict.fromkeys(names, "person")
 
@@ -170,6 +179,25 @@ class Audit(Story):
         if has_crown and guard.prepared:
             return [Entry("Crown packed", shade=shade, symbol="parcel")]
         return [cushion(has_crown, shade)]
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Show the crown where it really is, and each guard's answer as it was given."""
+        answers = {guard: in_words(crowns).strip("“”") for guard, crowns in _given_answers(world).items()}
+        shards = dict(zip(PLACES, world.of(snapshots.Shard), strict=True))
+        guards = {
+            name: Guard(answers.get(name, "Not now!" if shard.delayed else ""), bool(shard.prepared))
+            for name, shard in shards.items()
+        }
+        days: Sequence[QueensDay] = ("setting off", "having tea", "arrived")
+        queen = "jailed" if self.harm(world) else days[len(world.of(snapshots.Writer)[0].votes)]
+        holder = "y" if _is_ordered(world) else "x"
+        return crown_audit(holder, guards, _tally(world), queen, is_over=snapshots.read_finished(world))
+
+    def dead_end(self, world: World) -> str:
+        """Say that both answers will describe the same moment."""
+        if any(crowns == (guard == "x") for guard, crowns in _given_answers(world).items()):
+            return "Both guards answered before the move, so their answers add up."
+        return "Both guards will answer after the move, so their answers will add up."
 
     def message(self, message: Any) -> Label:
         """Return the label of an envelope."""
@@ -227,11 +255,8 @@ class Audit(Story):
         ]
 
     def stake(self, world: World) -> Stake:
-        """Return the auditor's total, beside the correct one."""
-        is_over = snapshots.read_finished(world)
-        return Stake(
-            *_outlook(world), [("Real crowns", "1"), ("Counted" if is_over else "Counted so far", str(counted(world)))]
-        )
+        """Say how close the audit is to going wrong."""
+        return Stake(*_outlook(world))
 
     def harm(self, world: World) -> str:
         """Return a headline for the audit's wrong total."""

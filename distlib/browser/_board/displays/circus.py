@@ -175,10 +175,10 @@ class Circus(Story):
         return ""
 
     def dead_end(self, world: World) -> str:
+        if len(acrobats_who_are(tpc.ABORTED, world)) == len(ACROBATS):
+            return "Both acrobats have gone home dry."
         if state_of(RINGMASTER, world) == tpc.ABORTED:
             return "The act is off, so nobody will swing out."
-        if acrobats_who_are("", world) or acrobats_who_are(tpc.ABORTED, world):
-            return ""
         return "Both acrobats have promised, so neither can quit now."
 
     def verdict(self, world: World) -> str:

@@ -95,7 +95,7 @@
       const nodes = [level, ...this.blueprint.designs].flatMap(({ opening }) => opening.nodes);
       const cast = new dsBoard.Cast([...Map.groupBy(nodes, ({ id }) => id).values()].map(([first]) => first));
       const prop = (one) => (one.node ? el("span.actor", { "data-hue": cast.hue(one.node) }, dsBoard.badge(nodes.findLast(({ id }) => id === one.node))) : dsBoard.drawProp(one));
-      const panel = ({ props, text: caption }) => el(".panel", { role: "listitem" }, el(".tableau", { "aria-hidden": true }, props.map(prop)), el("span", {}, caption));
+      const panel = ({ props, text: caption }) => el(".panel", { role: "listitem" }, el(".vignette", { "aria-hidden": true }, props.map(prop)), el("span", {}, caption));
       return el(".sketch", { role: "list" }, situation.map(panel));
     }
 

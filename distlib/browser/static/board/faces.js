@@ -83,6 +83,8 @@
       rider: [ROSE, OLIVE, "curls", BROWN, RED],
       usher: [SKY, OLIVE, "crop", BROWN, RED, bowTie, pillbox],
       "head office": ["#8fb0e8", DARK, "curls", GREY, NAVY, pearls, earrings],
+      "tower guard": [SKY, FAIR, "crop", BROWN, RED, collar, pillbox, moustache],
+      "palace guard": [SUN, DARK, "crop", BLACK, RED, collar, pillbox],
       queen: [ROSE, PALE, "curls", GREY, "#7a45c2", pearls, earrings],
       lola: [SKY, TAN, "bun", BLACK, "#d6408f", pearls, tiara, earrings, custard],
       hugo: [LILAC, FAIR, "bald", BROWN, RED, stripes, moustache, custard],

@@ -4,6 +4,7 @@
 (() => {
   const { el, svg, fill, least } = dsBoard;
   const [WIDTH, ABOVE, BELOW] = [490, 170, 10]; // the acting area, measured from the floor
+  const FOREGROUND = 24; // any more room than this goes to the sky, which has more to look at than the ground
   const SCENERY_WIDTH = 1000;
   const [SMALLEST_UNIT, LARGEST_UNIT] = [0.56, 1.2]; // pixels
   const WORTH_ZOOMING = 1.25;
@@ -90,7 +91,8 @@
       const isSteady = camera?.width === width && camera.unit <= fitting && fitting < camera.unit * WORTH_ZOOMING;
       const unit = isSteady ? camera.unit : fitting;
       const [highest, lowest] = [top - origin + ABOVE * unit, bottom - origin - BELOW * unit];
-      const floor = isSteady && highest <= camera.floor && camera.floor <= lowest ? camera.floor : (highest + lowest) / 2;
+      const best = Math.max((highest + lowest) / 2, lowest - FOREGROUND * unit);
+      const floor = isSteady && highest <= camera.floor && camera.floor <= lowest && best - camera.floor < FOREGROUND ? camera.floor : best;
       if (camera) scenery.classList.add("db-panning"); // the first picture appears without a pan
       this.camera = { width, unit, floor };
       styled(scenery, { unit, floor });
