@@ -288,7 +288,7 @@
       // The stake's figures follow the card's. Its old note would contradict them, and its new one would be premature.
       const hasMoved = saved && JSON.stringify(scene.stake?.figures) !== JSON.stringify(after.stake?.figures);
       const stake = hasMoved ? { ...after.stake, tone: scene.stake.tone, note: "" } : scene.stake;
-      return { scene: { ...scene, stake, nodes: scene.nodes.map(working) }, flying: shown };
+      return { scene: { ...scene, stake, tableau: (saved ? after : scene).tableau, nodes: scene.nodes.map(working) }, flying: shown };
     }
 
     /* Take back one line of the to-do list or, if none is open, the last move. */
