@@ -9,7 +9,15 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label
-from distlib.browser._board.displays.essay import Essay, TrustedSave, disks_with_essay, old_copy_state, sharding
+from distlib.browser._board.displays.essay import (
+    Essay,
+    TrustedSave,
+    disks_with_essay,
+    files_sent,
+    has_file_arrived,
+    old_copy_state,
+    sharding,
+)
 from distlib.node import CancelTimer, Save, Send, SetTimer, Step, World
 
 runs: Any = import_module("distlib.file_systems.sharding.runs")
@@ -109,7 +117,7 @@ def _saving_to_both_servers() -> dict[str, Any]:
 class _RudeDraft(TrustedSave):
     """Shows the file's original contents as a rude draft, which the essay is meant to replace."""
 
-    can_ann_retry = False
+    first_version = "draft"
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         entries = super().entries(name, world)
@@ -150,6 +158,7 @@ class _RudeDraft(TrustedSave):
 class _ImpatientMove(_RudeDraft):
     goal = "Put both servers in charge, with different files."
     cause = "One server hands in the essay, and the other the rude draft."
+    disaster = "two marks"
     timers: ClassVar = {**Essay.timers, "unfreeze": "Time out"}
 
     def disk(self, name: str, saved: Any) -> str:
@@ -164,6 +173,13 @@ class _ImpatientMove(_RudeDraft):
             return "Neither server is in charge.", "calm"
         is_old = old_copy_state(world) == sharding.SERVES
         return f"Only the {'old' if is_old else 'new'} server is in charge.", "calm"
+
+    def dead_end(self, world: World) -> str:
+        if disks_with_essay(world) and False not in files_sent(world):
+            return "Ann’s essay was saved before the file left, so the two copies can’t differ."
+        if old_copy_state(world) == sharding.NONE:
+            return "The old server has wiped its copy, so it can’t take charge again."
+        return ""
 
     def harm(self, world: World) -> str:
         return "" if _one_version(world) else "One essay, two opinions"
@@ -180,6 +196,14 @@ class _ImpatientMove(_RudeDraft):
 class _SavingTwice(_RudeDraft):
     goal = "Trick Ann into handing in her rude draft."
     cause = "Her tutor will be reading “Why This Course Is Boring”."
+    disaster = "rude"
+
+    def dead_end(self, world: World) -> str:
+        if "s1" in disks_with_essay(world) or True in files_sent(world):
+            return "The essay has replaced the draft on the old server, so no rude copy is left."
+        if has_file_arrived(world):
+            return "The file is installed only once, so it can’t overwrite a later save."
+        return ""
 
     def harm(self, world: World) -> str:
         return "Ann hands in the rude draft" if super().harm(world) else ""

@@ -2,16 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.essay import NO_RETRIES, TrustingClient, runs
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.essay import SERVERS, Essay, disks_with_essay, sharding
+from distlib.browser._board.displays.essay import (
+    SERVERS,
+    Essay,
+    disks_with_essay,
+    has_file_arrived,
+    has_heard,
+    sharding,
+)
 from distlib.browser._board.displays.slow_move import CarefulMove
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.browser._board.tableaux.slow_move import Outcome, rally, weigh_in
 from distlib.node import Message, Node, Save, Send, SetTimer, World
 
 HOPS_IN_A_LOOP = 3  # there, back and there again
@@ -65,40 +74,29 @@ _EDITS = (Edit("an old bore", is_cut=True), Edit("truly"), Edit("sort of", is_cu
 """The edits that turn the draft into the final version, in the order in which Ann made them."""
 
 
-@dataclass(frozen=True)
-class Count(Message):
-    """Client to new server: a request to send its word count to the old server."""
-
-
-@dataclass(frozen=True)
-class WordCount(Message):
-    """New server to old server: the length of its copy."""
-
-    words: int
-
-
 def _word_count(text: Sequence[str]) -> int:
     return sum(len(phrase.split()) for phrase in text)
 
 
 @dataclass(frozen=True)
 class _CountingServer(Node[Any, Any]):
-    """A server that applies forwarded edits, and deletes its copy once the other server's copy is just as long."""
+    """A server that applies forwarded edits, and hands in its copy once it is as long as the old server's."""
 
     text: tuple[str, ...]
+    counts_match: bool | None = None  # None if they haven't been compared since the last edit
 
     def on_start(self, saved: Any) -> Any:
         return (self if saved is None else replace(self, text=saved)), ()
 
     def on_edit(self, server: str, phrase: str, is_cut: bool) -> Any:
+        if self.counts_match:
+            return self, ()
         text = Edit(phrase, is_cut).applied_to(self.text)
-        return replace(self, text=text), (Save(text),)
+        return replace(self, text=text, counts_match=None), (Save(text),)
 
-    def on_count(self, client: str) -> Any:
-        return self, (Send("s1", WordCount(_word_count(self.text))),)
-
-    def on_word_count(self, server: str, words: int) -> Any:
-        return (replace(self, text=()), (Save(()),)) if words == _word_count(self.text) else (self, ())
+    def on_timer(self, check: str) -> Any:
+        counts_match = _word_count(self.text) == _word_count(_FINAL)
+        return replace(self, counts_match=counts_match), () if counts_match else (_CHECK,)
 
 
 @dataclass(frozen=True)
@@ -109,23 +107,21 @@ class Author(Node[Any, Any]):
         return self, ()
 
 
-@dataclass(frozen=True)
-class _CheckingAuthor(Author):
-    """A client that has finished editing, and asks the servers to compare their word counts."""
-
-    def on_timer(self, check: str) -> Any:
-        return self, (Send("s2", Count()), _CHECK)
-
-
 def text_of(world: World, name: str) -> tuple[str, ...]:
     """Return the phrases in a server's copy of the essay."""
     server: Any = world.nodes[name]
     return tuple(server.text)
 
 
-def _final_version_is_kept(world: World) -> bool:
-    """One of the servers has the essay as Ann last saved it."""
-    return any(text_of(world, name) == _FINAL for name in SERVERS)
+def _counts_match(world: World) -> bool | None:
+    server: Any = world.nodes["s2"]
+    counts_match: bool | None = server.counts_match
+    return counts_match
+
+
+def _only_final_version_is_handed_in(world: World) -> bool:
+    """The essay that is handed in is the one that Ann last saved."""
+    return not _counts_match(world) or text_of(world, "s2") == _FINAL
 
 
 def no_forwarding_loop(world: World) -> bool:
@@ -139,17 +135,15 @@ def _hops(world: World) -> int:
 
 def _with_four_edits_in_flight() -> dict[str, Any]:
     """Return a game in which the new server has the draft, and the old server has forwarded the edits to it."""
-    old, new, ann = _CountingServer(_FINAL), _CountingServer(_DRAFT), _CheckingAuthor()
+    old, new = _CountingServer(_FINAL), _CountingServer(_DRAFT)
     return {
-        "nodes": {"s1": old, "s2": new, "client": ann},
+        "nodes": {"s1": old, "s2": new, "client": Author()},
         "start": {
             "s1": (old, (Save(_FINAL), *(Send("s2", edit) for edit in _EDITS))),
-            "s2": (new, (Save(_DRAFT),)),
-            "client": (ann, (_CHECK,)),
+            "s2": (new, (Save(_DRAFT), _CHECK)),
         },
         "messages": "multiset",
-        "timers": 2,  # enough to see the check work once, and then to fool it
-        "always": {"nothing lost": _final_version_is_kept},
+        "always": {"nothing lost": _only_final_version_is_handed_in},
     }
 
 
@@ -159,7 +153,9 @@ def _with_four_edits_in_flight() -> dict[str, Any]:
 class Forwarded(CarefulMove):
     """Shows servers that forward Ann's saves."""
 
-    can_ann_retry = False
+    def tableau(self, world: World) -> Iterable[Piece]:
+        is_loop = not no_forwarding_loop(world)
+        return rally(self.move(world), _hops(world), is_loop=is_loop, has_seen_saved=has_heard(world))
 
     def message(self, message: Any) -> Label:
         if not isinstance(message, Forward):
@@ -182,6 +178,11 @@ class Forwarded(CarefulMove):
 class _Looping(Forwarded):
     goal = "Get Ann’s save forwarded three times."
 
+    def dead_end(self, world: World) -> str:
+        if disks_with_essay(world):
+            return "A server that was in charge has kept the save, so there’s nothing to forward."
+        return "The new server is in charge now, so it will keep the save." if has_file_arrived(world) else ""
+
     def explain(self, step: Happening) -> str:
         is_refused = not disks_with_essay(step.after)
         match step.subject:
@@ -201,19 +202,20 @@ class _Looping(Forwarded):
 class Counted(Story):
     """Shows both copies of the essay, word for word."""
 
-    top = SERVERS
+    top: Sequence[str] = SERVERS
+    acted_out = SERVERS
     without_plug = (*SERVERS, "client")
     names = Essay.names
 
     def status(self, name: str, world: World) -> Label:
         if name == "client":
-            return Label("will hand in:" if text_of(world, "s1") else "has handed it in")
+            return Label("waiting to hand it in" if text_of(world, "s1") else "has handed it in")
         words = _word_count(text_of(world, name))
         return Label(f"{words} words" if words else "now a fish tank")
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == "client":
-            return [Entry(f"“{' '.join(text_of(world, 's2'))}”", symbol="page")]
+            return None
         phrases = [Entry(phrase, shade=_PHRASES.index(phrase)) for phrase in text_of(world, name)]
         return phrases or [Entry("A guppy", shade=1, symbol="fish")]
 
@@ -232,43 +234,47 @@ class _WordCounted(Counted):
 
     goal = "Make Ann hand in the wrong words."
     hides_senders = True
+    offstage = ("client",)
+    top = ("s1",)
     timers: ClassVar = {_CHECK.name: "Compare word counts"}
 
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        return super().action(name, timer, world) if text_of(world, "s1") else ""
-
     def message(self, message: Any) -> Label:
-        match message:
-            case Count():
-                return Label("Count your words", "wait")
-            case WordCount(words):
-                return Label(f"I have {words} words", "wait")
         return Label(f"{_EDITS.index(message) + 1}. {super().message(message).text}")
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        old, new = (text_of(world, name) for name in SERVERS)
+        outcomes: dict[bool | None, Outcome] = {
+            None: "",
+            False: "mismatch",
+            True: "flattered" if new == old else "insulted",
+        }
+        return weigh_in(old, new, _word_count(new) - _word_count(old), outcomes[_counts_match(world)])
+
+    def dead_end(self, world: World) -> str:
+        text = text_of(world, "s2")
+        if text == _FINAL:
+            return "All four edits have arrived, so the new copy is right."
+        if "an old bore" not in text or "a real genius" in text:
+            return "From here, the counts match only once all four edits have arrived."
+        return ""
 
     def stake(self, world: World) -> Stake:
         if self.harm(world):
             return Stake(f"Ann hands in “{' '.join(text_of(world, 's2'))}”.", "bad")
         if text_of(world, "s2") == _FINAL:
             return Stake("It worked: the new copy has all four edits.")
-        return Stake("When the counts match, Ann hands in the new copy.", "wait")
+        return Stake("The tutor is looking forward to this.", "wait")
 
     def harm(self, world: World) -> str:
-        return "" if _final_version_is_kept(world) else "Right length, wrong essay"
+        return "" if _only_final_version_is_handed_in(world) else "Right length, wrong essay"
 
     def explain(self, step: Happening) -> str:
-        own = _word_count(text_of(step.before, "s1"))
-        match step.subject:
-            case Edit():
-                return f"The new copy now reads “{' '.join(text_of(step.after, 's2'))}”."
-            case WordCount() if not own:
-                return "Guppies can’t count."
-            case WordCount(words=words) if words != own:
-                return f"The old server has {own} words, not {words}. An edit must be missing, so it keeps its copy."
-            case WordCount():
-                return "The counts match! The old server wipes its disk, and the new copy goes to the tutor."
-            case Count():
-                return "It sends its word count to the old server."
-        return "Ann asks the new server to count the words in its copy."
+        text = text_of(step.after, "s2")
+        if isinstance(step.subject, Edit):
+            return f"The new copy now reads “{' '.join(text)}”."
+        if _counts_match(step.after):
+            return "The counts match, so the new copy goes to the tutor."
+        return f"It has {_word_count(text)} words, not {_word_count(_FINAL)}. An edit must be missing, so Ann waits."
 
 
 # The changes ----------------------------------------------------------------------------------------------------------
@@ -300,7 +306,7 @@ _SHORTCUTS = (
         boast="No more bouncing. And hold back any edit you like: I count every word.",
         last_word="Seven words out, seven in. I don’t read them, I’m not nosy.",
         star=0,
-        rule="The old server forwards edits, and keeps its copy until the word counts match.",
+        rule="The old server forwards edits. Ann hands in the new copy once the word counts match.",
         so_far="Ann’s essay got through at last, but it’s rude! Her four polite edits are still in flight.",
         why=(
             "“An old bore” and “a real genius” are both three words long, so the count couldn’t tell them apart. "

@@ -89,7 +89,7 @@ class _Handover(Essay):
     """Shows any of the designs, starting once the directory has ordered the move."""
 
     triumph = "The essay survives"
-    can_ann_retry = False
+    disaster = "binned"
     top = ("client",)
     offstage = ("directory",)
     timers: ClassVar = {**Essay.timers, _RETRANSMIT.name: ""}

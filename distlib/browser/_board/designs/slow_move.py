@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 from zlib import crc32
@@ -11,6 +11,8 @@ from distlib.browser._board.changes.script import Move
 from distlib.browser._board.changes.slow_move import HOPS_IN_A_LOOP, Author, Counted, Edit, in_reading_order, text_of
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.browser._board.tableaux.slow_move import Outcome, proofreading
 from distlib.node import Message, Node, Save, Send, World
 
 _CUT, _ADD = Edit("an old bore", is_cut=True), Edit("a real genius")
@@ -124,6 +126,18 @@ def _no_edit_bounces(world: World) -> bool:
     return all(getattr(message, "hops", 0) < HOPS_IN_A_LOOP for *_, message in world.in_flight)
 
 
+def _outcome(world: World) -> Outcome:
+    """Return what the tableau makes of a state."""
+    server: Any = world.nodes["s2"]
+    if _is_handed_in(world):
+        return "flattered" if _final_version_is_kept(world) else "insulted"
+    if not _no_edit_bounces(world):
+        return "bouncing"
+    if not _no_edit_is_undone(world):
+        return "undone"
+    return "holding" if server.held else ""
+
+
 class _Checked(Counted):
     """Shows both copies of the essay, and the checksum that the old server is waiting for."""
 
@@ -143,6 +157,9 @@ class _Checked(Counted):
         if name == "s1" or text_of(world, "s2"):
             return super().entries(name, world)
         return [Entry("Nothing yet", is_firm=False, symbol="blank")]
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        return proofreading(text_of(world, "s1"), text_of(world, "s2"), _outcome(world))
 
     def disk(self, name: str, saved: Any) -> str:
         return super().disk(name, getattr(saved, "text", saved))

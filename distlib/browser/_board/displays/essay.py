@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.essay import Contents, Ending, Move, Server, study
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
 
 sharding: Any = import_module("distlib.file_systems.sharding.protocol")
@@ -39,8 +41,17 @@ def old_copy_state(world: World) -> str:
 
 def has_move_begun(world: World) -> bool:
     """Return whether the move has been ordered, even in a game that forgets the messages it has delivered."""
-    has_arrived = bool(getattr(world.saved["s2"], "move", 0))
-    return was_sent(world, sharding.Give) or old_copy_state(world) != sharding.SERVES or has_arrived
+    return was_sent(world, sharding.Give) or old_copy_state(world) != sharding.SERVES or has_file_arrived(world)
+
+
+def has_file_arrived(world: World) -> bool:
+    """Return whether the new server has installed the file."""
+    return bool(getattr(world.saved["s2"], "move", 0))
+
+
+def files_sent(world: World) -> set[bool]:
+    """Return, for each version of the file that the network holds, whether it contains the essay."""
+    return {bool(message.text) for *_, message in world.in_flight if isinstance(message, sharding.Take)}
 
 
 def is_save_at_old_server(step: Happening, state: str) -> bool:
@@ -74,8 +85,11 @@ class Essay(Story):
     normal = "When nothing fails, Ann saves her essay, and it moves to the new server with the file."
     cause = "Ann saw “Saved”, but neither server has her essay."
     """What the stake says once the essay is gone."""
-    can_ann_retry = True
-    """Whether Ann's card has a button while she waits."""
+    first_version: Contents = "blank"
+    """What the file holds until Ann's essay is saved."""
+    disaster: Ending = "eaten"
+    """How the tableau shows the harm."""
+    acted_out: Sequence[str] = SERVERS
     top: Sequence[str] = ("client", "directory")
     names: ClassVar = {"client": "Ann", "directory": "Technician", "s1": "Old server", "s2": "New server"}
     symbols: ClassVar = {"directory": "person"}
@@ -116,14 +130,6 @@ class Essay(Story):
         """Return the tone of Ann's status. She believes what her screen says."""
         return "good" if has_heard(world) else "calm"
 
-    def figure(self, name: str, world: World) -> str:
-        """Show Ann's screen whenever she has no button."""
-        if name != "client":
-            return ""
-        if has_heard(world):
-            return "“Saved”"
-        return "" if self.can_ann_retry and was_sent(world, sharding.Take) else "Saving…"
-
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide Ann's read, which no win or medal needs."""
         return isinstance(message, sharding.Read)
@@ -138,6 +144,32 @@ class Essay(Story):
         if server.copy.state == sharding.NONE or (name == "s2" and not world.saved[name]):
             return [Entry("No file", is_firm=False, symbol="ban")]
         return [Entry("Blank page", shade=1, symbol="blank")]
+
+    def move(self, world: World) -> Move:
+        """Return what the tableau shows of the servers and the file."""
+        old, has_arrived = old_copy_state(world), has_file_arrived(world)
+        files: dict[str, Contents] = {
+            "s1": "" if old == sharding.NONE else self.first_version,
+            "s2": self.first_version if has_arrived else "",
+        }
+        for name in disks_with_essay(world):
+            files[name] = "essay"
+        sent = set() if has_arrived else files_sent(world)
+        return Move(
+            Server(files["s1"], is_in_charge=old == sharding.SERVES, is_frozen=old == sharding.STOPPED),
+            Server(files["s2"], is_in_charge=has_arrived),
+            "essay" if True in sent else self.first_version if sent else "",
+        )
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Return Ann's study."""
+        is_safe = has_heard(world) and disks_with_essay(world) == ("s2",) and old_copy_state(world) == sharding.NONE
+        return study(
+            self.move(world),
+            self.disaster if self.harm(world) else "safe" if is_safe else "",
+            has_seen_saved=has_heard(world),
+            has_technician="directory" not in self.offstage,
+        )
 
     def disk(self, name: str, saved: Any) -> str:
         """Return what a server has written, for its to-do list. The directory's status already shows its disk."""
@@ -222,7 +254,7 @@ class Essay(Story):
         return ""
 
     def stake(self, world: World) -> Stake:
-        """Return a line about the essay. The cards already show what Ann believes and where the essay is."""
+        """Return a line about the essay. The tableau already shows what Ann believes and where the essay is."""
         return Stake(self.cause, "bad") if self.harm(world) else Stake(*self.outlook(world))
 
     def outlook(self, world: World) -> tuple[str, str]:
@@ -251,10 +283,6 @@ class TrustedSave(Essay):
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Hide the technician's button once the file has left, because the old server has nothing more to send."""
         return "" if name == "directory" and was_sent(world, sharding.Take) else super().action(name, timer, world)
-
-    def figure(self, name: str, world: World) -> str:
-        """Show “Tea break” once the file leaves."""
-        return "Tea break" if name == "directory" and was_sent(world, sharding.Take) else super().figure(name, world)
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the order to delete too, because it can't affect the outcome."""
@@ -306,11 +334,16 @@ class _EagerMove(TrustedSave):
     )
 
     def outlook(self, world: World) -> tuple[str, str]:
-        """Say so if the file has left without the essay, but don't suggest what to do instead."""
-        is_blank = any(isinstance(message, sharding.Take) and not message.text for *_, message in world.in_flight)
-        if is_blank and not disks_with_essay(world):
+        """Say so if the file has left without the essay."""
+        if False in files_sent(world) and not disks_with_essay(world):
             return "The file has left without Ann’s essay.", "wait"
         return super().outlook(world)
+
+    def dead_end(self, world: World) -> str:
+        """Say why the essay can no longer be lost."""
+        if False in files_sent(world):
+            return "The file left blank. Only the new server can save the essay, and it won’t move."
+        return "The essay has reached the new server, which never erases it." if has_file_arrived(world) else ""
 
 
 DISPLAYS: dict[str, Display] = {"a file moves": _EagerMove()}

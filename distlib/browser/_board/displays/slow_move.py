@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
@@ -18,6 +18,8 @@ from distlib.browser._board.displays.essay import (
     old_copy_state,
     sharding,
 )
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.browser._board.tableaux.slow_move import Errand, guppy_eats_essay, search, wrong_door
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
@@ -65,6 +67,30 @@ def _lands_in_fish_tank(step: Happening) -> bool:
     return step.kind is Kind.DELIVER and is_save_at_old_server(step, sharding.NONE)
 
 
+def _errand(world: World) -> Errand:
+    """Return Ann's part in the tableau."""
+    ann: Any = world.nodes["client"]
+    if has_heard(world):
+        return "saved"
+    if ann.place == "s2":
+        return "at new"
+    if _came_from(world):
+        return "sent back" if _came_from(world) == "s2" else "sent to old"
+    return "at old"
+
+
+def _why_no_save_gets_wet(world: World) -> str:
+    return "Ann has seen “Saved”, so she won’t send her essay again." if has_heard(world) else ""
+
+
+def _why_ann_stays(world: World) -> str:
+    if has_heard(world):
+        return "Ann has seen “Saved”, so she no longer follows directions."
+    if world.saved["directory"] and all(message != sharding.At("s1") for *_, message in world.in_flight):
+        return "From now on, every answer is “Use new server”. What if Ann had asked earlier?"
+    return ""
+
+
 class CarefulMove(Essay):
     """A game in which the old server keeps its copy until it is told to delete it."""
 
@@ -74,10 +100,6 @@ class CarefulMove(Essay):
     def action(self, name: str, timer: Hashable, world: World) -> str:
         """Take away the librarian's button once the move has been ordered."""
         return "" if name == "directory" and has_move_begun(world) else super().action(name, timer, world)
-
-    def figure(self, name: str, world: World) -> str:
-        """Give the librarian something to say in place of the move button."""
-        return "“Shh!”" if name == "directory" and has_move_begun(world) else super().figure(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Put a padlock on a frozen copy."""
@@ -93,7 +115,7 @@ class _Deadline(CarefulMove):
     def status(self, name: str, world: World) -> Label:
         """Show which server Ann is at, and whether each server takes saves."""
         if name == "directory":
-            return Label("gives directions")
+            return Label("says “Use new server”" if world.saved[name] else "says “Use old server”")
         if name == "s2":
             return Label("takes saves", "good") if world.saved[name] else Label("not ready")
         if name == "s1" and old_copy_state(world) != sharding.SERVES:
@@ -103,16 +125,9 @@ class _Deadline(CarefulMove):
             return Label("back at old server" if _came_from(world) == "s2" else "sent to old server", "wait")
         return super().status(name, world)
 
-    def figure(self, name: str, world: World) -> str:
-        """Show the librarian's directions, and what Ann makes of them."""
-        ann: Any = world.nodes["client"]
-        if name == "directory":
-            return "“Use new server”" if world.saved[name] else "“Use old server”"
-        if name != "client" or has_heard(world):
-            return super().figure(name, world)
-        if ann.place == "s2":
-            return "“Found it!”"
-        return {"s1": "“Let me in!”", "s2": "“You again?!”"}.get(_came_from(world), "")
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Return the library."""
+        return search(self.move(world), _errand(world), points_to_new=bool(world.saved["directory"]))
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Show the fish that lives in the old server once it has been wiped."""
@@ -130,9 +145,9 @@ class _Deadline(CarefulMove):
 class _InTheFishTank(_Deadline):
     """Shows the moment at which Ann's delayed save lands in the fish tank."""
 
-    def figure(self, name: str, world: World) -> str:
-        """Let Ann and the librarian react."""
-        return {"directory": "“My fish!”", "client": "“Why is it wet?”"}.get(name, "")
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Return the guppy's lunch."""
+        return guppy_eats_essay(self.move(world))
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         """Show what the guppy makes of the essay."""
@@ -145,6 +160,10 @@ class _InTheFishTank(_Deadline):
 
 class _MissedDeadline(_Deadline):
     """Shows the moment at which stale directions call Ann away from the new server."""
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Return Ann's collision with the old server."""
+        return wrong_door(self.move(world))
 
     def stake(self, world: World) -> Stake:
         """Say that Ann has left the right server."""
@@ -161,9 +180,7 @@ class _SlowMove(_Deadline):
     )
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
     prelude = ("timer directory move", "deliver directory>s1")
-    opening = (
-        "Ann pressed Save as her file began to move. Until she sees “Saved”, she obeys any directions that arrive."
-    )
+    opening = "Ann pressed Save just as her file left the old server."
     experiments = (
         Experiment(
             "Cold shoulder",
@@ -199,6 +216,7 @@ class _SlowMove(_Deadline):
             last_word="It’s our new liquid-cooled storage.",
             on_loss="A lost save lands nowhere. It has to be delivered.",
             display=_InTheFishTank(),
+            dead_end=_why_no_save_gets_wet,
         ),
         Guarantee(
             "Once Ann finds the new server, she stays.",
@@ -212,6 +230,7 @@ class _SlowMove(_Deadline):
             ),
             last_word="She always follows the latest advice. The latest to arrive, anyway.",
             display=_MissedDeadline(),
+            dead_end=_why_ann_stays,
         ),
         Guarantee(
             "If a server says “Saved”, the essay is safe.",
