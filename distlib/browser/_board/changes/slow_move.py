@@ -202,7 +202,7 @@ class _Looping(Forwarded):
 class Counted(Story):
     """Shows both copies of the essay, word for word."""
 
-    top: Sequence[str] = SERVERS
+    top = SERVERS
     acted_out = SERVERS
     without_plug = (*SERVERS, "client")
     names = Essay.names
@@ -235,7 +235,6 @@ class _WordCounted(Counted):
     goal = "Make Ann hand in the wrong words."
     hides_senders = True
     offstage = ("client",)
-    top = ("s1",)
     timers: ClassVar = {_CHECK.name: "Compare word counts"}
 
     def message(self, message: Any) -> Label:

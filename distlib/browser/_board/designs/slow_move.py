@@ -154,7 +154,7 @@ class _Checked(Counted):
         return super().status(name, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        if name == "s1" or text_of(world, "s2"):
+        if name != "s2" or text_of(world, "s2"):
             return super().entries(name, world)
         return [Entry("Nothing yet", is_firm=False, symbol="blank")]
 

@@ -89,7 +89,7 @@ class Essay(Story):
     """What the file holds until Ann's essay is saved."""
     disaster: Ending = "eaten"
     """How the tableau shows the harm."""
-    acted_out: Sequence[str] = SERVERS
+    acted_out: Sequence[str] = ("client", "directory", *SERVERS)
     top: Sequence[str] = ("client", "directory")
     names: ClassVar = {"client": "Ann", "directory": "Technician", "s1": "Old server", "s2": "New server"}
     symbols: ClassVar = {"directory": "person"}
@@ -135,9 +135,11 @@ class Essay(Story):
         return isinstance(message, sharding.Read)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a picture of what is on a server's disk."""
-        if name not in SERVERS:
-            return None
+        """Return a picture of what is on a server's disk, or a caption for a person."""
+        if name == "client":
+            return [Entry("Threw away her notes" if has_heard(world) else "Still has her notes", shade=-1)]
+        if name == "directory":
+            return [Entry("Tea break" if self.move(world).has_left else "Standing by", shade=-1)]
         if name in disks_with_essay(world):
             return [Entry("Ann’s essay", symbol="page")]
         server: Any = world.nodes[name]
@@ -342,7 +344,7 @@ class _EagerMove(TrustedSave):
     def dead_end(self, world: World) -> str:
         """Say why the essay can no longer be lost."""
         if False in files_sent(world):
-            return "The file left blank. Only the new server can save the essay, and it won’t move."
+            return "The file left blank, so the essay can only go to the new server, to stay."
         return "The essay has reached the new server, which never erases it." if has_file_arrived(world) else ""
 
 

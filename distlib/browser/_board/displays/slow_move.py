@@ -102,7 +102,9 @@ class CarefulMove(Essay):
         return "" if name == "directory" and has_move_begun(world) else super().action(name, timer, world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Put a padlock on a frozen copy."""
+        """Put a padlock on a frozen copy, and give the librarian something to say."""
+        if name == "directory":
+            return [Entry("“Shh!”", shade=-1)]
         entries = super().entries(name, world)
         if entries and name == "s1" and old_copy_state(world) == sharding.STOPPED:
             return [entry._replace(symbol="lock") for entry in entries]
@@ -180,7 +182,7 @@ class _SlowMove(_Deadline):
     )
     timers: ClassVar = {**Essay.timers, "again": "Ask for directions"}
     prelude = ("timer directory move", "deliver directory>s1")
-    opening = "Ann pressed Save just as her file left the old server."
+    opening = "Ann pressed Save as her file moved out."
     experiments = (
         Experiment(
             "Cold shoulder",

@@ -122,10 +122,10 @@ def study(move: Move, ending: Ending, *, has_seen_saved: bool, has_technician: b
     if ending == "safe":
         yield Prop(SPARKLES, _NEW_X - 50, -105, 44, motion="bounce")
         yield Person(TUTOR, _DOOR, 4, "cheer", "happy", is_flipped=True, motion="bounce")
-        yield Sign("A+", _DOOR, -120, "good", 32, turn=8)
+        yield Sign("A+", _DOOR - 2, -122, "good", 28, turn=8)
     elif has_technician and move.has_left:
         mood: Mood = "sheepish" if is_disaster else "smug"
-        yield Person("Technician", _DOOR, 4, "carry", mood, _TEA, 0.95)
+        yield Person("Technician", _DOOR, 4, "carry", mood, _TEA, 0.95, is_flipped=True)
     elif has_technician:
         yield Person("Technician", _DOOR, 4, "carry", "calm", _WRENCH, 0.95, is_flipped=True)
 
@@ -135,7 +135,7 @@ def _desk(mood: Mood) -> Iterator[Piece]:
     yield Person("Ann", -208, 0, "sit", mood)
     yield Shape(box(-160, -36, 60, 8) + box(-182, 0, 7, 38, 2) + box(-138, 0, 7, 38, 2), "wood")
     yield Prop(_LAPTOP, -156, -41, 46)
-    yield Sign("Which is mine?" if mood == "shocked" else "Saving…", -175, -118, "wait", key="screen")
+    yield Sign("Saving…", -175, -118, "wait", key="screen")
 
 
 def _bed(*, is_woken: bool) -> Iterator[Piece]:
@@ -172,17 +172,16 @@ def _burning_bin() -> Iterator[Piece]:
     yield from page("essay", _BETWEEN - 6, -38, "binned", turn=16)
     yield Shape("M-36-50l8 54h56l8-54z" + box(0, -46, 82, 9), "slate", _BETWEEN)
     yield Shape("M-16-36l2 30M0-36v30M16-36l-2 30", "stone", _BETWEEN, width=4)
-    yield Sign("Oops.", _OLD_X, -126, "speech")
 
 
 def _tutor_reads_draft() -> Iterator[Piece]:
     yield Person(TUTOR, _BETWEEN, 4, "cheer", "shocked", scale=1.1, motion="shake")
     yield Prop(ANGER, _BETWEEN + 38, -98, 32, motion="bounce")
-    yield Sign("“BORING”?!", _BETWEEN - 8, -130, "bad", 22, turn=-5, motion="shake")
+    yield Sign("“BORING”?!", _BETWEEN + 2, -132, "bad", 19, turn=-5, motion="shake")
 
 
 def _two_marks(move: Move) -> Iterator[Piece]:
     yield Person(TUTOR, _BETWEEN, 4, "shrug", "silly", motion="sway")
-    for state, x, turn in ((move.old, _BETWEEN - 38, -12), (move.new, _BETWEEN + 38, 12)):
+    for state, x, turn in ((move.old, _BETWEEN - 34, -12), (move.new, _BETWEEN + 30, 12)):
         is_polite = state.file == "essay"
-        yield Sign("A+" if is_polite else "F", x, -118, "good" if is_polite else "bad", 32, turn=turn, motion="bounce")
+        yield Sign("A+" if is_polite else "F", x, -122, "good" if is_polite else "bad", 27, turn=turn, motion="bounce")

@@ -22,7 +22,7 @@ Errand: TypeAlias = Literal["at old", "sent to old", "sent back", "at new", "sav
 Outcome: TypeAlias = Literal["", "mismatch", "holding", "bouncing", "undone", "insulted", "flattered"]
 
 _FISH, _SNAIL, _CLOCK = picture("tropical-fish"), picture("snail"), picture("alarm-clock")
-_BUMP, _BAT, _DIZZY = picture("collision"), picture("ping-pong"), picture("dizzy")
+_BUMP, _BAT = picture("collision"), picture("ping-pong")
 _ENVELOPE, _BOOMERANG = picture("envelope"), picture("boomerang")
 
 _SERVER_X, _QUEUE_X, _PAN_X, _READER_X = 186, 94, 78, 202
@@ -70,7 +70,7 @@ def wrong_door(move: Move) -> Iterator[Piece]:
     yield Person("Ann", -84, 0, "run", "silly", ESSAY, is_flipped=True, turn=-18, motion="shake")
     yield Sign("BONK!", -104, -128, "wait", 24, turn=-8, motion="shake")
     yield Prop(_CLOCK, _QUEUE_X - 4, 4, 82, motion="shake")
-    yield Sign("Come back!", _QUEUE_X + 6, -100, "speech")
+    yield Sign("It’s nine!", _QUEUE_X - 4, -86, "speech")
 
 
 def rally(move: Move, hops: int, *, is_loop: bool, has_seen_saved: bool) -> Iterator[Piece]:
@@ -84,7 +84,6 @@ def rally(move: Move, hops: int, *, is_loop: bool, has_seen_saved: bool) -> Iter
         if is_loop:
             yield from page("essay", -84, -100, "blur", turn=-28)
             yield from page("essay", 0, -116, "second blur")
-            yield Prop(_DIZZY, -52, -84, 40, motion="sway")
         yield from page("essay", 76 * side, -102, "save", turn=24 * side)
         yield Person(
             "Ann", -_QUEUE_X + 10, 4, "shrug", "silly" if is_loop else "worried", None, 0.9, is_flipped=side < 0
