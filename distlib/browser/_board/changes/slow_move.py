@@ -220,7 +220,7 @@ class Counted(Story):
         return phrases or [Entry("A guppy", shade=1, symbol="fish")]
 
     def disk(self, name: str, saved: Any) -> str:
-        return f"“{' '.join(saved)}”" if saved else ""
+        return " ".join(saved or ())
 
     def beside_log(self, name: str, saved: Any) -> str | None:
         return "" if name in SERVERS else None
