@@ -37,16 +37,15 @@ def test_reordered_directions_break_only_the_second_guarantee():
 
 
 def count_after(*phrases):
-    """Deliver the edits with these phrases and then the word count, and return the note and the win."""
+    """Deliver the edits with these phrases and then compare the word counts, and return the note and the win."""
     edits = [f"deliver s1>s2 Edit(phrase {phrase}" for phrase in phrases]
-    count = ("timer client", "deliver client>s2", "deliver s2>s1")
-    return note_and_win(CHANGES[NAME][1].board(games.arguments(NAME)), *edits, *count)
+    return note_and_win(CHANGES[NAME][1].board(games.arguments(NAME)), *edits, "timer s2")
 
 
 @pytest.mark.parametrize("phrases", [(), *combinations(EDITS, 3)])
 def test_the_word_count_catches_one_missing_edit_or_all_four(phrases):
     note, won = count_after(*phrases)
-    assert "keeps its copy" in note
+    assert "must be missing" in note
     assert not won
 
 

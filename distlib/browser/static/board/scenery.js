@@ -193,12 +193,12 @@
     study: () => [
       room(), casement(105, -96, 150, 176, fill("moon", "M146-244a20 20 0 1 0 12 34a19 19 0 0 1-12-34", times(14, (i) => disc(42 + noise(i) * 126, -130 - noise(i + 5) * 100, 1.4))),
         fill("near", times(5, (i) => box(30 + i * 30, -96, 30, 16 + 28 * noise(i))))),
-      bookcase(-320, 5), line("near", 5, "M-220-206h130"), motley(books(-210, -209, 8)), fill("near", disc(-20, 26, 230, 22)), desk(-30, 350), lamp(-160, 1.15),
-      fill("pale", "M-122-66l6-12q18-6 34 4q16-10 34-4l6 12z"), stack(60, -65, 3), fill("blue", box(-10, -65, 18, 22)), line("blue", 3, disc(10, -77, 6)), plant(228),
+      bookcase(-320, 5), line("near", 5, "M-220-206h130"), motley(books(-210, -209, 8)), fill("near", disc(-20, 26, 230, 22)), standIn(desk(-30, 350), lamp(-160, 1.15),
+      fill("pale", "M-122-66l6-12q18-6 34 4q16-10 34-4l6 12z"), stack(60, -65, 3), fill("blue", box(-10, -65, 18, 22)), line("blue", 3, disc(10, -77, 6)), plant(228)),
     ],
     library: () => [
       room(), casement(0, -84, 124, 186, cloud(-8, -150, 0.7)), [-450, -304, -158, 158, 304, 450].map((x) => bookcase(x, 5)),
-      line("deep", 4, "M150 14l36-240M182 14l36-240", times(8, (i) => `M${153 + i * 4.2} ${-8 - i * 28}h32`)), desk(0, 150), stack(-52, -65, 3), pendant(0, -300),
+      standIn(line("deep", 4, "M150 14l36-240M182 14l36-240", times(8, (i) => `M${153 + i * 4.2} ${-8 - i * 28}h32`)), desk(0, 150), stack(-52, -65, 3)), pendant(0, -300),
     ],
     resort: () => [
       sky(-190, -170, 34), fill("blue", below(-70)), line("pale", 2, times(24, (i) => `M${noise(i) * 1000 - 500} ${i * 2 - 62}h22`)),
