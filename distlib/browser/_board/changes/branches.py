@@ -10,7 +10,8 @@ from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Happening, Label, Stake
-from distlib.browser._board.displays.branches import OPENING, TOTAL, Friends, snapshot, uncounted
+from distlib.browser._board.displays.branches import OPENING, TOTAL, Friends, snapshot, uncounted, why_not_doubled
+from distlib.browser._board.tableaux.branches import BILL
 from distlib.node import CancelTimer, Send, SetTimer, Step, World
 
 # The changed protocols ------------------------------------------------------------------------------------------------
@@ -144,6 +145,11 @@ class Marked(Friends):
             return Label("adds late money")
         return Label(f"adds money until {self.name(min(node.awaiting_marker))}’s marker")
 
+    def is_adding(self, name: str, world: World) -> bool:
+        """Return whether a friend has counted, and is still waiting for a marker."""
+        node: Any = world.nodes[name]
+        return node.recorded is not None and bool(node.awaiting_marker)
+
     def savings(self, node: Any) -> str:
         """Return a friend's balance, with any money that has been set aside."""
         return f"${node.balance - node.aside} +\xa0${node.aside}\xa0aside" if node.aside else super().savings(node)
@@ -164,6 +170,18 @@ class _Ring(Marked):
     """Shows one marker that goes from Bob to Cat to Ann, and what each of them would do with late money."""
 
     goal = "Get a final total that isn’t $300."
+    bob_keeps = OPENING - 10 - BILL
+    top = ("b",)
+    pets = ("racing guppy", "pony")
+
+    def dead_end(self, world: World) -> str:
+        ann, bob, _ = world.of(MarkingBranch)
+        is_for_ann = ann.balance > OPENING or any(route[:2] == ("b", "a") for route in world.in_flight)
+        if bob.balance == self.bob_keeps and not is_for_ann:
+            return "The $20 takes the same route as the marker, so neither can overtake the other."
+        if ann.in_flight:
+            return "Bob paid before he counted, so Ann was right to add the $20."
+        return "" if ann.awaiting_marker else "Bob counted the $20, and Ann has stopped adding, so it’s counted once."
 
     def message_from(self, source: str, message: Any) -> Label:
         label = super().message_from(source, message)
@@ -208,6 +226,12 @@ class _Laundered(Marked):
     """Shows a $20 bill that goes from Bob to Cat, and from Cat to Ann."""
 
     goal = "Get the same $20 counted twice."
+    pets = ("guppy", "laundered pony")
+
+    def dead_end(self, world: World) -> str:
+        if reason := why_not_doubled(world):
+            return reason
+        return "" if "c" in uncounted(world) else "Cat has counted, so the $20 can’t get ahead of her marker."
 
     def harm(self, world: World) -> str:
         return "The laundered pony" if snapshot.adds_up(world) > TOTAL else ""

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from importlib import import_module
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.branches import BILL, Payment, Pet, Saver, savings_club
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
 
 snapshot: Any = import_module("distlib.fault_tolerance.checkpointing.protocol")
@@ -74,13 +76,34 @@ def _doubled(world: World) -> int:
     return _paid_to_cat(world) if _has_counted_payment(bob) else 0
 
 
+def _why_not_missed(world: World) -> str:
+    """Return why the three counts can no longer leave out the $20."""
+    _, bob, cat = world.of(snapshot.Branch)
+    if _has_counted_payment(bob):
+        return "Bob counted before he paid, so the $20 is in his count."
+    is_in_time = _paid_to_cat(world) and cat.recorded != OPENING
+    return "The $20 reached Cat before she counted, so her count includes it." if is_in_time else ""
+
+
+def why_not_doubled(world: World) -> str:
+    """Return why the $20 can no longer be counted twice, if Bob paid it before he counted."""
+    _, bob, _ = world.of(snapshot.Branch)
+    is_left_out = bob.balance < OPENING and not _has_counted_payment(bob)
+    return "Bob paid before he counted, so the $20 can’t be in his count as well." if is_left_out else ""
+
+
 class Friends(Story):
-    """Shows one number for each friend, and on Ann's card the pet that the total will buy."""
+    """Shows each friend's balance and count, and the pet that the total will buy."""
 
     scenery = "countryside"
     top = ("a",)
     names: ClassVar = {"a": "Ann", "b": "Bob", "c": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "person")
+    acted_out = tuple(names)
+    bob_keeps = OPENING - BILL
+    """Bob's savings apart from the $20 bills that he can mail."""
+    pets: tuple[Pet, Pet] = ("guppy", "pony")
+    """What Ann buys if the total is too low, and if it is too high."""
 
     def timer(self, name: str, timer: Hashable) -> str:
         """Return the label of a button that makes a payment, or of the one that starts the count."""
@@ -101,6 +124,28 @@ class Friends(Story):
     def late_money(self, name: str, world: World) -> int:
         """Return the money that a friend has added after counting."""
         return int(getattr(world.nodes[name], "in_flight", 0))
+
+    def is_adding(self, name: str, world: World) -> bool:
+        """Return whether the tableau shows that a friend is still adding late money."""
+        return False
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Return the friends with their money and their counts, or with the pet that they have bought."""
+        mail = [
+            Payment(self.name(payer), self.name(payee), each.amount)
+            for payer, payee, each in world.in_flight
+            if isinstance(each, snapshot.Money)
+        ]
+        error = self.error(world)
+        pet: Pet = self.pets[error > 0] if error else "puppy" if self.is_settled(world) else ""
+        return savings_club([self._saver(name, world) for name in self.names], mail, pet)
+
+    def _saver(self, name: str, world: World) -> Saver:
+        node: Any = world.nodes[name]
+        own = self.bob_keeps if name == "b" else OPENING
+        bills, counted = (max(0, (amount or 0) - own) // BILL for amount in (node.balance, node.recorded))
+        late, is_adding = self.late_money(name, world), self.is_adding(name, world)
+        return Saver(self.name(name), node.balance, bills, node.recorded, counted, late, is_adding)
 
     def anns_status(self, world: World) -> Label:
         """Return Ann's reaction to the total."""
@@ -128,11 +173,10 @@ class Friends(Story):
         node: Any = world.nodes[name]
         shade = [*self.names].index(name)
         if node.recorded is None:
-            money = Entry(f"Has {self.savings(node)}", shade=shade, is_firm=False, symbol="piggy")
+            money = Entry(f"Has {self.savings(node)} now", shade=shade, is_firm=False, symbol="piggy")
         else:
             late = f" +\xa0${added}\xa0late" if (added := self.late_money(name, world)) else ""
-            caption = "Her share:" if name == "a" else "Counted"
-            money = Entry(f"{caption} ${node.recorded}{late}", shade=shade, symbol="piggy")
+            money = Entry(f"Wrote down ${node.recorded}{late}", shade=shade, symbol="piggy")
         return [money, self._pet(world)] if name == "a" else [money]
 
     def _pet(self, world: World) -> Entry:
@@ -163,24 +207,11 @@ class _Markers(Friends):
             return Label("hasn’t counted")
         if name == "a":
             return self.anns_status(world)
-        return self.celebration(name, world) or (self.cats_status(world) if name == "c" else self._bobs_status(world))
-
-    def _bobs_status(self, world: World) -> Label:
-        _, bob, _ = world.of(snapshot.Branch)
-        return Label(f"has only ${bob.balance} now" if bob.balance < (bob.recorded or 0) else "has counted")
+        return self.celebration(name, world) or (self.cats_status(world) if name == "c" else Label("has counted"))
 
     def cats_status(self, world: World) -> Label:
         """Return Cat's status once she has counted."""
         return Label("has counted")
-
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Show Cat's late money separately, but only once she has some."""
-        if name != "c" or not (late := self.late_money(name, world)):
-            return super().entries(name, world)
-        return [
-            Entry(f"Counted ${_balances(world)[-1]}", shade=2, symbol="piggy"),
-            Entry(f"${late} late", shade=2, symbol="parcel"),
-        ]
 
     def is_redundant(self, target: str, message: Any) -> bool:
         """Hide the markers that return to Ann, because nobody pays her."""
@@ -222,7 +253,7 @@ class _Markers(Friends):
         return self.total(world, self.mistake(world) or self._still_to_do(world), "bad" if self.harm(world) else "wait")
 
     def mistake(self, world: World) -> str:
-        """Describe a payment that has been missed or counted twice, or say why that can no longer happen."""
+        """Describe a payment that has been missed or counted twice."""
         return ""
 
     def _still_to_do(self, world: World) -> str:
@@ -276,7 +307,7 @@ class _Savings(_Markers):
     )
     goal = "Get a final total that isn’t $300."
     prelude = ("timer a b", "deliver a>b Money", "timer a look")
-    opening = "Three friends have saved $300 for a puppy. Ann has counted her share, and mailed “Count!”."
+    opening = "Three friends have saved $300 for a puppy. Ann has chalked up her count, and mailed “Count!”."
     normal = "The money keeps moving, and the friends still count all $300."
     experiments = (
         Experiment(
@@ -310,6 +341,7 @@ class _Savings(_Markers):
             ),
             last_word="Fine, Cat can add any late money. Does the guppy fetch?",
             display=_WithoutLateMoney(),
+            dead_end=_why_not_missed,
         ),
         Guarantee(
             "Adding late money always gives $300.",
@@ -323,6 +355,7 @@ class _Savings(_Markers):
             last_word="Think of it as a very tall puppy.",
             rule="If money reaches Cat after she has counted, she adds it to the total.",
             display=_WithAllLateMoney(),
+            dead_end=why_not_doubled,
         ),
         Guarantee(
             "Cat can always tell if Bob counted the $20.",
@@ -347,15 +380,9 @@ class _Savings(_Markers):
     )
 
     def mistake(self, world: World) -> str:
-        """Say where the $20 is counted, so that every dead end has a reason."""
-        _, bob, _ = world.of(snapshot.Branch)
-        if _has_counted_payment(bob):
-            return "Bob has counted the $20 as his own."
-        if missed := sum(_missed(world).values()):
-            return f"${missed} short, until the late money arrives."
-        if _paid_to_cat(world):
-            return "The $20 reached Cat late." if self.late_money("c", world) else "The $20 is in Cat’s piggy bank."
-        return "Bob paid first, so he doesn’t count the $20." if bob.balance < OPENING else ""
+        """Say how much money the counts have missed so far."""
+        missed = sum(_missed(world).values())
+        return f"${missed} short, until the late money arrives." if missed else ""
 
 
 DISPLAYS: dict[str, Display] = {"money in flight": _Savings()}
