@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
@@ -11,6 +11,8 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.shop import PRICE, BikeShop
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.browser._board.tableaux.shop import Counter, Depot, Fate, high_street
 from distlib.node import CancelTimer, Message, Node, Send, SetTimer, Step, World
 from distlib.runtimes.trace import Kind
 
@@ -86,6 +88,16 @@ def _paid_in_full(world: World) -> bool:
     return bool(PRICES.get(_shipped(world), 0) <= shop.paid)
 
 
+def _fate(world: World) -> Fate:
+    """Return what has become of Mia."""
+    shop: Any = world.nodes["shop"]
+    if not (item := _shipped(world)):
+        return "waiting" if shop.paid else "shopping"
+    if item == "bike":
+        return "riding" if _paid_in_full(world) else "coffee with pedals"
+    return "coffee" if item == shop.item else "dear coffee"
+
+
 def _swaps(count: int) -> str:
     return "1 swap" if count == 1 else f"{count} swaps"
 
@@ -102,6 +114,7 @@ class _Swapping(Story):
     scenery = BikeShop.scenery
     top = ("customer", "shop")
     names: ClassVar = BikeShop.names
+    acted_out = BikeShop.acted_out
     timers: ClassVar = {"swap": "Let Mia swap", "pay": "Charge Mia", "retry": "Time out and retry"}
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
@@ -129,6 +142,23 @@ class _Swapping(Story):
         if item := _shipped(world):
             return [picture(f"A ${shop.paid} {item}", item)]
         return [Entry("No parcel yet", is_firm=False, symbol="parcel")]
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        shop: Any = world.nodes["shop"]
+        warehouse: Any = world.nodes["warehouse"]
+        basket, parcel = ("", "") if _shipped(world) else (shop.item, warehouse.item)
+        counter, depot = Counter(is_open=True, paid=shop.paid, basket=basket), Depot(is_open=True, parcel=parcel)
+        return high_street(_fate(world), counter, depot)
+
+    def dead_end(self, world: World) -> str:
+        shop: Any = world.nodes["shop"]
+        warehouse: Any = world.nodes["warehouse"]
+        swaps = [message.item for *_, message in world.in_flight if isinstance(message, Pack)]
+        if shop.paid == PRICE:
+            return "Mia has paid the full $200, so a bike would be no bargain."
+        if warehouse.swaps + len(swaps) < shop.swaps:
+            return "A swap is lost, so the warehouse will never ship. It needs them all."
+        return "" if "bike" in swaps else "No “Pack a bike” is left to arrive last, so Mia can only get a coffee."
 
     def message(self, message: Any) -> Label:
         if isinstance(message, Ship):
@@ -176,7 +206,7 @@ class _Swapping(Story):
         if item and item != shop.item:
             return Stake("Right trick, wrong way round!", "wait")
         if item:
-            return Stake("Mia got just what she paid for. Try “Undo”.", "wait")
+            return Stake("Mia got just what she paid for.", "wait")
         return Stake(f"A coffee costs ${PRICES['coffee']}, and a bike ${PRICE}.", "calm")
 
     def harm(self, world: World) -> str:

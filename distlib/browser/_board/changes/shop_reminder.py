@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar, Self
 
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.shop import PRICE, BikeShop
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.browser._board.tableaux.shop import Counter, Depot, Fate, high_street
 from distlib.node import CancelTimer, Message, Node, Save, Send, SetTimer, Step, World
 from distlib.runtimes.trace import Kind
 
@@ -122,6 +124,7 @@ class Refunding(Story):
     top = ("customer", "shop")
     without_plug = ("customer", "warehouse")
     names: ClassVar = BikeShop.names
+    acted_out = BikeShop.acted_out
     timers: ClassVar = {"pay": f"Charge Mia ${PRICE}", "retry": "Time out and retry"}
 
     def status(self, name: str, world: World) -> Label:
@@ -149,6 +152,28 @@ class Refunding(Story):
         if shipped(world):
             return [Entry("Mia’s bike", shade=2, symbol="bike")]
         return [Entry("No parcel yet", is_firm=False, symbol="parcel")]
+
+    def fate(self, world: World) -> Fate:
+        """Return what has become of Mia."""
+        if shipped(world):
+            return "riding" if keeps_the_payment(world) else "refunded"
+        return "waiting" if books(world).paid else "shopping"
+
+    def counter(self, world: World) -> Counter:
+        """Return the shop's part in the tableau."""
+        return Counter(world.nodes["shop"] is not None, books(world).paid, books(world).reminder is not None)
+
+    def depot(self, world: World) -> Depot:
+        """Return the warehouse's part in the tableau."""
+        return Depot(world.nodes["warehouse"] is not None, bikes=0 if shipped(world) else 1)
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        return high_street(self.fate(world), self.counter(world), self.depot(world))
+
+    def dead_end(self, world: World) -> str:
+        if is_sold(world):
+            return "The shop heard “Shipped” first, so it ignores any later answer."
+        return "The shop has too few retries left to get a “Sold out” back." if books(world).reminder else ""
 
     def disk(self, name: str, saved: Any) -> str:
         if not saved:
@@ -196,7 +221,7 @@ class Refunding(Story):
         if self.harm(world):
             return Stake("Mia was beaten to the last bike by Mia.", "bad")
         if is_sold(world):
-            return Stake("One bike, one payment. Try “Undo”.", "wait")
+            return Stake("One bike, one payment.", "wait")
         return Stake("The shop awaits an answer." if books(world).reminder else "Mia is the only customer.", "calm")
 
     def harm(self, world: World) -> str:

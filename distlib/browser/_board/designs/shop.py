@@ -12,6 +12,7 @@ from distlib.browser._board.changes.shop import OTHER, PRICES, Pack, picture
 from distlib.browser._board.changes.shop_reminder import PAUSE_SECONDS, Answer, Books, books, is_sold, shipped
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.tableaux.shop import Counter, Depot, Fate
 from distlib.node import CancelTimer, Message, Node, Save, Send, SetTimer, Step, World
 
 _MOST_SWAPS = 2
@@ -108,6 +109,22 @@ class _Shopping(reminder.Refunding):
         if name == "customer" and not _is_paid_for(world):
             return [picture(f"A ${books(world).paid} {shipped(world)}", shipped(world))]
         return super().entries(name, world)
+
+    def fate(self, world: World) -> Fate:
+        if _is_paid_for(world):
+            return super().fate(world)
+        return "coffee with pedals" if books(world).paid else "free bike"
+
+    def counter(self, world: World) -> Counter:
+        basket = "" if world.saved["shop"] else getattr(world.nodes["shop"], "item", "")
+        is_ending = bool(self.harm(world))
+        counter = super().counter(world)
+        return counter._replace(basket=basket, has_reminder=counter.has_reminder and not is_ending)
+
+    def depot(self, world: World) -> Depot:
+        node: Any = world.nodes["warehouse"]
+        is_packed = node and node.swaps and not shipped(world)
+        return Depot(is_open=True, parcel=node.item) if is_packed else super().depot(world)
 
     def beside_log(self, name: str, saved: Any) -> str | None:
         return super().beside_log(name, saved) if saved else None

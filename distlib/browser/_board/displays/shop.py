@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from importlib import import_module
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Guarantee, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.browser._board.tableaux.shop import Counter, Depot, Fate, Screen, high_street
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
@@ -16,6 +18,11 @@ outbox: Any = import_module("distlib.transactions.log_based.outbox")
 
 PRICE = 200  # dollars
 _STOCK = ("2 bikes in stock", "1 bike in stock", "No bikes left")  # by the number shipped
+_SCREENS = {
+    "Failed": Entry("“Failed”", shade=3, symbol="cross"),
+    "Confirmed": Entry("“Confirmed”", shade=2, symbol="check"),
+    "Ordering…": Entry("“Ordering…”", symbol="phone"),
+}
 
 
 @dataclass(frozen=True)
@@ -57,13 +64,11 @@ def _is_confirmed(name: str, world: World) -> bool:
     return name == "customer" and getattr(world.nodes[name], "taken", False)
 
 
-def _screen(world: World) -> Entry:
-    """Return a picture of what Mia's phone says."""
+def _screen(world: World) -> Screen:
+    """Return what Mia's phone says."""
     if getattr(world.nodes["customer"], "shows_failure", False):
-        return Entry("“Failed”", shade=3, symbol="cross")
-    if _is_confirmed("customer", world):
-        return Entry("“Confirmed”", shade=2, symbol="check")
-    return Entry("“Ordering…”", symbol="phone")
+        return "Failed"
+    return "Confirmed" if _is_confirmed("customer", world) else "Ordering…"
 
 
 def _has_skipped(world: World) -> bool:
@@ -74,6 +79,19 @@ def _has_skipped(world: World) -> bool:
 def _confirms_in_vain(step: Happening) -> bool:
     """Return whether Mia has got her confirmation, although the shop will never tell the warehouse."""
     return isinstance(step.subject, outbox.Taken) and not _is_on_its_way(step.after)
+
+
+def _why_not_forgotten(world: World) -> str:
+    """Return why the shop can no longer forget to ask for the bike."""
+    return "The shop has already sent “Ship #1”. Interrupt its to-do list sooner." if _is_on_its_way(world) else ""
+
+
+def _why_no_surprise(world: World) -> str:
+    """Return why Mia can no longer get a bike while her phone says that the order failed."""
+    if _is_confirmed("customer", world):
+        return "Mia’s phone has its “Confirmed”, so it won’t time out again."
+    orders, _ = outbox.saved(world)
+    return "The shop never sent “Ship #1”, so no bike will come." if orders and not _is_on_its_way(world) else ""
 
 
 class BikeShop(Story):
@@ -123,6 +141,7 @@ class BikeShop(Story):
             ),
             last_word="We remembered to take her money. I always put the important step first.",
             on_loss="Lost messages come in round 2. First, make the shop forget to ask for the bike.",
+            dead_end=_why_not_forgotten,
         ),
         Guarantee(
             "Mia never gets a bike without paying.",
@@ -139,6 +158,7 @@ class BikeShop(Story):
             ),
             last_word="Our failures are delivered just as promptly as our successes.",
             rule="Mia’s phone says “Failed” if it times out before “Confirmed” arrives.",
+            dead_end=_why_no_surprise,
         ),
     )
     hint = "A free bike needs a machine that forgets order #1. Is there a moment when a crash would make one forget?"
@@ -152,6 +172,7 @@ class BikeShop(Story):
     scenery = "road"
     without_plug = ("customer",)
     names: ClassVar = {"customer": "Mia", "shop": "Shop", "warehouse": "Warehouse"}
+    acted_out = tuple(names)
 
     def with_ghost_fields(self, nodes: Mapping[str, Any]) -> Mapping[str, Any]:
         """Replace the customer with one that records its timeouts."""
@@ -171,7 +192,7 @@ class BikeShop(Story):
         if name == "shop":
             return Label(f"${PRICE * paid} taken", "good" if paid else "calm")
         if name == "warehouse":
-            return Label("“Mia who?”", "bad") if self.is_abandoned(world) else Label(_STOCK[shipped])
+            return Label(_STOCK[shipped])
         if getattr(world.nodes[name], "shows_failure", False):
             return Label("gets a surprise" if shipped else "wants a bike", "bad")
         return Label("out riding", "good") if shipped else Label("wants a bike", "wait")
@@ -189,7 +210,24 @@ class BikeShop(Story):
             return [Entry("Waiting by the door forever", shade=3, symbol="bench")]
         own, free = Entry("Mia’s bike", symbol="bike"), Entry("Free bike!", shade=4, symbol="bike")
         bikes = [own if number < paid else free for number in range(shipped)]
-        return bikes if self.harm(world) else [_screen(world), *bikes]
+        return bikes if self.harm(world) else [_SCREENS[_screen(world)], *bikes]
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Return the street, with Mia's money and her bike wherever the disks say that they are."""
+        paid, shipped = map(len, outbox.saved(world))
+        shop = Counter(world.nodes["shop"] is not None, PRICE * paid)
+        warehouse = Depot(world.nodes["warehouse"] is not None, bikes=2 - shipped)
+        return high_street(self._fate(world), shop, warehouse, _screen(world))
+
+    def _fate(self, world: World) -> Fate:
+        orders, parcels = outbox.saved(world)
+        if self.harm(world):
+            return "free bike"
+        if self.is_abandoned(world):
+            return "forgotten"
+        if parcels:
+            return "surprised" if _has_bike_despite_failure(world) else "riding"
+        return "waiting" if orders else "shopping"
 
     def beside_log(self, name: str, saved: Any) -> str | None:
         """Let a machine's picture stand for its whole disk."""
