@@ -133,7 +133,7 @@ class Refunding(Story):
         if name == "warehouse":
             return Label("all done" if shipped(world) else "no order yet")
         if books(world).is_refunded:
-            return Label("“So sorry!”", "bad")
+            return Label("has refunded Mia", "bad")
         if is_sold(world):
             return Label("sale closed", "good")
         return Label("no answer yet", "wait") if books(world).reminder else Label("$0 taken")

@@ -169,7 +169,7 @@ class Friends(Story):
         return Stake(note, tone, [("Total", f"{addition} = ${counts + late}")])
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a friend's balance until it has been recorded, and then the count. Ann also has the pet."""
+        """Return a friend's balance until it has been recorded, and then the count. Ann also has any pet."""
         node: Any = world.nodes[name]
         shade = [*self.names].index(name)
         if node.recorded is None:
@@ -177,14 +177,14 @@ class Friends(Story):
         else:
             late = f" +\xa0${added}\xa0late" if (added := self.late_money(name, world)) else ""
             money = Entry(f"Wrote down ${node.recorded}{late}", shade=shade, symbol="piggy")
-        return [money, self._pet(world)] if name == "a" else [money]
+        return [money, self._pet(world)] if name == "a" and (self.error(world) or self.is_settled(world)) else [money]
 
     def _pet(self, world: World) -> Entry:
         if (error := self.error(world)) > 0:
             return Entry(f"Pony: ${TOTAL + error}", shade=4, symbol="pony")
         if error:
             return Entry("Just a guppy", shade=3, symbol="fish")
-        return Entry(f"Puppy: ${TOTAL}", shade=3, is_firm=self.is_settled(world), symbol="puppy")
+        return Entry(f"Puppy: ${TOTAL}", shade=3, symbol="puppy")
 
     def message_from(self, source: str, message: Any) -> Label:
         """Return the label of a payment or a marker. Ann's markers start the count, so they read differently."""

@@ -62,7 +62,7 @@ _GLYPHS = {
 """Handwritten characters, each 10 units wide and 16 tall, as relative paths from the top left corner."""
 _ROUTES = {
     ("Ann", "Bob"): (-118, -92, "M-120-86v22m-7-7l7 7l7-7"),
-    ("Bob", "Ann"): (-118, -88, "M-112-82q8 18 32 20m-9-8l9 8l-10 6"),
+    ("Bob", "Ann"): (-120, -79, "M-108-76q8 12 28 14m-9-8l9 8l-10 6"),
     ("Bob", "Cat"): (84, -126, "M104-118q20 16 22 52m-8-8l8 8l7-9"),
     ("Cat", "Ann"): (72, -126, "M50-116q-22 14-24 50m-7-9l7 9l8-8"),
 }
@@ -117,7 +117,7 @@ def _saver(saver: Saver, x: float, facing: int, *, is_paying: bool) -> Iterator[
     mood: Mood = "worried" if is_out_of_date else "calm" if saver.count is None else "smug" if saver.late else "happy"
     yield Person(name, x, 4, "carry" if saver.is_adding else "wave" if is_paying else "stand", mood, is_flipped=is_left)
     for number in range(saver.bills):
-        yield from _bill(BILL, pig + 8 * number, -52 - 16 * number, "$20", turn=-8 * facing)
+        yield from _bill(BILL, pig + 8 * number, -52 - 27 * number, "$20", turn=-8 * facing)
     parts: tuple[tuple[str, Colour, float], ...] = (
         (_PIG, "pink", 0),
         (box(39, -20, 14, 18, 5) + "M16-53l13-10l3 18z", "pink", 0),
@@ -149,7 +149,7 @@ def _chalkboard(saver: Saver, x: float) -> Iterator[Piece]:
     yield Shape(chalk, "white", x, width=3, key=f"{saver.name}’s count", motion="bounce")
     for number, amount in enumerate(notes):
         left = 42 * number - 21 * (len(notes) - 1)
-        yield from _bill(amount, x + left, -115, f"{key} {number}", size=0.75)
+        yield from _bill(amount, x + left, -115, f"{key}’s bill #{number}", size=0.75)
 
 
 def _in_flight(payment: Payment, ahead: int) -> Iterator[Piece]:
@@ -189,7 +189,7 @@ def _pet(pet: Pet) -> Iterator[Piece]:
         yield Prop(_FISH, 52, -4, 48, key="pet", motion="sway")
         yield Sign("Woof?", 58, -80, "speech", 18)
     else:
-        yield Prop(_HORSE, 56, 10, 170, key="pet", motion="shake")
+        yield Prop(_HORSE, 64, 10, 162, key="pet", motion="shake")
         yield Shape("M-55-35Q-10-30 14-88", "red", width=3, key="lead")
         if pet == "laundered pony":
             yield Shape("M-22-46l10 54h136l10-54z", "blue", key="tub")

@@ -111,7 +111,9 @@ def _shutter(x: float, y: float, width: float, height: int) -> Iterator[Piece]:
 def _shop(shop: Counter, fate: Fate) -> Iterator[Piece]:
     yield Shape(box(0, 0, 150, 140), "sand", _SHOP)
     if shop.is_open:
-        pose, mood = _SHOPKEEPER.get(fate, ("phone", "worried") if shop.has_reminder else ("stand", "happy"))
+        pose, mood = _SHOPKEEPER.get(fate, ("stand", "happy"))
+        if shop.has_reminder:
+            pose, mood = "phone", "worried"
         phone = _PHONE if pose == "phone" else None
         yield Person("Shopkeeper", _SHOP - (38 if shop.basket else 14), -16, pose, mood, phone)
     else:
@@ -161,7 +163,7 @@ def _warehouse(warehouse: Depot, fate: Fate) -> Iterator[Piece]:
 
 def _money(paid: int, fate: Fate) -> Iterator[Piece]:
     if fate in ("refunded", "free bike"):
-        for x, y, turn in ((-44, -118, -25), (-4, -134, 10), (38, -116, 30)):
+        for x, y, turn in ((-38, -118, -25), (0, -134, 10), (40, -116, 30)):
             yield Prop(_CASH, _MIA + x, y, 46, turn=turn, key="money", motion="sway")
     elif paid:
         yield Prop(_COIN if paid == _SMALL_CHANGE else _CASH, _SHOP - 48, 2, 40, key="money")
