@@ -22,7 +22,7 @@ class Saver(NamedTuple):
     name: str
     balance: int
     bills: int
-    count: int | None
+    recorded: int | None
     counted_bills: int
     late: int
     is_adding: bool
@@ -113,8 +113,10 @@ def _saver(saver: Saver, x: float, facing: int, *, is_paying: bool) -> Iterator[
     is_left = facing < 0
     if saver.is_adding:
         yield from _net(name, x, is_left=is_left)
-    is_out_of_date = saver.count is not None and saver.count + saver.late != saver.balance
-    mood: Mood = "worried" if is_out_of_date else "calm" if saver.count is None else "smug" if saver.late else "happy"
+    is_out_of_date = saver.recorded is not None and saver.recorded + saver.late != saver.balance
+    mood: Mood = (
+        "worried" if is_out_of_date else "calm" if saver.recorded is None else "smug" if saver.late else "happy"
+    )
     yield Person(name, x, 4, "carry" if saver.is_adding else "wave" if is_paying else "stand", mood, is_flipped=is_left)
     for number in range(saver.bills):
         yield from _bill(BILL, pig + 8 * number, -52 - 27 * number, "$20", turn=-8 * facing)
@@ -142,7 +144,7 @@ def _chalkboard(saver: Saver, x: float) -> Iterator[Piece]:
     yield Shape(box(0, -110, 86, 56, 2), "ink", x, key=key)
     late = [BILL] * (saver.late // BILL) + [10] * bool(saver.late % BILL)
     notes = [BILL] * saver.counted_bills + late
-    text = "?" if saver.count is None else f"${saver.count}" + "+" * bool(late)
+    text = "?" if saver.recorded is None else f"${saver.recorded}" + "+" * bool(late)
     chalk = _writing(text, -152 if notes else -138, 1.1 if notes else 1.3)
     if saver.counted_bills == len(notes) == 1:
         chalk += "M-27-135q-6 10 0 20M27-135q6 10 0 20"  # brackets, because the count already includes this bill
