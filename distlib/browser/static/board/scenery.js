@@ -156,11 +156,11 @@
     ],
     countryside: () => [
       sky(150, -220), birds(-60, -210), fill("far", hills(120, 190, 130, 170, 110)), fill("mid", hills(130, 80, 130, 70, 120, 90)),
-      house(-130, -112, 0.6, "deep"), tree(-90, -112, 0.5), tree(215, -92, 0.55),
+      standIn(house(-130, -112, 0.6, "deep"), tree(-90, -112, 0.5)), tree(215, -92, 0.55),
       line("near", 3, "M-60-123q50 30 56 100M200-88Q120-60 0-66M-230-101q40 20 30 60"), fill("green", hills(40, 70, 30, 76, 50)),
       fill("ground", hills(0, 14, -4, 10)),
       line("sand", 34, "M-520 40C-300-10-160 14 0 22S300 0 520 20"), line("pale", 2, times(7, (i) => `M${i * 44 + 30} ${23 - i * 1.7}h18`)),
-      [[110, -34], [210, -44], [250, -26], [-200, -42], [30, -76]].map(([x, y]) => sheep(x, y)), van(-80, 22, 1.15, "red"), tree(-262, -6, 1.2), tree(330, -6),
+      standIn([[110, -34], [210, -44], [250, -26], [-200, -42], [30, -76]].map(([x, y]) => sheep(x, y)), van(-80, 22, 1.15, "red")), tree(-262, -6, 1.2), tree(330, -6),
     ],
     restaurants: () => [
       sky(20, -235, 24), skyline("far", 60, 190), mirrored(() => [terrace(272, 4, "mid"), terrace(350, 3, "blue"), terrace(428, 4, "mid")]),
@@ -267,10 +267,10 @@
     ],
     road: () => [
       sky(10, -205), fill("far", hills(80, 130, 70, 110, 140, 80)), tree(-14, 2, 0.9), tree(-268, 2, 1.2), tree(-350, 2), tree(350, 2, 1.1),
-      shop(-148, "gold", awning("green"), fill("deep", box(-81, -146, 162, 8)), bike(0, -96, 1), bike(-22, -18, 0.8)),
+      standIn(shop(-148, "gold", awning("green"), fill("deep", box(-81, -146, 162, 8)), bike(0, -96, 1), bike(-22, -18, 0.8)),
       fill("blue", `M50 0v-128${"l60-34v34".repeat(4)}V0z`), fill("glow", panes(66, -98, 10, 1)), fill("near", box(70, 0, 84, 80), box(176, 0, 84, 80)),
-      line("mid", 2, times(6, (i) => `M72 ${-10 - i * 12}h80`)), fill("gold", box(184, 0, 28, 26), box(215, 0, 28, 26), box(198, -28, 28, 24)),
-      street(), van(30, 44, 1.05, "red"),
+      line("mid", 2, times(6, (i) => `M72 ${-10 - i * 12}h80`)), fill("gold", box(184, 0, 28, 26), box(215, 0, 28, 26), box(198, -28, 28, 24))),
+      street(), standIn(van(30, 44, 1.05, "red")),
     ],
   };
 
