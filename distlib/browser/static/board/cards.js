@@ -19,6 +19,13 @@
       ? el("span.blank", {}, words)
       : el(isFirm ? "span.entry.firm" : "span.entry", { "data-hue": shade % SHADES }, tag && el("span.tag", {}, tag), picture(symbol, isFirm), words);
 
+  /* Return a node whose entries are reduced to their words. If they are a log on its disk, the words stay on the disk. */
+  const captioned = (node) => {
+    const inLine = (parts) => parts.filter(Boolean).join(" · ");
+    const words = inLine(node.entries?.map((each) => each.text) ?? []);
+    return { ...node, entries: null, ...(node.isLogOnDisk ? { isLogOnDisk: false, disk: inLine([node.disk, words]) } : { caption: words }) };
+  };
+
   /* Return a node's badge: a person's face, whose mood follows their status, or a machine's icon. */
   dsBoard.badge = ({ symbol, portrait, name, status, isUp, mood }) => {
     if (symbol !== "person" && symbol !== "mask") return el("span.badge", {}, icon(isIcon(symbol) ? symbol : "server"));
@@ -37,8 +44,8 @@
      * If `isActedOut`, the tableau shows its entries, so the card reduces them to a caption. */
     draw(whole, buttons, { isWorking, isActedOut, isLively, result }) {
       const { head, controls, entries, memory, disk, sticker, doing } = this.parts;
-      const node = isActedOut ? { ...whole, entries: null, ...(whole.isLogOnDisk && { isLogOnDisk: false, disk: whole.disk || null }) } : whole;
-      fill(doing, isActedOut && whole.entries?.map(({ text: words }) => words).filter(Boolean).join(" · "));
+      const node = isActedOut ? captioned(whole) : whole;
+      fill(doing, node.caption);
       fill(sticker, result);
       const status = node.isUp ? node.status : { text: text("crashed"), tone: "bad" };
       this.element.classList.toggle("db-down", !node.isUp);
