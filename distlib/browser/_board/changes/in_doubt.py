@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
@@ -11,6 +11,8 @@ from distlib.browser._board.changes.payments import AMOUNTS, voting
 from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.wedding import COUPLE, REGISTRAR, Wedding
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.browser._board.tableaux.wedding import Doing, two_husbands
 from distlib.node import Map, Message, Node, Save, Send, SetTimer, World
 
 _DAN = "dan"
@@ -96,10 +98,17 @@ class _Presumption(Wedding):
             return "Bob was expecting the gas bill."
         return ""
 
+    def doing(self, name: str, world: World) -> Doing:
+        if name == "p2" and self.harm(world):
+            return "married in the bath"
+        return "bathing" if name == "p2" and not state_of(name, world) else super().doing(name, world)
+
+    def dead_end(self, world: World) -> str:
+        has_agreed = state_of("p2", world) and _has_consent(world)
+        return "Bob has said “I do”, so marrying him off is perfectly legal." if has_agreed else ""
+
     def warning(self, world: World) -> str:
-        if state_of("p2", world):
-            return "Bob has said “I do”, so it’s too late. Try “Undo”."
-        if state_of(REGISTRAR, world) == tpc.COMMITTED:
+        if state_of(REGISTRAR, world) == tpc.COMMITTED and not state_of("p2", world):
             return "The register says “Married”. Somebody should tell Bob."
         return super().warning(world)
 
@@ -126,7 +135,9 @@ def _has_one_husband(world: World) -> bool:
 
 class _Rebound(Wedding):
     goal = "Get Ann married twice."
-    top = (REGISTRAR, _DAN)
+    top = (_DAN, REGISTRAR)
+    acted_out = (*top, *COUPLE)
+    has_suitor = True
     names: ClassVar = {**Wedding.names, _DAN: "Dan"}
     symbols: ClassVar = dict.fromkeys(names, "person")
 
@@ -156,6 +167,17 @@ class _Rebound(Wedding):
         if name == "p2" and state_of(name, world) == tpc.ABORTED:
             return Label("has got the message", "wait")
         return super().status(name, world)
+
+    def doing(self, name: str, world: World) -> Doing:
+        return "eloped" if name == "p1" and _has_married_dan(world) else super().doing(name, world)
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        return two_husbands() if self.harm(world) else super().tableau(world)
+
+    def dead_end(self, world: World) -> str:
+        if state_of("p1", world) == tpc.COMMITTED:
+            return "Ann has read “Married”, so no “It’s off” can send her to Dan now."
+        return "Ann eloped before saying “I do”, so she can’t marry Bob too." if _has_married_dan(world) else ""
 
     def message(self, message: Any) -> Label:
         return Label("Try again!", symbol="heart") if isinstance(message, _Reapply) else super().message(message)

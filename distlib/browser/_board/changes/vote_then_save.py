@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -10,8 +10,10 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import adds_up, voting
 from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
-from distlib.browser._board.displays.horse import MAYOR, RUSTY, SPARKY, Horse, has_forgotten, part
-from distlib.browser._board.displays.payments import change_in
+from distlib.browser._board.displays.horse import CRASH_IS_SPENT, MAYOR, RUSTY, SPARKY, Horse, has_forgotten, part
+from distlib.browser._board.displays.payments import change_in, has_sent_yes
+from distlib.browser._board.tableaux.horse import Robot, pizza_delivery
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import Map, Message, Save, Send, SetTimer, World
 from distlib.puzzles import banks as mistakes
 from distlib.runtimes.trace import Kind
@@ -159,6 +161,20 @@ class _HealthCheck(Horse):
             return Label("needs Rusty’s “All fine”", "wait")
         return Label("needs Rusty’s yes" if RUSTY in mayor.healthy else "needs both of Rusty’s answers", "wait")
 
+    def robot(self, name: str, world: World) -> Robot:
+        return replace(
+            super().robot(name, world), is_counted=name in getattr(world.nodes[MAYOR], "voted", ()) or name == SPARKY
+        )
+
+    def dead_end(self, world: World) -> str:
+        if reason := super().dead_end(world):
+            return reason
+        if self.robot(RUSTY, world).end == "tail":
+            return "Rusty has saved “I’m the tail”, so no crash can make it grab a head."
+        if (RUSTY, MAYOR, _Health(TRANSFER, has_crashed=False)) not in world.in_flight:
+            return "Rusty crashed before it said “All fine”, so it will fail the health check."
+        return "" if has_sent_yes(RUSTY, world) else CRASH_IS_SPENT
+
     def message(self, message: Any) -> Label:
         if isinstance(message, _Health):
             return Label("I crashed", "bad") if message.has_crashed else Label("All fine")
@@ -208,6 +224,21 @@ class Pizza(Horse):
             return Label("in costume", "bad")  # the parade may still be waiting for Sparky
         is_working = name == RUSTY and has_job(world)
         return Label("busy", "wait") if is_working else super().status(name, world)
+
+    def robot(self, name: str, world: World) -> Robot:
+        robot = super().robot(name, world)
+        if name != RUSTY:
+            return robot
+        lock = self.disk(name, world.saved[name])
+        is_first_job = lock != "FREE" and not robot.end
+        return replace(
+            robot, lock=lock, pizza="new" if has_job(world) else "the mayor’s" if is_first_job else "delivered"
+        )
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        if one_job_at_a_time(world):
+            return super().tableau(world)
+        return pizza_delivery(self.robot(RUSTY, world), self.robot(SPARKY, world))
 
     def harm(self, world: World) -> str:
         return super().harm(world) if one_job_at_a_time(world) else _DELIVERING

@@ -14,6 +14,7 @@ from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Op
 from distlib.browser._board.display import Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.wedding import COUPLE, REGISTRAR, Wedding, those_who_are
+from distlib.browser._board.tableaux.wedding import Doing
 from distlib.node import Send, World
 
 _EARLIER = "t0"
@@ -67,9 +68,23 @@ class _SecondWedding(Wedding):
 
     triumph = "Worth the wait"
     asks_registrar = True
+    has_suitor = True
 
     def __init__(self, silence: str, letters: str) -> None:
         self.has_deadline, self.has_numbers = silence == "deadline", letters == "number"
+
+    def doing(self, name: str, world: World) -> Doing:
+        doing = super().doing(name, world)
+        return "abandoned" if (name, doing) == ("p1", "in doubt") and self._will_wait_for_ever(world) else doing
+
+    def _will_wait_for_ever(self, world: World) -> bool:
+        """Return whether Ann has asked a registrar who will never answer, or will ignore the answer."""
+        registrar: Any = world.nodes[REGISTRAR]
+        if registrar is None or registrar.missing or ("p1", REGISTRAR, tpc.Ask(TRANSFER)) not in world.in_flight:
+            return False
+        if not state_of(REGISTRAR, world):
+            return bool(registrar.blank == "quiet")
+        return not self.has_numbers and state_of("p2", world) == tpc.ABORTED
 
     def message(self, message: Any) -> Label:
         label = super().message(message)

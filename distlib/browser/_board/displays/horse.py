@@ -5,13 +5,15 @@ The amount in `Prepare` is a robot's part. A robot that commits without knowing 
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import REQUEST, change_in, has_sent_yes
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux import horse
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
@@ -30,6 +32,13 @@ _STATUSES = {
     tpc.COMMITTED: Label("in costume", "good"),
     tpc.ABORTED: Label("has pulled out"),
 }
+_DOING: dict[str, horse.Doing] = {
+    "": "idle",
+    tpc.IN_DOUBT: "promised",
+    tpc.COMMITTED: "dressed",
+    tpc.ABORTED: "fishing",
+}
+CRASH_IS_SPENT = "You’ve used your one crash, so any promise made now will reach the disk."
 
 
 def part(amount: int) -> str:
@@ -58,6 +67,7 @@ class Horse(Story):
     scenery = "village"
     top: Sequence[str] = (MAYOR,)
     offstage: Sequence[str] = ("customer",)
+    acted_out: Sequence[str] = (*ROBOTS,)
     without_plug: Sequence[str] = (MAYOR, SPARKY)
     names: ClassVar = {**ROBOTS, MAYOR: "Mayor", "customer": "The village"}
     symbols: ClassVar = dict.fromkeys((*ROBOTS, MAYOR, "customer"), "person")
@@ -94,6 +104,36 @@ class Horse(Story):
             return [Entry(f"Will be the {end}", shade=2, is_firm=False, symbol=end)]
         is_parading = record.state == tpc.COMMITTED and bool(harm)
         return [Entry(harm if harm == _HALF else f"Horse’s {end}", shade=2, is_firm=is_parading, symbol=end)]
+
+    def robot(self, name: str, world: World) -> horse.Robot:
+        """Return a robot's part in the tableau."""
+        record, decision = _record(name, world), state_of(MAYOR, world)
+        awaited = getattr(world.nodes[MAYOR], "missing", {}).get(TRANSFER, ROBOTS)
+        return horse.Robot(
+            ROBOTS[name],
+            "forgetful" if has_forgotten(name, world) else _DOING[state_of(name, world)],
+            end=part(record.amount) if record else "",
+            is_counted=decision == tpc.COMMITTED or name not in awaited,
+            is_down=world.nodes[name] is None,
+            can_crash=name not in self.without_plug,
+        )
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        rusty, sparky = (self.robot(name, world) for name in ROBOTS)
+        harm = self.harm(world)
+        if harm == _HALF:
+            return horse.half_a_horse(*((rusty, sparky) if rusty.doing == "dressed" else (sparky, rusty)))
+        if harm:
+            return {_TWO_HEADS: horse.two_heads, _NO_HORSE: horse.no_horse}[harm](rusty, sparky)
+        if rusty.doing == sparky.doing == "dressed":
+            return horse.whole_horse(rusty, sparky)
+        decision = {tpc.COMMITTED: "go", tpc.ABORTED: "off"}.get(state_of(MAYOR, world), "")
+        is_declared_fine = RUSTY in getattr(world.nodes[MAYOR], "healthy", ())
+        return horse.preparations(rusty, sparky, decision, is_declared_fine=is_declared_fine)
+
+    def dead_end(self, world: World) -> str:
+        is_off = state_of(MAYOR, world) == tpc.ABORTED
+        return "The mayor has called the parade off, so neither robot will dress up." if is_off else ""
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name not in ROBOTS or name in self.without_plug:
@@ -269,6 +309,20 @@ class _VoteThenSave(Horse):
 
     def timer(self, name: str, timer: Hashable) -> str:
         return "Ask Sparky “Still on?”" if name == RUSTY else ""  # Rusty never forgets, so Sparky needs no button
+
+    def dead_end(self, world: World) -> str:
+        if reason := super().dead_end(world):
+            return reason
+        state = state_of(SPARKY, world)
+        if state == tpc.IN_DOUBT:
+            return "Sparky’s promise is on disk now. A crash or a lost “Go!” only makes it late."
+        if state == tpc.COMMITTED:
+            return "Sparky has obeyed “Go!”, and a robot in costume never pulls out."
+        if not has_sent_yes(SPARKY, world):
+            return "Sparky pulled out before saying yes, so “Go!” will never come." if state else CRASH_IS_SPENT
+        if not state and state_of(RUSTY, world) == tpc.COMMITTED:
+            return "Losing “Go!” only delays Sparky. Rusty had to ask “Still on?” before dressing."
+        return ""
 
     def explain(self, step: Happening) -> str:
         is_dressing = step.name == RUSTY and change_in(step) == (tpc.IN_DOUBT, tpc.COMMITTED)

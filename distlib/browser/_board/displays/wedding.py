@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.banks import TRANSFER, is_settled, state_of, tpc
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux import wedding
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
@@ -32,6 +34,12 @@ _REGISTER = {
     tpc.COMMITTED: Entry("Ann + Bob", shade=2, symbol="page"),
     tpc.ABORTED: Entry("Cancelled", shade=1, symbol="page"),
 }
+_DOING: dict[str, wedding.Doing] = {
+    "": "engaged",
+    tpc.IN_DOUBT: "in doubt",
+    tpc.COMMITTED: "married",
+    tpc.ABORTED: "single",
+}
 
 
 def those_who_are(state: str, world: World) -> list[str]:
@@ -50,6 +58,15 @@ def _awaited(world: World) -> list[str]:
     return [COUPLE[name] for name in sorted(missing)]
 
 
+def _office(world: World) -> wedding.Office:
+    awaited, state = _awaited(world), state_of(REGISTRAR, world)
+    return wedding.Office(
+        register="signed" if state == tpc.COMMITTED else "cancelled" if state else "",
+        answers={person: person not in awaited for person in COUPLE.values() if awaited},
+        is_down=world.nodes[REGISTRAR] is None,
+    )
+
+
 def _change_in(step: Happening) -> tuple[str, str]:
     return state_of(step.name, step.before), state_of(step.name, step.after)
 
@@ -62,6 +79,9 @@ class Wedding(Story):
     top: Sequence[str] = (REGISTRAR,)
     names: ClassVar = {**COUPLE, REGISTRAR: "Registrar", "customer": "Ann’s mother"}
     symbols: ClassVar = dict.fromkeys(names, "person")
+    acted_out: Sequence[str] = (REGISTRAR, *COUPLE)
+    has_suitor = False
+    """Whether the tableau shows Dan, who hopes to elope with Ann."""
     asks_registrar = False
     """Whether a partner who is in doubt writes to the registrar, rather than to the other partner."""
 
@@ -80,6 +100,21 @@ class Wedding(Story):
         if name == REGISTRAR:
             return [_REGISTER[state_of(name, world)]]
         return [_PICTURES[state_of(name, world)]] if name in COUPLE else None
+
+    def doing(self, name: str, world: World) -> wedding.Doing:
+        """Return a partner's part in the tableau."""
+        return _DOING[state_of(name, world)]
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        ann, bob = (self.doing(name, world) for name in COUPLE)
+        office = _office(world)
+        if ann == bob == "married":
+            return wedding.happy_couple(has_suitor=self.has_suitor)
+        if {ann, bob} == {"married", "single"}:
+            return wedding.married_to_a_mop("Ann" if ann == "married" else "Bob", office)
+        if ann == bob == "single" and office.register == "signed":
+            return wedding.married_unawares(office)
+        return wedding.wedding(ann, bob, office, has_suitor=self.has_suitor)
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # the pictures show what is on the disks
@@ -257,6 +292,18 @@ class _ColdFeet(Wedding):
         "“No reply yet” proves nothing, because the registrar’s “Married” may be in the post. "
         "A partner who has said yes and doesn’t know the outcome is “in doubt”, and has to keep waiting."
     )
+
+    def dead_end(self, world: World) -> str:
+        married = those_who_are(tpc.COMMITTED, world)
+        if state_of(REGISTRAR, world) == tpc.ABORTED:
+            return "The registrar has cancelled the wedding, so nobody will hear “Married”."
+        if len(married) == len(COUPLE):
+            return "Both have read “Married”, so neither has any doubt left."
+        if married:
+            return f"{married[0]} has read “Married”, and will never write “No reply yet” now."
+        if state_of("p2", world) == tpc.ABORTED and not _has_said_yes("p2", world):
+            return "Bob called it off before saying “I do”, so the registrar can’t marry them."
+        return ""
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Ask) and (before, after) == (tpc.IN_DOUBT, tpc.ABORTED):

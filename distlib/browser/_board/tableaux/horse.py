@@ -1,0 +1,225 @@
+"""The village parade: two robots, their memories and disks, a mayor and the two halves of a horse costume."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Literal, TypeAlias
+
+from distlib.browser._board.tableaux.pieces import Mood, Person, Piece, Pose, Prop, Shape, Sign, box, disc, picture
+
+Doing: TypeAlias = Literal["idle", "promised", "forgetful", "dressed", "fishing"]
+
+
+@dataclass(frozen=True)
+class Robot:
+    """What a robot is doing and what it knows."""
+
+    name: str
+    doing: Doing
+    end: str
+    """The end of the horse that the robot has saved, which is "head" or "tail", or an empty string."""
+    is_counted: bool
+    """Whether the mayor has the robot's yes."""
+    is_down: bool = False
+    can_crash: bool = False
+    lock: str = ""
+    """The words on the robot's BUSY sign, if it has one."""
+    pizza: Literal["", "the mayor’s", "delivered", "new"] = ""
+
+    @property
+    def side(self) -> int:
+        """-1 for the robot on the left, and 1 for the robot on the right."""
+        return -1 if self.name == "Rusty" else 1
+
+
+_ENDS = {"head": picture("head"), "tail": picture("tail")}
+_CUP, _QUESTION, _YES = picture("hot-beverage"), picture("red-question-mark"), picture("check-mark-button")
+_GOAT, _PLUG, _BOOT, _CARROT = picture("goat"), picture("electric-plug"), picture("hiking-boot"), picture("carrot")
+_PIZZA, _SCOOTER, _DRUM = picture("pizza"), picture("motor-scooter"), picture("drum")
+_CONFETTI, _ROSETTE = picture("confetti-ball"), picture("rosette")
+_CLOUD = "".join(
+    disc(*puff) for puff in ((-20, -24, 19), (20, -24, 19), (-11, -42, 19), (13, -42, 19), (0, -19, 19), (-40, 0, 4))
+)
+_HALVES = {
+    "head": (
+        "M-41-62H22Q34-84 38-120l-3-24l15 14l9-15l5 20L101-101q9 17-6 25q-14 3-30-12Q62-18 28-18H-41z",
+        "M22-62Q14-108 38-126l22-3l-14 12Q34-96 33-66z" + disc(94, -94, 3) + disc(65, -111, 4) + disc(36, -38, 11, 8),
+    ),
+    "tail": (
+        "M41-62H-26q-26 0-26 22t22 22H41z",
+        "M-44-56q-20-24-32 2q-4 20-12 32q24 0 28-22q2-8 10-4z" + disc(-28, -38, 12, 9),
+    ),
+}
+"""The outline and the markings of each half of the costume, for a horse that faces right."""
+
+
+def preparations(rusty: Robot, sparky: Robot, decision: str, *, is_declared_fine: bool) -> Iterator[Piece]:
+    """Yield the village before the parade. The mayor's `decision` is "go", "off" or an empty string."""
+    yield from _mayor(decision, rusty, sparky)
+    if is_declared_fine:
+        yield Sign("Rusty: all fine", 0, 22, "good", 14, turn=-3)
+    for robot, partner in ((rusty, sparky), (sparky, rusty)):
+        if robot.doing == "fishing":
+            yield from _angler(robot)
+            continue
+        yield from _disk(robot)
+        if robot.doing == "dressed":
+            yield from _in_costume(robot, 100 * robot.side, "calm")
+        else:
+            yield from _memory(robot)
+            yield from _out_of_costume(robot)
+        if robot.is_down:
+            yield Prop(_GOAT, 76 * robot.side, 12, 62, is_flipped=robot.side > 0, motion="bounce")
+            yield Prop(_PLUG, 106 * robot.side, 2, 28)
+        elif remark := _remark(robot, partner):
+            yield Sign(remark, 104 * robot.side, -122 - 22 * (robot.doing == "dressed"), "speech", 15)
+    if rusty.pizza == "new":
+        yield Prop(_PIZZA, -84, -30, 46, key="new pizza", motion="bounce")
+    if rusty.pizza:
+        x, y = (-86, -30) if rusty.pizza == "the mayor’s" else (34, -62)
+        yield Prop(_PIZZA, x, y, 40)
+
+
+def whole_horse(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
+    """Yield the parade as the village had hoped for it."""
+    yield Person("Mayor", 192, 4, "cheer", "happy", is_flipped=True, motion="bounce")
+    yield Prop(_DRUM, -195, 4, 64)
+    yield from _in_costume(rusty, -52, "happy")
+    yield from _in_costume(sparky, 28, "happy")
+    yield Prop(_ROSETTE, 76, -52, 34)
+    yield Prop(_CONFETTI, -165, -100, 60, motion="sway")
+    yield Sign("Neigh!", 132, -122, "speech")
+
+
+def half_a_horse(dressed: Robot, gone: Robot) -> Iterator[Piece]:
+    """Yield one end parading beside the outline of the other, which has gone fishing."""
+    missing = "head" if dressed.end == "tail" else "tail"
+    x = 40 * dressed.side - 18
+    yield Shape(_HALVES[missing][0], "ink", 40 * gone.side - 18, width=2.5, is_dashed=True)
+    yield Person("Mayor", 196 * dressed.side, 4, "shrug", "shocked", is_flipped=dressed.side > 0, motion="shake")
+    yield from _in_costume(dressed, x, "happy")
+    yield Sign("Clip, clip, clip…", x - 30, -122, "speech")
+    yield from _angler(gone)
+
+
+def no_horse(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
+    """Yield the mayor riding an imaginary horse."""
+    for end, x in (("tail", -60), ("head", 20)):
+        yield Shape(_HALVES[end][0], "ink", x, width=2.5, is_dashed=True)
+    yield Shape("M-86-18V2M-62-18V2M18-18V2M42-18V2", "ink", width=2.5, is_dashed=True)
+    yield Person("Mayor", -20, 0, "run", "sheepish", _CARROT, motion="bounce")
+    yield Sign("Er… neigh?", -20, -120, "speech")
+    yield from _angler(rusty)
+    yield from _angler(sparky)
+
+
+def two_heads(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
+    """Yield a horse that pulls in both directions."""
+    yield Person("Mayor", 205, 4, "shrug", "shocked", scale=0.9, is_flipped=True)
+    yield Prop(_CARROT, -200, 4, 56)
+    for robot in (rusty, sparky):
+        yield from _in_costume(robot, 40 * robot.side, "suspicious")
+        yield Sign("This way!", 150 * robot.side, -122, "speech", motion="shake")
+
+
+def pizza_delivery(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
+    """Yield the tail riding off on a scooter."""
+    yield Person("Mayor", 30, 0, "run", "shocked", is_flipped=True)
+    yield Sign("Whoa! WHOA!", 30, -120, "speech", motion="shake")
+    yield Shape("M-70-22h44M-62-42h44M-66-62h36", "white", width=5)
+    yield Prop(_SCOOTER, -150, 12, 116)
+    yield from _in_costume(rusty, -128, "happy", y=-36)
+    yield Prop(_PIZZA, -184, -92, 58, key="new pizza", motion="bounce")
+    if sparky.doing == "dressed":
+        yield from _in_costume(sparky, 130, "shocked")
+    else:
+        yield Person(sparky.name, 160, 0, "shrug", "shocked", is_flipped=True)
+
+
+def _mayor(decision: str, *robots: Robot) -> Iterator[Piece]:
+    """Yield the mayor on a podium that has a window for each robot's yes."""
+    looks: dict[str, tuple[Pose, Mood]] = {"go": ("cheer", "happy"), "off": ("shrug", "sheepish")}
+    yield Person("Mayor", 0, -46, *looks.get(decision, ("stand", "worried")), scale=0.8)
+    yield Shape(box(0, 2, 100, 50), "purple")
+    for robot, end in zip(robots, ("tail", "head"), strict=True):
+        x = 24 * robot.side
+        yield Shape(box(x, -3, 42, 40), "white")
+        yield Prop(_ENDS[end], x, -4, 38, is_flipped=True, is_faint=not robot.is_counted, key=f"{end}’s vote")
+        if robot.is_counted:
+            yield Prop(_YES, 42 * robot.side, -34, 22, motion="bounce", key=f"{robot.name}’s yes")
+    if decision:
+        yield Sign("Go!" if decision == "go" else "It’s off", 0, -136, "speech")
+
+
+def _disk(robot: Robot) -> Iterator[Piece]:
+    """Yield a floppy disk whose label shows the saved promise, and the BUSY sign that is saved with it."""
+    x = 202 * robot.side
+    yield Shape("M-33 0v-68h56l10 10V0z", "black", x)
+    yield Shape(box(-2, -52, 32, 16, 1), "stone", x)
+    yield Shape(box(0, -3, 54, 45, 2), "white", x)
+    if robot.end:
+        yield Prop(_ENDS[robot.end], x, -4, 44, is_flipped=True, motion="bounce", key=f"{robot.name}’s record")
+    if robot.lock:
+        look: Literal["good", "bad"] = "good" if robot.lock == "FREE" else "bad"
+        yield Shape("M0-68v-26", "wood", x, width=6)
+        yield Sign(robot.lock, x + 10 * (len(robot.lock) > 4), -88, look, 15 if len(robot.lock) > 4 else 22, key="lock")
+    elif robot.can_crash:
+        yield Sign("disk", x, 22, size=14)
+
+
+def _memory(robot: Robot) -> Iterator[Piece]:
+    """Yield a thought bubble that shows the promise in a robot's memory. A crash wipes it."""
+    if robot.lock:
+        return
+    x, y = 202 * robot.side, -96
+    yield Shape(_CLOUD, "white", x, y, is_flipped=robot.side < 0, is_faint=robot.is_down, key=f"{robot.name}’s memory")
+    if robot.is_down:
+        yield Sign("POOF!", x, y - 18, "wait", 18, turn=-10, motion="shake")
+    elif robot.end:
+        yield Prop(_ENDS[robot.end], x, y - 9, 44, is_flipped=True, key=f"{robot.name}’s thought")
+    elif robot.doing == "forgetful":
+        yield Prop(_QUESTION, x, y - 12, 36, motion="sway")
+    if robot.can_crash:
+        yield Sign("memory", x, y + 20, size=14)
+
+
+def _out_of_costume(robot: Robot) -> Iterator[Piece]:
+    x, is_right = 128 * robot.side, robot.side > 0
+    if robot.is_down:
+        yield Person(robot.name, x, 0, "sit", "silly", is_flipped=is_right, turn=10 * robot.side, is_faint=True)
+    elif robot.pizza in ("the mayor’s", "new"):
+        yield Person(robot.name, x, 0, "carry", "worried" if robot.end else "happy")
+    elif robot.doing == "promised":
+        yield Person(robot.name, x, 0, "wave", "happy", is_flipped=is_right)
+    elif robot.doing == "forgetful":
+        yield Person(robot.name, x, 0, "shrug", "silly", is_flipped=is_right)
+    else:
+        yield Person(robot.name, x, 0, "carry", "calm", _CUP, is_flipped=is_right)
+
+
+def _remark(robot: Robot, partner: Robot) -> str:
+    if robot.doing == "forgetful":
+        return "What horse?"
+    if robot.doing == "dressed":
+        return "I’ll wait."
+    return "I’m coming!" if (robot.doing, partner.doing) == ("promised", "dressed") else ""
+
+
+def _in_costume(robot: Robot, x: float, mood: Mood, y: float = 0) -> Iterator[Piece]:
+    is_backwards = robot.end == "head" and robot.side < 0
+    outline, markings = _HALVES[robot.end]
+    yield Person(robot.name, x, y, "walk", mood, is_flipped=is_backwards, is_faint=robot.is_down)
+    yield Shape(outline, "wood", x, y, is_flipped=is_backwards, key=f"{robot.name}’s costume")
+    yield Shape(markings, "black", x, y, is_flipped=is_backwards, key=f"{robot.name}’s markings")
+    yield Shape(box(8 if robot.end == "tail" else -10, -30, 36, 32), "red", x, y, is_flipped=is_backwards)
+
+
+def _angler(robot: Robot) -> Iterator[Piece]:
+    side, is_left = robot.side, robot.side < 0
+    yield Shape(disc(208 * side, 2, 32, 10), "blue")
+    yield Shape(box(150 * side, 2, 36, 26), "wood")
+    yield Person(robot.name, 154 * side, 0, "sit", "smug", scale=0.9, is_flipped=is_left)
+    yield Shape("M0-32L44-116", "wood", 176 * side, width=4, is_flipped=is_left)
+    yield Shape("M220-116V-48", "slate", width=1.5, is_flipped=is_left)
+    yield Prop(_BOOT, 218 * side, -20, 36, motion="sway")
