@@ -19,7 +19,7 @@ REGISTRAR = "coordinator"
 _PRONOUNS = {"p1": "she", "p2": "he"}
 _PICTURES = {
     "": Entry("Not asked yet", is_firm=False, symbol="heart"),
-    tpc.IN_DOUBT: Entry("Am I married?", is_firm=False, symbol="rings"),
+    tpc.IN_DOUBT: Entry("In doubt", is_firm=False, symbol="rings"),
     tpc.COMMITTED: Entry("Just married", shade=2, symbol="rings"),
     tpc.ABORTED: Entry("Single", shade=1, symbol="heartbreak"),
 }

@@ -6,7 +6,20 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Literal, TypeAlias
 
-from distlib.browser._board.tableaux.pieces import Mood, Person, Piece, Pose, Prop, Shape, Sign, box, disc, picture
+from distlib.browser._board.tableaux.pieces import (
+    Colour,
+    Look,
+    Mood,
+    Person,
+    Piece,
+    Pose,
+    Prop,
+    Shape,
+    Sign,
+    box,
+    disc,
+    picture,
+)
 
 Doing: TypeAlias = Literal["idle", "promised", "forgetful", "dressed", "fishing"]
 
@@ -33,11 +46,12 @@ class Robot:
         return -1 if self.name == "Rusty" else 1
 
 
-_ENDS = {"head": picture("head"), "tail": picture("tail")}
+_HEAD = picture("horse-face")
 _CUP, _QUESTION, _YES = picture("hot-beverage"), picture("red-question-mark"), picture("check-mark-button")
 _GOAT, _PLUG, _BOOT, _CARROT = picture("goat"), picture("electric-plug"), picture("hiking-boot"), picture("carrot")
 _PIZZA, _SCOOTER, _DRUM = picture("pizza"), picture("motor-scooter"), picture("drum")
 _CONFETTI, _ROSETTE = picture("confetti-ball"), picture("rosette")
+_FLAGS: tuple[Colour, ...] = ("red", "gold", "blue")
 _CLOUD = "".join(
     disc(*puff) for puff in ((-20, -24, 19), (20, -24, 19), (-11, -42, 19), (13, -42, 19), (0, -19, 19), (-40, 0, 4))
 )
@@ -56,16 +70,15 @@ _HALVES = {
 
 def preparations(rusty: Robot, sparky: Robot, decision: str, *, is_declared_fine: bool) -> Iterator[Piece]:
     """Yield the village before the parade. The mayor's `decision` is "go", "off" or an empty string."""
+    yield from _bunting()
     yield from _mayor(decision, rusty, sparky)
-    if is_declared_fine:
-        yield Sign("Rusty: all fine", 0, 22, "good", 14, turn=-3)
     for robot, partner in ((rusty, sparky), (sparky, rusty)):
         if robot.doing == "fishing":
             yield from _angler(robot)
             continue
         yield from _disk(robot)
         if robot.doing == "dressed":
-            yield from _in_costume(robot, 100 * robot.side, "calm")
+            yield from _in_costume(robot, 94 * robot.side, "calm")
         else:
             yield from _memory(robot)
             yield from _out_of_costume(robot)
@@ -73,7 +86,9 @@ def preparations(rusty: Robot, sparky: Robot, decision: str, *, is_declared_fine
             yield Prop(_GOAT, 76 * robot.side, 12, 62, is_flipped=robot.side > 0, motion="bounce")
             yield Prop(_PLUG, 106 * robot.side, 2, 28)
         elif remark := _remark(robot, partner):
-            yield Sign(remark, 104 * robot.side, -122 - 22 * (robot.doing == "dressed"), "speech", 15)
+            yield Sign(remark, (80 if robot.doing == "dressed" else 104) * robot.side, -122, "speech", 15)
+    if is_declared_fine and rusty.doing not in ("dressed", "fishing"):
+        yield Sign("All fine", -134, -18, "good", 14, turn=-8, motion="bounce")
     if rusty.pizza == "new":
         yield Prop(_PIZZA, -84, -30, 46, key="new pizza", motion="bounce")
     if rusty.pizza:
@@ -83,20 +98,24 @@ def preparations(rusty: Robot, sparky: Robot, decision: str, *, is_declared_fine
 
 def whole_horse(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
     """Yield the parade as the village had hoped for it."""
+    yield from _bunting()
     yield Person("Mayor", 192, 4, "cheer", "happy", is_flipped=True, motion="bounce")
-    yield Prop(_DRUM, -195, 4, 64)
+    yield Prop(_GOAT, -190, 6, 72, is_flipped=True, motion="bounce")
+    if rusty.pizza:
+        yield Prop(_PIZZA, -148, -10, 36)
     yield from _in_costume(rusty, -52, "happy")
     yield from _in_costume(sparky, 28, "happy")
     yield Prop(_ROSETTE, 76, -52, 34)
-    yield Prop(_CONFETTI, -165, -100, 60, motion="sway")
+    yield Prop(_CONFETTI, -165, -108, 60, motion="sway")
     yield Sign("Neigh!", 132, -122, "speech")
 
 
 def half_a_horse(dressed: Robot, gone: Robot) -> Iterator[Piece]:
     """Yield one end parading beside the outline of the other, which has gone fishing."""
+    yield from _bunting()
     missing = "head" if dressed.end == "tail" else "tail"
-    x = 40 * dressed.side - 18
-    yield Shape(_HALVES[missing][0], "ink", 40 * gone.side - 18, width=2.5, is_dashed=True)
+    x = 40 * dressed.side - 28
+    yield Shape(_HALVES[missing][0], "ink", 40 * gone.side - 28, width=2.5, is_dashed=True)
     yield Person("Mayor", 196 * dressed.side, 4, "shrug", "shocked", is_flipped=dressed.side > 0, motion="shake")
     yield from _in_costume(dressed, x, "happy")
     yield Sign("Clip, clip, clip…", x - 30, -122, "speech")
@@ -105,6 +124,7 @@ def half_a_horse(dressed: Robot, gone: Robot) -> Iterator[Piece]:
 
 def no_horse(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
     """Yield the mayor riding an imaginary horse."""
+    yield from _bunting()
     for end, x in (("tail", -60), ("head", 20)):
         yield Shape(_HALVES[end][0], "ink", x, width=2.5, is_dashed=True)
     yield Shape("M-86-18V2M-62-18V2M18-18V2M42-18V2", "ink", width=2.5, is_dashed=True)
@@ -116,8 +136,9 @@ def no_horse(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
 
 def two_heads(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
     """Yield a horse that pulls in both directions."""
+    yield from _bunting()
     yield Person("Mayor", 205, 4, "shrug", "shocked", scale=0.9, is_flipped=True)
-    yield Prop(_CARROT, -200, 4, 56)
+    yield Prop(_DRUM, -200, 4, 64)
     for robot in (rusty, sparky):
         yield from _in_costume(robot, 40 * robot.side, "suspicious")
         yield Sign("This way!", 150 * robot.side, -122, "speech", motion="shake")
@@ -125,6 +146,7 @@ def two_heads(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
 
 def pizza_delivery(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
     """Yield the tail riding off on a scooter."""
+    yield from _bunting()
     yield Person("Mayor", 30, 0, "run", "shocked", is_flipped=True)
     yield Sign("Whoa! WHOA!", 30, -120, "speech", motion="shake")
     yield Shape("M-70-22h44M-62-42h44M-66-62h36", "white", width=5)
@@ -137,6 +159,12 @@ def pizza_delivery(rusty: Robot, sparky: Robot) -> Iterator[Piece]:
         yield Person(sparky.name, 160, 0, "shrug", "shocked", is_flipped=True)
 
 
+def _bunting() -> Iterator[Piece]:
+    yield Shape("M-600-186H600", "slate", width=1.5)
+    for first, colour in enumerate(_FLAGS):
+        yield Shape("".join(f"M{30 * flag} -186h22l-11 20z" for flag in range(first - 20, 20, len(_FLAGS))), colour)
+
+
 def _mayor(decision: str, *robots: Robot) -> Iterator[Piece]:
     """Yield the mayor on a podium that has a window for each robot's yes."""
     looks: dict[str, tuple[Pose, Mood]] = {"go": ("cheer", "happy"), "off": ("shrug", "sheepish")}
@@ -145,43 +173,54 @@ def _mayor(decision: str, *robots: Robot) -> Iterator[Piece]:
     for robot, end in zip(robots, ("tail", "head"), strict=True):
         x = 24 * robot.side
         yield Shape(box(x, -3, 42, 40), "white")
-        yield Prop(_ENDS[end], x, -4, 38, is_flipped=True, is_faint=not robot.is_counted, key=f"{end}’s vote")
+        yield from _emblem(end, x, -4, f"{end}’s vote", is_faint=not robot.is_counted)
         if robot.is_counted:
-            yield Prop(_YES, 42 * robot.side, -34, 22, motion="bounce", key=f"{robot.name}’s yes")
+            yield Prop(_YES, 44 * robot.side, -40, 22, motion="bounce", key=f"{robot.name}’s yes")
     if decision:
         yield Sign("Go!" if decision == "go" else "It’s off", 0, -136, "speech")
 
 
+def _emblem(end: str, x: float, y: float, key: str, *, is_faint: bool = False) -> Iterator[Piece]:
+    """Yield a small picture of one end of the horse."""
+    if end == "head":
+        yield Prop(_HEAD, x, y, 40, is_flipped=True, is_faint=is_faint, key=key)
+    else:
+        yield Shape("M18-34H2q-11 0-11 12l2 9v11h7v-13h5v13h7v-14h6z", "wood", x, y, is_faint=is_faint, key=key)
+        yield Shape("M-6-30q-11-8-11 6q0 7-2 11", "black", x, y, width=6, is_faint=is_faint, key=f"{key}’s hair")
+
+
 def _disk(robot: Robot) -> Iterator[Piece]:
     """Yield a floppy disk whose label shows the saved promise, and the BUSY sign that is saved with it."""
-    x = 202 * robot.side
-    yield Shape("M-33 0v-68h56l10 10V0z", "black", x)
+    x = 204 * robot.side
+    yield Shape("M-33 0v-68h56l10 10V0z", "blue", x)
     yield Shape(box(-2, -52, 32, 16, 1), "stone", x)
     yield Shape(box(0, -3, 54, 45, 2), "white", x)
     if robot.end:
-        yield Prop(_ENDS[robot.end], x, -4, 44, is_flipped=True, motion="bounce", key=f"{robot.name}’s record")
+        yield from _emblem(robot.end, x, -6, f"{robot.name}’s record")
     if robot.lock:
-        look: Literal["good", "bad"] = "good" if robot.lock == "FREE" else "bad"
-        yield Shape("M0-68v-26", "wood", x, width=6)
-        yield Sign(robot.lock, x + 10 * (len(robot.lock) > 4), -88, look, 15 if len(robot.lock) > 4 else 22, key="lock")
-    elif robot.can_crash:
-        yield Sign("disk", x, 22, size=14)
+        is_long = " " in robot.lock
+        yield Shape("M0-68v-60", "wood", x, width=6)
+        look: Look = "good" if robot.lock == "FREE" else "bad"
+        yield Sign(robot.lock, x + 24 * is_long, -122, look, 15 if is_long else 22, key="lock", motion="shake")
+    if robot.can_crash:
+        yield Sign("disk", x, -50, size=14)
 
 
 def _memory(robot: Robot) -> Iterator[Piece]:
     """Yield a thought bubble that shows the promise in a robot's memory. A crash wipes it."""
-    if robot.lock:
+    if robot.lock or robot.doing == "idle":
         return
-    x, y = 202 * robot.side, -96
+    x, y = 202 * robot.side, -90
     yield Shape(_CLOUD, "white", x, y, is_flipped=robot.side < 0, is_faint=robot.is_down, key=f"{robot.name}’s memory")
     if robot.is_down:
-        yield Sign("POOF!", x, y - 18, "wait", 18, turn=-10, motion="shake")
+        yield from _emblem("tail" if robot.side < 0 else "head", x, y - 8, f"{robot.name}’s thought", is_faint=True)
+        yield Shape("M-20-48l40 40M20-48l-40 40", "red", x, y, width=5, motion="shake")
     elif robot.end:
-        yield Prop(_ENDS[robot.end], x, y - 9, 44, is_flipped=True, key=f"{robot.name}’s thought")
-    elif robot.doing == "forgetful":
-        yield Prop(_QUESTION, x, y - 12, 36, motion="sway")
+        yield from _emblem(robot.end, x, y - 8, f"{robot.name}’s thought")
+    else:
+        yield Prop(_QUESTION, x, y - 10, 36, motion="sway")
     if robot.can_crash:
-        yield Sign("memory", x, y + 20, size=14)
+        yield Sign("memory", x, y - 54, size=14)
 
 
 def _out_of_costume(robot: Robot) -> Iterator[Piece]:

@@ -31,6 +31,7 @@ _POPPER, _HEARTS, _BROKEN = picture("party-popper"), picture("revolving-hearts")
 _WEB, _SPIDER, _CAN = picture("spider-web"), picture("spider"), picture("canned-food")
 _VEIL = "M-22-108q22-18 44 0q20 36 22 84q-44 14-88 0q2-48 22-84z"
 _GOWN = "M-14-38h28q14 14 18 38q-32 8-64 0q4-24 18-38z"
+_MOP = "".join(f"M0-102q{7 * strand} 0 {8 * strand} {42 - 2 * strand**2}" for strand in range(-3, 4))
 _TIERS = "".join(box(0, -26 - 21 * tier, 64 - 18 * tier, 21) for tier in range(3))
 _ICING = "".join(f"M{9 * tier - 30} {-44 - 21 * tier}h{60 - 18 * tier}" for tier in range(3))
 
@@ -61,14 +62,15 @@ def happy_couple(*, has_suitor: bool) -> Iterator[Piece]:
 def married_to_a_mop(married: str, office: Office) -> Iterator[Piece]:
     """Yield one partner with a mop for a spouse, while the other sells the ring."""
     side = _SIDES[married]
-    x = 190 * side
+    x = 200 * side
     yield from _registrar(office, "shocked")
     if married == "Bob":
         yield Shape(_VEIL, "white", x)
-    yield Shape("M0-80V-8M-26-50H26", "wood", x, width=6)
+    yield Shape("M0-80V-8M-26-44H26", "wood", x, width=6)
     yield Shape("M-20-26h40l-5 28h-30z", "blue", x)
-    yield Shape("M0-104q-24 4-24 38M0-104q-12 8-12 42M0-104v44M0-104q12 8 12 42M0-104q24 4 24 38", "sand", x, width=11)
-    yield Shape(disc(-8, -86, 3.5) + disc(8, -86, 3.5) + "M0-54l-13-8v16l26-16v16z", "black", x)
+    yield Shape(_MOP, "slate", x, width=9)
+    yield Shape(_MOP, "white", x, width=6)
+    yield Shape(disc(-8, -86, 4.5) + disc(8, -86, 4.5) + "M0-48l-13-8v16l26-16v16z", "black", x)
     yield Prop(_HAT, x, -96, 46, key="mop’s hat") if married == "Ann" else Prop(_BOUQUET, x + 26, -36, 40)
     yield from _dressed_up(married, 122 * side, "point", "happy", is_facing_out=True)
     yield Sign("You’re quiet, dear.", 140 * side, -140, "speech", 15)
