@@ -301,8 +301,9 @@ class _ColdFeet(Wedding):
             return "Both have read “Married”, so neither has any doubt left."
         if married:
             return f"{married[0]} has read “Married”, and will never write “No reply yet” now."
-        if state_of("p2", world) == tpc.ABORTED and not _has_said_yes("p2", world):
-            return "Bob called it off before saying “I do”, so the registrar can’t marry them."
+        for name, person in COUPLE.items():
+            if state_of(name, world) == tpc.ABORTED and not _has_said_yes(name, world):
+                return f"{person} called it off before saying “I do”, so the registrar can’t marry them."
         return ""
 
     def twist(self, step: Happening, before: str, after: str) -> str:

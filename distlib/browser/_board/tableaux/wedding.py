@@ -62,7 +62,7 @@ def happy_couple(*, has_suitor: bool) -> Iterator[Piece]:
 def married_to_a_mop(married: str, office: Office) -> Iterator[Piece]:
     """Yield one partner with a mop for a spouse, while the other sells the ring."""
     side = _SIDES[married]
-    x = 200 * side
+    x = 194 * side
     yield from _registrar(office, "shocked")
     if married == "Bob":
         yield Shape(_VEIL, "white", x)
@@ -149,7 +149,7 @@ def _partner(name: str, doing: Doing) -> Iterator[Piece]:
             yield from _letterbox(208 * side)
             yield from _dressed_up(name, x, "stand", "suspicious")
             yield Prop(_WILTED, x + 30, -22, 40)
-            yield Prop(_WEB, x - 46, 4, 104)
+            yield Prop(_WEB, x - 52, 6, 84)
             yield Shape("M0-900V-112", "slate", x - 66, width=1.5)
             yield Prop(_SPIDER, x - 66, -88, 36, motion="bounce")
             yield Sign("40 years later", x + 10, -134, "lamps")
