@@ -10,7 +10,7 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import AMOUNTS, voting
 from distlib.browser._board.display import Entry, Happening, Label
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
-from distlib.browser._board.displays.wedding import COUPLE, REGISTRAR, Wedding
+from distlib.browser._board.displays.wedding import CANCELLED, COUPLE, REGISTRAR, Wedding
 from distlib.browser._board.tableaux.pieces import Piece
 from distlib.browser._board.tableaux.wedding import Doing, two_husbands
 from distlib.node import Map, Message, Node, Save, Send, SetTimer, World
@@ -104,6 +104,10 @@ class _Presumption(Wedding):
         return "bathing" if name == "p2" and not state_of(name, world) else super().doing(name, world)
 
     def dead_end(self, world: World) -> str:
+        if state_of(REGISTRAR, world) == tpc.ABORTED:
+            return CANCELLED
+        if any(world.nodes[name] is None for name in COUPLE):
+            return "You’ve used your one crash, and the registrar has forgotten nothing."
         has_agreed = state_of("p2", world) and _has_consent(world)
         return "Bob has said “I do”, so marrying him off is perfectly legal." if has_agreed else ""
 

@@ -16,6 +16,7 @@ from distlib.runtimes.trace import Kind
 COUPLE = {"p1": "Ann", "p2": "Bob"}
 PARTNER = {"p1": "Bob", "p2": "Ann"}
 REGISTRAR = "coordinator"
+CANCELLED = "The registrar has cancelled the wedding, so nobody will hear “Married”."
 _PRONOUNS = {"p1": "she", "p2": "he"}
 _PICTURES = {
     "": Entry("Not asked yet", is_firm=False, symbol="heart"),
@@ -296,7 +297,7 @@ class _ColdFeet(Wedding):
     def dead_end(self, world: World) -> str:
         married = those_who_are(tpc.COMMITTED, world)
         if state_of(REGISTRAR, world) == tpc.ABORTED:
-            return "The registrar has cancelled the wedding, so nobody will hear “Married”."
+            return CANCELLED
         if len(married) == len(COUPLE):
             return "Both have read “Married”, so neither has any doubt left."
         if married:
