@@ -8,7 +8,8 @@ from typing import Any, ClassVar, Self
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.chat_numbers import NUMBERING, Friend
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.chat import WithoutCat, dinner_of
+from distlib.browser._board.displays.chat import WithoutCat, dinner_of, has_seen
+from distlib.browser._board.tableaux.chat import Diner
 from distlib.consistency.broadcast.ordering import Ack
 from distlib.consistency.broadcast.protocol import Post
 from distlib.consistency.broadcast.runs import RACE, group
@@ -51,6 +52,7 @@ class _Counting(WithoutCat):
 
     goal = "Split Ann and Bob up again."
     headline = "One text, counted twice"
+    gag = "parrot"
     regrets: ClassVar = {
         "ann": ("“But I counted!”", Entry("Sushi for two, all hers", shade=2, symbol="sushi")),
         "bob": ("“I said it once!”", Entry("Talking to his pizza", shade=1, symbol="pizza")),
@@ -60,6 +62,14 @@ class _Counting(WithoutCat):
         if _is_one_short(phone, sender):
             return Entry(f"{sender.title()}: 1 text of 2", is_firm=False, symbol="pause")
         return super().text_from(sender, phone)
+
+    def diner(self, name: str, phone: Any) -> Diner:
+        diner, count = super().diner(name, phone), phone.senders.count("bob")
+        if not count or has_seen(phone, "bob"):
+            return diner
+        if _is_one_short(phone):
+            return diner._replace(texts={**diner.texts, "Bob": "on hold"}, counter="1 of 2", remark="One’s missing!")
+        return diner._replace(texts={**diner.texts, "Bob": "Got it twice"}, counter="2 of 2")
 
     def message(self, message: Any) -> Label:
         label = super().message(message)

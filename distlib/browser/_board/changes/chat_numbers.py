@@ -9,6 +9,7 @@ from typing import Any, ClassVar, Self
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.chat import WithoutCat, dinner_of, has_seen
+from distlib.browser._board.tableaux.chat import Diner
 from distlib.consistency.broadcast.ordering import LamportMember
 from distlib.consistency.broadcast.runs import RACE, group
 from distlib.node import CancelTimer, Effects, Map, Message, Send, SetTimer, Step, World
@@ -116,6 +117,15 @@ class Numbers(WithoutCat):
                 return Entry(f"{sender.title()}: #{message.number} on hold", is_firm=False, symbol="pause")
         return super().text_from(sender, phone)
 
+    def diner(self, name: str, phone: Any) -> Diner:
+        diner = super().diner(name, phone)
+        if name == "bob":
+            texts_sent = len({*phone.held, *phone.delivered})  # he has sent or acknowledged each of these posts
+            return diner._replace(counter=f"Next #{phone.last_sent + 1}", has_restarted=phone.last_sent < texts_sent)
+        if gap := _gap(phone):
+            return diner._replace(texts={**diner.texts, "Bob": "on hold"}, remark=f"Where’s #{gap}?")
+        return diner._replace(counter=f"Read #{phone.last_read['bob']}") if "bob" in phone.last_read else diner
+
     def message(self, message: Any) -> Label:
         label = super().message(message.content)
         return label._replace(text=f"#{message.number} {label.text}")
@@ -146,6 +156,7 @@ class _Updating(Numbers):
 
     goal = "Split Ann and Bob up once more."
     headline = "Twelve new emoji, no Ann"
+    gag = "emoji"
     regrets: ClassVar = {
         "ann": ("“But it was #1!”", Entry("Sushi for two, again", shade=2, symbol="sushi")),
         "bob": ("“So was mine!”", Entry("Trying out his new emoji", shade=1, symbol="phone")),
@@ -155,6 +166,11 @@ class _Updating(Numbers):
         if timer == _SEND:
             return "Text “Pizza”"
         return "" if dinner_of(world.nodes[name]) else super().action(name, timer, world)
+
+    def other_dead_end(self, world: World) -> str:
+        if has_seen(world.nodes["bob"], "cat"):
+            return "Bob’s “Got it” went out as #2, so Ann will wait for his #1."
+        return "The update came before Bob had used a number, so it changed nothing."
 
     def pauses(self, step: Happening) -> bool:
         return False
@@ -195,7 +211,7 @@ NUMBERING = Change(
     title="Number the texts",
     rule="Each phone numbers its texts. Friends read them in that order, and skip repeats.",
     so_far="Bob is still typing “Pizza”. His phone needs to restart to install an update.",
-    hint="Watch the next number on Bob’s card. Could “Got it” look like his first text?",
+    hint="Watch the next number on Bob’s phone. Could “Got it” look like his first text?",
     why=(
         "You restarted Bob’s phone between his two texts, so both were #1. Ann read “Got it”, and saw no gap where "
         "“Pizza” should have been. Sequence numbers like these must survive a restart."

@@ -9,6 +9,7 @@ from typing import Any, Self
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.seat import Seat
+from distlib.browser._board.tableaux.seat import KEEP_ANN_OUT, BobIs, Office
 from distlib.consistency.paxos.mistakes import UnsavedPromiseAcceptor
 from distlib.consistency.paxos.protocol import Promise, Proposal, Proposer
 from distlib.consistency.paxos.runs import synod
@@ -141,6 +142,11 @@ def _bob_has_answered() -> dict[str, Any]:
     return {**game, "start": start, "crashes": 0}
 
 
+def _has_denied(world: World) -> bool:
+    """Return whether Bob has ever said that he has no slip."""
+    return any(message == Reminder(0) for _, _, message in world.in_flight)
+
+
 class _CheckingSeat(Seat):
     """Shows Bob being turned away with his slip."""
 
@@ -153,6 +159,9 @@ class _CheckingSeat(Seat):
         if name == "q" and self.harm(world):
             return [Entry("Useless slip", is_firm=False, symbol="heartbreak")]
         return super().entries(name, world)
+
+    def bob(self, world: World) -> BobIs:
+        return "refused" if self.harm(world) else super().bob(world)
 
     def stake(self, world: World) -> Stake:
         return Stake("Bob has the promise. Ann has the seat.", "bad") if self.harm(world) else super().stake(world)
@@ -176,6 +185,18 @@ class _AskingSeat(_CheckingSeat):
         if isinstance(message, Reminder):
             return Label("I have a slip" if message.ballot else "I have no slip")
         return super().message(message)
+
+    def office(self, world: World) -> Office:
+        return super().office(world)._replace(is_closed=getattr(world.nodes["a1"], "is_closed", False))
+
+    def bob(self, world: World) -> BobIs:
+        part = super().bob(world)
+        return "denying" if part == "queuing" and _has_denied(world) else part
+
+    def why_the_promise_holds(self, world: World) -> str:
+        if _has_denied(world):
+            return "The promise is back in memory, and the box office won’t crash again."
+        return "Bob has his slip, so he’ll remind the box office after a crash."
 
     def warning(self, world: World) -> str:
         office: Any = world.nodes["a1"]
@@ -211,6 +232,12 @@ class SavingSeat(_AskingSeat):
     def disk(self, name: str, saved: Any) -> str:
         return super().disk(name, saved) or ("promise to Bob" if name == "a1" and saved and saved.is_on_disk else "")
 
+    def office(self, world: World) -> Office:
+        office = super().office(world)
+        if office.on_disk or not getattr(world.saved["a1"], "is_on_disk", False):
+            return office
+        return office._replace(on_disk=KEEP_ANN_OUT, has_forgotten=False)
+
     def message(self, message: Any) -> Label:
         return Label("Signature") if isinstance(message, _Signature) else super().message(message)
 
@@ -222,6 +249,9 @@ class _SignedSeat(SavingSeat):
 
     def harm(self, world: World) -> str:
         return super().harm(world) and "Signed, sealed, refused"
+
+    def bob(self, world: World) -> BobIs:
+        return "stamped" if self.harm(world) else super().bob(world)
 
     def explain(self, step: Happening) -> str:
         saved: Any = step.before.saved["a1"]

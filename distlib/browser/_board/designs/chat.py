@@ -11,6 +11,7 @@ from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Label, Stake
 from distlib.browser._board.displays.chat import dinner_of
+from distlib.browser._board.tableaux.chat import Diner
 from distlib.consistency.broadcast.runs import RACE, group
 from distlib.node import Effects, Message, Send, SetTimer, Step, World
 
@@ -95,6 +96,7 @@ class _Designs(Numbers):
     """Shows any of the designs."""
 
     headline = "Ann eats alone"
+    gag = "snail"
     triumph = "Same texts, same table"
 
     def entries(self, name: str, world: World) -> Sequence[Entry]:
@@ -106,6 +108,10 @@ class _Designs(Numbers):
         if name == "bob" and getattr(world.nodes[name], "is_asking", False):
             return Label("next text: #?", "wait")
         return super().status(name, world)
+
+    def diner(self, name: str, phone: Any) -> Diner:
+        diner = super().diner(name, phone)
+        return diner._replace(counter="Next #?", remark="Where was I?") if phone.is_asking else diner
 
     def message(self, message: Any) -> Label:
         if isinstance(message, Numbered):

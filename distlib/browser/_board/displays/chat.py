@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.chat import Diner, Gag, Text, evening_out
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.consistency.broadcast.ordering import Ack
 from distlib.consistency.broadcast.protocol import Post
 from distlib.node import World
@@ -92,6 +94,8 @@ class Chat(Story):
     scenery = "restaurants"
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "cat": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "person")
+    acted_out = (*names,)
+    gag: Gag = "stood up"
     headline = "Two tables for one"
     """The harm, once there is a friend at each restaurant."""
     regrets: ClassVar[Mapping[str, tuple[str, Entry]]] = {}
@@ -127,6 +131,25 @@ class Chat(Story):
         if sender in phone.heard:
             return Entry(f"{sender.title()}: Got it", symbol="check")
         return Entry(f"Waiting for {sender.title()}", is_firm=False, symbol="phone")
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        bob, ann = (self.diner(name, world.nodes[name]) for name in ("bob", "ann"))
+        return evening_out(bob, ann, self.gag if self.harm(world) else "")
+
+    def diner(self, name: str, phone: Any) -> Diner:
+        """Return a friend's part in the tableau."""
+        texts = {sender.title(): _on_screen(sender, phone) for sender in phone.others}
+        return Diner(name.title(), texts, DISHES.get(_favourite(phone), ""), bool(dinner_of(phone)))
+
+    def dead_end(self, world: World) -> str:
+        ann = world.nodes["ann"]
+        if has_seen(ann, "bob") and dinner_of(ann) != "Sushi":
+            return "Ann has seen “Pizza”, which beats sushi. She has to leave before it arrives."
+        return self.other_dead_end(world)
+
+    def other_dead_end(self, world: World) -> str:
+        """Return why the player can't win, although “Pizza” hasn't changed Ann's mind."""
+        return "You lost a text that you need: friends leave only after hearing from everyone."
 
     def is_alone(self, dinner: str, world: World) -> bool:
         """Return whether the friends have split up, and only one of them has left for this dinner."""
@@ -175,8 +198,7 @@ class Chat(Story):
         return f"Now {friend} has heard from {sender}, and stops waiting for her. {waiting}"
 
     def stake(self, world: World) -> Stake:
-        tables = [(f"Eating {dish.lower()}:", ", ".join(_diners(world, dish)) or "nobody") for dish in DISHES.values()]
-        return Stake(*_outlook(world), tables)
+        return Stake(*_outlook(world))
 
     def harm(self, world: World) -> str:
         return self.headline if _diners(world, "Pizza") and _diners(world, "Sushi") else ""
@@ -229,6 +251,13 @@ def _explain_leaving(step: Happening) -> str:
 def _picture(author: str, text: str) -> Entry:
     """Return a box with a picture of the dish that a friend suggested."""
     return Entry(text, shade=_SHADES[author], symbol=DISHES[author].lower())
+
+
+def _on_screen(sender: str, phone: Any) -> Text:
+    """Return what the tableau shows in a sender's row on a phone."""
+    if has_seen(phone, sender):
+        return "Pizza" if sender == "bob" else "Sushi"
+    return "Got it" if sender in phone.heard else ""
 
 
 def _favourite(phone: Any) -> str:

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.browser._board.tableaux.seat import AnnIs, BobIs, Office, last_seat
 from distlib.consistency.paxos import protocol as paxos
 from distlib.consistency.paxos.reasons import agreement
 from distlib.node import World
@@ -76,6 +78,7 @@ class Seat(Story):
         "still good. A server must save what it has promised, as well as what it has done."
     )
     top = ("p", "q")
+    acted_out = ("p", "q", "a1")
     boast = "I’ve learned my lesson: every sale is saved first. A crash can’t lose one."
     last_word = "I saved every sale. Nobody told me that I had to save a “no”."
     scenery = "theatre"
@@ -127,6 +130,45 @@ class Seat(Story):
         if office.promised > 1:
             return [Entry("Seat held for Bob", shade=1, symbol="lock")]
         return [Entry("The last seat", shade=3, symbol="bench")]
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        office = self.office(world)
+        return last_seat(_ann(world, office), self.bob(world), office)
+
+    def office(self, world: World) -> Office:
+        """Return the box office's part in the tableau."""
+        node: Any = world.nodes["a1"]
+        saved: Any = world.saved["a1"]
+        buyer = saved.accepted[1] if saved else ""
+        return Office(
+            is_up=node is not None,
+            is_closed=False,
+            has_promise=node is not None and node.promised > 1 and not buyer,
+            has_forgotten=_is_forgotten(world) and not buyer,
+            on_disk=f"Sold to {_OWNERS[buyer]}" if buyer else "",
+        )
+
+    def bob(self, world: World) -> BobIs:
+        """Return Bob's part in the tableau."""
+        app: Any = world.nodes["q"]
+        if "y" in _booked(world):
+            return "seated"
+        if app.value != "y":
+            return "giving way"
+        return "holding a slip" if app.promises else "queuing"
+
+    def dead_end(self, world: World) -> str:
+        if self.bob(world) == "seated":
+            return "Bob’s sale is on disk, so no crash can let Ann in now."
+        if self.bob(world) == "giving way":
+            return "Bob has heard that the seat is taken, so he won’t try to book it."
+        if _booked(world) and paxos.Promise(2, (0, "")) not in _sent(world):
+            return "The seat was sold before Bob asked for a slip, so he’ll never get one."
+        return self.why_the_promise_holds(world)
+
+    def why_the_promise_holds(self, world: World) -> str:
+        """Return the reason for a dead end in which the seat is still for sale."""
+        return "You’ve used your one crash, and nothing else can erase a promise."
 
     def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
         if name != "a1":
@@ -220,6 +262,15 @@ def _is_forgotten(world: World) -> bool:
     """Return whether the box office has sent Bob a promise that it no longer knows about."""
     is_promised = any(isinstance(message, paxos.Promise) and message.ballot > 1 for message in _sent(world))
     return is_promised and getattr(world.nodes["a1"] or world.saved["a1"], "promised", 0) <= 1
+
+
+def _ann(world: World, office: Office) -> AnnIs:
+    """Return Ann's part in the tableau."""
+    if owners := _booked(world):
+        return "seated" if "x" in owners else "too late"
+    if office.has_promise:
+        return "kept out"
+    return "sneaking in" if office.has_forgotten and office.is_up and not office.is_closed else "queuing"
 
 
 def _warning(world: World) -> str:
