@@ -94,6 +94,7 @@ class Chat(Story):
     scenery = "restaurants"
     names: ClassVar = {"ann": "Ann", "bob": "Bob", "cat": "Cat"}
     symbols: ClassVar = dict.fromkeys(names, "person")
+    top = ("bob", "ann")
     acted_out = (*names,)
     gag: Gag = "stood up"
     headline = "Two tables for one"

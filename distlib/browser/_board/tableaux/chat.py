@@ -24,7 +24,7 @@ Gag: TypeAlias = Literal["", "stood up", "parrot", "emoji", "snail"]
 
 _FOOD = {"Pizza": picture("pizza"), "Sushi": picture("sushi")}
 _TICK, _HOURGLASS, _CANDLE = picture("check-mark-button"), picture("hourglass-not-done"), picture("candle")
-_HEART, _HEARTBREAK, _WILTED = picture("red-heart"), picture("broken-heart"), picture("wilted-flower")
+_HEART, _HEARTBREAK = picture("red-heart"), picture("broken-heart")
 _TEDDY, _OCTOPUS, _PARROT, _SNAIL = picture("teddy-bear"), picture("octopus"), picture("parrot"), picture("snail")
 _NEW_EMOJI: Mapping[Picture, tuple[float, float]] = {
     picture("unicorn"): (-42, -128),
@@ -44,7 +44,7 @@ _NEW_EMOJI: Mapping[Picture, tuple[float, float]] = {
 
 _SIDES = {"Bob": -1, "Ann": 1, "Pizza": -1, "Sushi": 1}
 _CASES: dict[str, Colour] = {"Bob": "green", "Ann": "blue"}
-_RESTAURANT, _FAR_SEAT, _NEAR_SEAT, _KERB = 192, 214, 166, 31
+_RESTAURANT, _FAR_SEAT, _NEAR_SEAT, _KERB = 190, 212, 164, 32
 _PHONE_IN_USE, _PHONE_LEFT_BEHIND = 104, 47
 _STRIPES = "".join(box(x, -104, 16, 22, 6) for x in (-48, -16, 16, 48))
 _CHECKS = "".join(box(x * 12 - 42, -8 - 12 * (x % 2), 12, 12, 1) for x in range(8))
@@ -76,7 +76,7 @@ def evening_out(bob: Diner, ann: Diner, gag: Gag) -> Iterator[Piece]:
     if gag and gag != "emoji":
         yield Prop(_TEDDY, 4 - _NEAR_SEAT, -26, 56, motion="sway")
     for dish in _FOOD:
-        yield from _table(dish, is_served=any(diner.has_left and diner.wants == dish for diner in (bob, ann)), gag=gag)
+        yield from _table(dish, is_served=any(diner.has_left and diner.wants == dish for diner in (bob, ann)))
     if have_met:
         yield Prop(_HEART, -122, -88, 52, turn=12, motion="bounce")
     yield from _gag(gag)
@@ -93,11 +93,11 @@ def _restaurants() -> Iterator[Piece]:
     yield Shape(box(0, 0, 94, 104), "sand", _RESTAURANT)
     yield Shape("M-66-114q16-2 22-16h88q6 14 22 16l-6 8h-120z", "black", _RESTAURANT)
     for dish, food in _FOOD.items():
-        yield Shape(disc(0, -146, 25), "white", _RESTAURANT * _SIDES[dish])
+        yield Shape(box(0, -124, 66, 45, 6), "green" if dish == "Pizza" else "black", _RESTAURANT * _SIDES[dish])
         yield Prop(food, _RESTAURANT * _SIDES[dish], -126, 40, key=f"{dish} sign")
 
 
-def _table(dish: str, *, is_served: bool, gag: Gag) -> Iterator[Piece]:
+def _table(dish: str, *, is_served: bool) -> Iterator[Piece]:
     """Yield a table whose cloth hides the legs of a friend who has walked up to it."""
     side = _SIDES[dish]
     x = _RESTAURANT * side
@@ -105,9 +105,7 @@ def _table(dish: str, *, is_served: bool, gag: Gag) -> Iterator[Piece]:
     yield Shape(_CHECKS if dish == "Pizza" else box(0, -8, 100, 12, 1), "red" if dish == "Pizza" else "black", x)
     if is_served:
         yield Prop(_FOOD[dish], x - 2 * side, -22, 36, key=f"{dish} for dinner", motion="bounce")
-    if gag == "stood up":
-        yield Prop(_WILTED, 128 * side, 4, 44, is_flipped=side < 0)
-    elif not is_served:
+    else:
         yield Prop(_CANDLE, x, -32, 32, key=f"{dish} candle")
 
 
@@ -158,23 +156,21 @@ def _waiting(diner: Diner) -> Iterator[Piece]:
 
 def _dining(diner: Diner, gag: Gag, *, have_met: bool) -> Iterator[Piece]:
     side = _SIDES[diner.wants]
-    is_own_side = side == _SIDES[diner.name]
-    x = side * (_FAR_SEAT if is_own_side else _NEAR_SEAT)
+    x = side * (_FAR_SEAT if side == _SIDES[diner.name] else _NEAR_SEAT)
     mood: Mood = "happy" if not gag else "shocked" if side > 0 else "worried"
     yield Person(diner.name, x, 2, "cheer" if have_met else "walk", mood, scale=0.92, is_flipped=x > -_RESTAURANT)
     if gag == "stood up":
         yield Sign("Ann?" if side < 0 else "You’re not Bob.", -205 if side < 0 else 168, -102, "speech")
-    elif not gag and not have_met and is_own_side:
-        expected = "Ann" if side < 0 else "Bob"
-        yield Person(expected, side * _NEAR_SEAT, 2, "stand", "happy", scale=0.92, is_faint=True, key="expected")
+    elif not gag and not have_met:
+        yield Sign("Table for two!", 170 * side, -102, "speech", key=f"{diner.name} says")
 
 
 def _gag(gag: Gag) -> Iterator[Piece]:
     match gag:
         case "stood up":
-            yield Prop(_HEARTBREAK, 0, -114, 58, motion="shake")
+            yield Prop(_HEARTBREAK, 0, -118, 54, motion="shake")
         case "parrot":
-            yield Prop(_PARROT, 112, -66, 76, motion="bounce")
+            yield Prop(_PARROT, 122, -66, 70, motion="bounce")
             yield Sign("Got it! Got it!", 66, -134, "speech", 20, motion="shake")
             yield from (Prop(_FOOD["Sushi"], 116, 6 - 25 * level, 40, key="pile") for level in range(3))
         case "emoji":

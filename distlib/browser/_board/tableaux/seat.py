@@ -17,6 +17,7 @@ _SLIP, _TICKET, _MONEY = picture("memo"), picture("admission-tickets"), picture(
 _DISK, _PLUG, _PEN = picture("floppy-disk"), picture("electric-plug"), picture("fountain-pen")
 _RAIN, _BOUQUET, _CRUNCH = picture("cloud-with-rain"), picture("bouquet"), picture("collision")
 _STAGE, _SEAT, _ROPE, _QUEUE, _BOOTH, _STREET = -210, -118, -66, 22, 112, 205
+_COLLAPSED_SEAT = -76
 _AWNING = "".join(box(x, -112, 16, 20, 6) for x in (-48, -16, 16, 48))
 
 
@@ -35,7 +36,8 @@ def last_seat(ann: AnnIs, bob: BobIs, office: Office) -> Iterator[Piece]:
     is_shared, is_refused = ann == bob == "seated", bob in ("refused", "stamped")
     yield from _singer(has_audience="seated" in (ann, bob), is_shared=is_shared)
     yield from _booth(office, is_shared=is_shared, is_refused=is_refused)
-    yield from _rope(is_up=office.has_promise)
+    if not is_shared:
+        yield from _rope(is_up=office.has_promise)
     yield from _seat(is_shared=is_shared)
     yield from _ann(ann, is_shared=is_shared)
     yield from _bob(bob, is_shared=is_shared)
@@ -53,13 +55,13 @@ def _singer(*, has_audience: bool, is_shared: bool) -> Iterator[Piece]:
 
 
 def _seat(*, is_shared: bool) -> Iterator[Piece]:
-    tilt = -9 if is_shared else 0
-    yield Shape("M-28-14V2M28-14V2", "black", _SEAT, width=7, turn=tilt)
-    yield Shape(box(0, -12, 72, 82, 22), "gold", _SEAT, turn=tilt)
-    yield Shape(box(0, -16, 62, 73, 18), "red", _SEAT, turn=tilt)
-    yield Shape("".join(disc(x, y, 2.5) for x in (-13, 13) for y in (-70, -52)), "gold", _SEAT, turn=tilt)
-    yield Shape(box(0, -12, 66, 20, 8), "pink", _SEAT, turn=tilt)
-    yield Shape(box(-36, -10, 13, 38, 6) + box(36, -10, 13, 38, 6), "wood", _SEAT, turn=tilt)
+    x, tilt = (_COLLAPSED_SEAT, -7) if is_shared else (_SEAT, 0)
+    yield Shape("M-28-14V2M28-14V2", "black", x, width=7, turn=tilt)
+    yield Shape(box(0, -12, 72, 82, 22), "gold", x, turn=tilt)
+    yield Shape(box(0, -16, 62, 73, 18), "red", x, turn=tilt)
+    yield Shape("".join(disc(across, up, 2.5) for across in (-13, 13) for up in (-70, -52)), "gold", x, turn=tilt)
+    yield Shape(box(0, -12, 66, 20, 8), "pink", x, turn=tilt)
+    yield Shape(box(-36, -10, 13, 38, 6) + box(36, -10, 13, 38, 6), "wood", x, turn=tilt)
 
 
 def _rope(*, is_up: bool) -> Iterator[Piece]:
@@ -91,8 +93,9 @@ def _booth(office: Office, *, is_shared: bool, is_refused: bool) -> Iterator[Pie
     yield Shape(box(0, -44, 110, 8), "wood", _BOOTH)
     yield Shape(box(0, -112, 112, 20, 6), "white", _BOOTH)
     yield Shape(_AWNING, "red", _BOOTH)
-    yield Prop(_DISK, _BOOTH, -8, 38)
-    yield Sign(office.on_disk or "Disk: empty", _BOOTH, 10, "wait" if office.on_disk else "plain", 14, key="on disk")
+    yield Prop(_DISK, _BOOTH, -12 if office.on_disk else -4, 32)
+    if office.on_disk:
+        yield Sign(office.on_disk, _BOOTH, 6, "wait", 14, key="on disk", motion="bounce")
     if not office.is_up:
         yield Prop(_PLUG, _BOOTH, -128, 42, turn=20, motion="shake")
     elif office.has_promise:
@@ -104,8 +107,8 @@ def _booth(office: Office, *, is_shared: bool, is_refused: bool) -> Iterator[Pie
 def _ann(ann: AnnIs, *, is_shared: bool) -> Iterator[Piece]:
     match ann:
         case "seated" if is_shared:
-            yield Person("Ann", _SEAT + 16, 2, "cheer", "shocked", _TICKET, turn=16, motion="shake")
-            yield Sign("Mmmph!", _SEAT + 78, -112, "speech", 20)
+            yield Person("Ann", _COLLAPSED_SEAT - 26, -18, "cheer", "shocked", _TICKET, turn=76, motion="shake")
+            yield Sign("Mmmph!", _COLLAPSED_SEAT + 78, -84, "speech", 20)
         case "seated":
             yield Person("Ann", _SEAT, 0, "sit", "smug", _POPCORN, is_flipped=True)
         case "sneaking in":
@@ -123,8 +126,9 @@ def _ann(ann: AnnIs, *, is_shared: bool) -> Iterator[Piece]:
 def _bob(bob: BobIs, *, is_shared: bool) -> Iterator[Piece]:
     match bob:
         case "seated" if is_shared:
-            yield Prop(_CRUNCH, _SEAT - 30, 10, 50, motion="shake")
-            yield Person("Bob", _SEAT - 12, -34, "sit", "sheepish", _TICKET, turn=-8, is_flipped=True, motion="bounce")
+            yield Prop(_CRUNCH, _COLLAPSED_SEAT - 48, 10, 44, motion="shake")
+            yield Person("Bob", _COLLAPSED_SEAT, -20, "sit", "happy", _TICKET, turn=-5, is_flipped=True)
+            yield Sign("Lumpy seat.", _COLLAPSED_SEAT - 10, -132, "speech")
         case "seated":
             yield Person("Bob", _SEAT, 0, "sit", "happy", _BOUQUET, is_flipped=True, motion="bounce")
         case "refused":
@@ -139,8 +143,8 @@ def _bob(bob: BobIs, *, is_shared: bool) -> Iterator[Piece]:
             yield Shape("M-34-22l6-30q22 2 0 14q26 4-2 16q22-22 24-4t12-6t10 2l20-8", "blue", 0, 4, 4, turn=-5)
             yield Sign("REFUSED", -2, -62, "bad", 24, turn=-16, motion="shake")
         case "holding a slip":
-            yield Person("Bob", _STREET, 6, "wave", "smug", is_flipped=True)
-            yield Prop(_SLIP, _STREET - 28, -66, 42, turn=-12, motion="bounce")
+            yield Person("Bob", _STREET, 6, "carry", "smug", is_flipped=True)
+            yield Prop(_SLIP, _STREET - 32, -22, 42, turn=-12, motion="bounce")
         case "denying":
             yield Person("Bob", _STREET, 6, "shrug", "worried", is_flipped=True)
         case "giving way":
