@@ -20,7 +20,7 @@ TONES = {"bob": "wait", "cat": "good"}
 _RESTAURANTS = {"bob": "Pizzeria", "cat": "Sushi bar"}
 _SHADES = {"bob": 1, "cat": 2}
 _PRONOUNS = {"ann": "She", "bob": "He", "cat": "She"}
-_NO_TEXTS = Entry("Can’t get texts", is_firm=False, symbol="ban")
+_NO_TEXTS = Entry("", is_firm=False, symbol="ban")
 _STOOD_UP = Entry("Stood up", is_firm=False, symbol="heartbreak")
 _PIZZA = "Post(sender bob, text X, vector {ann: 0, bob: 1, cat: 0}, past {}, time 1)"
 _SUSHI = "Post(sender cat, text Y, vector {ann: 0, bob: 0, cat: 1}, past {}, time 1)"
@@ -118,12 +118,14 @@ class Chat(Story):
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         if self.harm(world) and name in self.regrets:
             return [self.regrets[name][1]]
+        if name == self.offline:
+            return [_NO_TEXTS]
         phone: Any = world.nodes[name]
         if dinner := dinner_of(phone):
             author = _favourite(phone)
             table = [_picture(author, _RESTAURANTS[author])]
             return [*table, _STOOD_UP] if self.is_alone(dinner, world) else table
-        return [_NO_TEXTS] if name == self.offline else [self.text_from(sender, phone) for sender in phone.others]
+        return [self.text_from(sender, phone) for sender in phone.others]
 
     def text_from(self, sender: str, phone: Any) -> Entry:
         """Return the box that shows what a phone has heard from one friend."""

@@ -160,9 +160,9 @@ def _dining(diner: Diner, gag: Gag, *, have_met: bool) -> Iterator[Piece]:
     mood: Mood = "happy" if not gag else "shocked" if side > 0 else "worried"
     yield Person(diner.name, x, 2, "cheer" if have_met else "walk", mood, scale=0.92, is_flipped=x > -_RESTAURANT)
     if gag == "stood up":
-        yield Sign("Ann?" if side < 0 else "You’re not Bob.", -205 if side < 0 else 168, -102, "speech")
+        yield Sign("Ann?" if side < 0 else "…Bob?", 205 * side, -102, "speech")
     elif not gag and not have_met:
-        yield Sign("Table for two!", 170 * side, -102, "speech", key=f"{diner.name} says")
+        yield Sign("Two, please!", 184 * side, -102, "speech", key=f"{diner.name} says")
 
 
 def _gag(gag: Gag) -> Iterator[Piece]:
