@@ -164,11 +164,11 @@
     ],
     restaurants: () => [
       sky(20, -235, 24), skyline("far", 60, 190), mirrored(() => [terrace(272, 4, "mid"), terrace(350, 3, "blue"), terrace(428, 4, "mid")]),
-      shop(-128, "gold", awning("red"), fill("green", box(-81, -146, 162, 9)), fill("pale", disc(0, -134, 36)), fill("gold", "M-22-150q22-12 44 0L0-104z"),
+      standIn(shop(-128, "gold", awning("red"), fill("green", box(-81, -146, 162, 9)), fill("pale", disc(0, -134, 36)), fill("gold", "M-22-150q22-12 44 0L0-104z"),
         line("red", 5, "M-21-151q21-11 42 0"), fill("red", disc(-7, -141, 4), disc(8, -138, 4), disc(0, -124, 4))),
       shop(128, "mid", fill("deep", "M-94-150q24-2 34-26h120q10 24 34 26l-10 7h-168z"), fill("blue", times(5, (i) => box(i * 29 - 71, -58, 27, 26))),
         [-38, 0, 38].map((x) => [fill("deep", disc(x, -113, 16)), fill("pale", disc(x, -113, 12)), fill("red", disc(x, -113, 5))]),
-        mirrored(() => [line("deep", 1.5, "M85-146v26"), fill("red", disc(85, -110, 10, 14))])),
+        mirrored(() => [line("deep", 1.5, "M85-146v26"), fill("red", disc(85, -110, 10, 14))]))),
       street(), lamppost(0, 12),
     ],
     saloon: () => [
@@ -257,7 +257,7 @@
       motley(times(60, (i) => disc(noise(i) * 900 - 450, noise(i + 40) * 520 - 400, 3.5, 2))),
     ],
     theatre: () => [
-      fill("far", hills(60, 110, 60, 100, 70, 90)), tree(-70, -36, 1.1), fill("sand", below(-38)),
+      standIn(fill("far", hills(60, 110, 60, 100, 70, 90)), tree(-70, -36, 1.1)), fill("sand", below(-38)),
       mirrored(() => fill("beam", "M170-420L-90-24q70 22 150 0z")), fill("ground", below(-4)), fill("sun", across(44, (x) => arch(x - 6, -4, 12, 7))),
       mirrored(() => [fill("red", "M90-600V-290Q110-160 208-112Q184-70 180-20H520V-600z"),
         line("near", 3, "M130-290Q146-180 218-116M180-290Q190-190 228-120M222-100q-14 40-14 78M250-290V-22M300-290V-22M360-290V-22M430-290V-22"), line("gold", 7, "M206-110l38-8")]),
