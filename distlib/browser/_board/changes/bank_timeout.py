@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
@@ -11,7 +11,8 @@ from distlib.browser._board.changes.change import Change
 from distlib.browser._board.changes.payments import voting
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.banks import state_of, tpc
-from distlib.browser._board.displays.payments import CAT, DAN, OFFICE, TELLERS, GoldRun, awaited
+from distlib.browser._board.displays.payments import CAT, DAN, NOON, OFFICE, TELLERS, GoldRun, awaited
+from distlib.browser._board.tableaux.gold_run import Doing, Yes
 from distlib.node import Message, Send, SetTimer, World
 from distlib.runtimes.trace import Kind
 
@@ -106,7 +107,19 @@ class _ThreePhases(GoldRun):
     """Shows what each teller will do at noon, which depends on whether that teller is on standby."""
 
     goal = "Make one teller do the job alone."
-    buttons: ClassVar = dict.fromkeys(TELLERS, "Noon")
+    buttons: ClassVar = dict.fromkeys(TELLERS, NOON)
+    gags: ClassVar = {**GoldRun.gags, _HORSE: "rich horse"}
+
+    def doing(self, name: str, world: World) -> Doing:
+        return "on standby" if _is_ready(name, world) else super().doing(name, world)
+
+    def yes(self, name: str, world: World) -> Yes:
+        return "counted" if _has_warned(world) else super().yes(name, world)
+
+    def dead_end(self, world: World) -> str:
+        if all(self.doing(name, world) in ("on standby", "working") for name in TELLERS):
+            return "Both tellers have heard “Stand by”, so neither will go to lunch."
+        return super().dead_end(world)
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         if name == CAT and self.harm(world) == _HORSE:
@@ -131,11 +144,6 @@ class _ThreePhases(GoldRun):
             return Label(f"needs an OK from {awaited(world)}", "wait")
         return Label("on standby", "wait") if _is_ready(name, world) else super().status(name, world)
 
-    def action(self, name: str, timer: Hashable, world: World) -> str:
-        if name not in TELLERS:
-            return ""
-        return "Noon: start work" if _is_ready(name, world) else "Noon: go to lunch"
-
     def twist(self, step: Happening, before: str, after: str) -> str:
         teller = TELLERS.get(step.name)
         match step.subject:
@@ -159,6 +167,17 @@ class _Withdrawal(Request):
     """Shows whether head office has crossed out Cat's yes."""
 
     goal = "Send Dan off without the gold."
+    gags: ClassVar = {_GHOST: "ghost"}
+
+    def yes(self, name: str, world: World) -> Yes:
+        return "crossed out" if name == CAT and _is_crossed_out(world) else super().yes(name, world)
+
+    def dead_end(self, world: World) -> str:
+        if state_of(CAT, world) == tpc.COMMITTED:
+            return "Cat has put the gold out, so Dan won’t leave without it."
+        if state_of(OFFICE, world) == tpc.COMMITTED:
+            return "Head office has said “Go”, so it will refuse to let Cat leave."
+        return super().dead_end(world)
 
     def status(self, name: str, world: World) -> Label:
         if name == OFFICE and awaited(world) and _is_crossed_out(world):

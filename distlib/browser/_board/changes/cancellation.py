@@ -6,9 +6,10 @@ from dataclasses import dataclass
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Label
-from distlib.browser._board.displays.banks import tpc
-from distlib.browser._board.displays.payments import TELLERS, GoldRun
-from distlib.node import Message
+from distlib.browser._board.displays.banks import TRANSFER, tpc
+from distlib.browser._board.displays.payments import OFFICE, TELLERS, GoldRun
+from distlib.browser._board.tableaux.gold_run import Doing
+from distlib.node import Message, World
 
 
 @dataclass(frozen=True)
@@ -52,6 +53,12 @@ class Request(GoldRun):
     """Shows tellers who ask for lunch, and a head office that may let them go."""
 
     buttons: ClassVar = dict.fromkeys(TELLERS, "Ask for lunch")
+
+    def doing(self, name: str, world: World) -> Doing:
+        doing = super().doing(name, world)
+        if (name, OFFICE, MayICancel(TRANSFER)) not in world.in_flight:
+            return doing
+        return "asking" if doing == "promised" else "starving" if doing == "idle" else doing
 
     def message(self, message: Any) -> Label:
         labels = {MayICancel: Label("Lunch, please?", symbol="sushi"), GoAhead: Label("Enjoy lunch", symbol="sushi")}

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping, Sequence
-from typing import Any, ClassVar
+from collections.abc import Hashable, Iterable, Mapping, Sequence
+from typing import Any, ClassVar, Literal
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.banks import (
@@ -18,6 +18,8 @@ from distlib.browser._board.displays.banks import (
     tpc,
 )
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.gold_run import Doing, Gag, Teller, Town, Yes, gold_run
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
@@ -120,12 +122,15 @@ class _TellThenWrite(Banks):
 
 OFFICE, CAT, DAN = "coordinator", "p1", "p2"
 TELLERS = {CAT: "Cat", DAN: "Dan"}
+NOON = "Wait until noon"
 _STREET, _NO_GOLD, _NOBODY = "The gold is left in the street", "Forty miles with no gold", "The whole bank is at lunch"
 _VERDICTS = {
     _STREET: "Cat put the gold out, and Dan never came.",
     _NO_GOLD: "Dan has ridden off, and the gold is still in the safe.",
     _NOBODY: "Head office said “Go” to an empty bank.",
 }
+_DOINGS: dict[str, Doing] = {"": "idle", tpc.IN_DOUBT: "promised", tpc.COMMITTED: "working", tpc.ABORTED: "at lunch"}
+_DECISIONS: dict[str, Literal["", "go", "off"]] = {"": "", tpc.COMMITTED: "go", tpc.ABORTED: "off"}
 _STATUSES = {
     "": Label("no promise yet"),
     tpc.IN_DOUBT: Label("said yes, waiting", "wait"),
@@ -157,11 +162,14 @@ class GoldRun(Story):
     scenery = "desert"
     top: Sequence[str] = (OFFICE,)
     offstage: Sequence[str] = ("customer",)
+    acted_out: Sequence[str] = (*TELLERS,)
     without_plug: Sequence[str] = (OFFICE, *TELLERS)
     names: ClassVar = {OFFICE: "Head office", **TELLERS, "customer": "The town"}
     symbols: ClassVar = dict.fromkeys(names, "person")
-    buttons: ClassVar[Mapping[str, str]] = {OFFICE: "Call it off", **dict.fromkeys(TELLERS, "Go to lunch")}
+    buttons: ClassVar[Mapping[str, str]] = {OFFICE: "Call it off", **dict.fromkeys(TELLERS, NOON)}
     """The label of each node's timeout, if the player may fire it."""
+    gags: ClassVar[Mapping[str, Gag]] = {_STREET: "robbery", _NO_GOLD: "no gold", _NOBODY: "empty bank"}
+    """The sight gag for each headline."""
 
     def status(self, name: str, world: World) -> Label:
         state = state_of(name, world)
@@ -178,6 +186,38 @@ class GoldRun(Story):
             return [Entry("Gold handed over", shade=2, symbol="check")]
         working = _ALONE if self.harm(world) else _WORKING
         return [{tpc.COMMITTED: working[name], tpc.ABORTED: _LUNCH}.get(state_of(name, world), _IDLE[name])]
+
+    def doing(self, name: str, world: World) -> Doing:
+        """Return a teller's part in the tableau."""
+        return _DOINGS[state_of(name, world)]
+
+    def yes(self, name: str, world: World) -> Yes:
+        """Return what has become of a teller's yes."""
+        if state_of(OFFICE, world) == tpc.ABORTED or not state_of(name, world):
+            return ""
+        if TELLERS[name] not in awaited(world):
+            return "counted"
+        return "sent" if state_of(name, world) == tpc.IN_DOUBT or has_sent_yes(name, world) else ""
+
+    def minutes_to_noon(self, world: World) -> int:
+        """Return the time left on the clock, which advances with the protocol until a teller acts on it."""
+        doings, decision = [self.doing(name, world) for name in TELLERS], state_of(OFFICE, world)
+        if {"at lunch", "asking", "starving"} & {*doings} or ("working" in doings and not decision):
+            return 0
+        steps = 4 if decision else sum({"": 0, "sent": 1}.get(self.yes(name, world), 2) for name in TELLERS)
+        return 20 - 3 * steps - 3 * sum(doing in ("on standby", "working") for doing in doings)
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        cat, dan = (Teller(self.doing(name, world), self.yes(name, world)) for name in TELLERS)
+        decision, gag = _DECISIONS[state_of(OFFICE, world)], self.gags.get(self.harm(world), "")
+        return gold_run(Town(cat, dan, decision, self.minutes_to_noon(world), gag))
+
+    def dead_end(self, world: World) -> str:
+        if state_of(OFFICE, world) == tpc.ABORTED:
+            return "The job is off, so neither teller will start work."
+        if _bank_states(world) == {tpc.COMMITTED}:
+            return "Both tellers are on the job, so neither is alone."
+        return "Both tellers are at lunch, so neither will start work." if len(_at_lunch(world)) > 1 else ""
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # nothing crashes in this story
@@ -198,6 +238,10 @@ class GoldRun(Story):
 
     def timer(self, name: str, timer: Hashable) -> str:
         return self.buttons.get(name, "")
+
+    def action(self, name: str, timer: Hashable, world: World) -> str:
+        label = self.timer(name, timer)
+        return "Look at the clock" if label == NOON and not self.minutes_to_noon(world) else label
 
     def pauses(self, step: Happening) -> bool:
         return False

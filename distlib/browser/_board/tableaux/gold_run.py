@@ -1,0 +1,226 @@
+"""The desert bank: Cat and the safe, Dan and the horse, and head office under a clock that creeps towards noon."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from math import cos, radians, sin
+from typing import Literal, TypeAlias
+
+from distlib.browser._board.tableaux.pieces import Colour, Mood, Person, Piece, Prop, Shape, Sign, box, disc, picture
+
+Doing: TypeAlias = Literal["idle", "promised", "on standby", "asking", "starving", "working", "at lunch"]
+Yes: TypeAlias = Literal["", "sent", "counted", "crossed out"]
+Gag: TypeAlias = Literal["", "robbery", "rich horse", "no gold", "ghost", "empty bank"]
+
+_GOLD, _HORSE, _SUSHI, _THUMB = picture("money-bag"), picture("horse"), picture("sushi"), picture("thumbs-up")
+_SOUP, _CHOPSTICKS, _CUTLERY = picture("steaming-bowl"), picture("chopsticks"), picture("fork-and-knife")
+_GHOST, _DUST, _COIN, _SWEAT = picture("ghost"), picture("dashing-away"), picture("coin"), picture("sweat-droplets")
+_HAT, _DRINK, _PALM = picture("top-hat"), picture("tropical-drink"), picture("palm-tree")
+_CACTUS, _MEGAPHONE, _SPARKLES = picture("cactus"), picture("megaphone"), picture("sparkles")
+_WEB, _MOTH = picture("spider-web"), picture("butterfly")
+_SIDES = {"Cat": -1, "Dan": 1}
+_SAFE_X, _CLOCK_Y = -200, -131
+
+
+@dataclass(frozen=True)
+class Teller:
+    """What a teller is doing, and what has become of the teller's yes."""
+
+    doing: Doing
+    yes: Yes
+
+
+@dataclass(frozen=True)
+class Town:
+    """Everything that the tableau shows."""
+
+    cat: Teller
+    dan: Teller
+    decision: Literal["", "go", "off"]
+    minutes_to_noon: int
+    gag: Gag = ""
+
+
+def gold_run(town: Town) -> Iterator[Piece]:
+    """Yield the street in front of the bank."""
+    yield from _safe(is_open=town.cat.doing == "working")
+    match town.gag:
+        case "robbery":
+            yield from _robbery()
+        case "rich horse":
+            yield from _rich_horse()
+        case "no gold":
+            yield from _long_ride()
+        case _:
+            yield from _head_office(town)
+            yield from _clock(town.minutes_to_noon)
+            yield from _cat(town)
+            yield from _dan(town)
+            yield from _yeses(town)
+            yield from _flourish(town)
+
+
+def _safe(*, is_open: bool) -> Iterator[Piece]:
+    yield Shape(box(0, -4, 76, 84, 8) + box(-24, 2, 14, 10) + box(24, 2, 14, 10), "slate", _SAFE_X)
+    yield Shape(box(0, -12, 60, 68), "black", _SAFE_X)
+    if is_open:
+        yield Shape("M-30-12l-10 10v-88l10 10z", "stone", _SAFE_X)
+    else:
+        yield Prop(_GOLD, _SAFE_X, -14, 60)
+        yield Shape("M-30-12v-68h60v68zM-15-12v-68M15-12v-68", "stone", _SAFE_X, width=3)
+
+
+def _head_office(town: Town) -> Iterator[Piece]:
+    """Yield a booth whose counter has a place for each teller's yes, and turns green or red with the decision."""
+    colours: dict[str, Colour] = {"": "wood", "go": "green", "off": "red"}
+    mood: Mood = "shocked" if town.gag else "happy" if town.decision else "suspicious"
+    yield Shape(box(0, 0, 92, 104), "sand", key="booth")
+    yield Shape("M-45 0v-100M45 0v-100", "wood", width=6)
+    yield Person("Head office", 0, -6, mood=mood, scale=0.76)
+    yield Shape("M-58-96l22-26h72l22 26z", "red")
+    yield Shape(box(0, 4, 100, 46), colours[town.decision], key="counter")
+    yield Shape(disc(-23, -19, 19) + disc(23, -19, 19), "white")
+
+
+def _clock(minutes_to_noon: int) -> Iterator[Piece]:
+    angle = 6 * minutes_to_noon
+    yield Shape(disc(0, 0, 39), "black", 0, _CLOCK_Y)
+    yield Shape(disc(0, 0, 34), "white" if minutes_to_noon else "gold", 0, _CLOCK_Y, key="dial")
+    if minutes_to_noon:
+        start = f"{-34 * sin(radians(angle)):.0f} {-34 * cos(radians(angle)):.0f}"
+        yield Shape(f"M0 0L{start}A34 34 0 0 1 0-34z", "gold", 0, _CLOCK_Y, key="time left")
+    yield Shape("M0-32v4M0 32v-4M-32 0h4M32 0h-4", "slate", 0, _CLOCK_Y, width=3)
+    yield Shape("M0 0v-17", "black", 0, _CLOCK_Y, width=7, turn=-angle / 12)
+    yield Shape("M0 3v-32", "red", 0, _CLOCK_Y, width=4, turn=-angle)
+    if not minutes_to_noon:
+        yield Sign("Noon!", 0, -100, "bad", motion="shake")
+
+
+def _yeses(town: Town) -> Iterator[Piece]:
+    """Yield each yes, on its way to head office or on the counter."""
+    for (name, side), teller in zip(_SIDES.items(), (town.cat, town.dan), strict=True):
+        thumb = Prop(_THUMB, 23 * side, -4, 30, teller.yes == "crossed out", key=f"{name}’s yes")
+        if name == "Cat" and town.gag == "ghost":
+            yield replace(thumb, motion="shake")
+        elif teller.yes:
+            yield replace(thumb, x=70 * side, y=-62, is_faint=True) if teller.yes == "sent" else thumb
+
+
+def _cat(town: Town) -> Iterator[Piece]:
+    if town.cat.doing != "working":
+        yield from _teller("Cat", town)
+        return
+    yield Person("Cat", -125, 4, "wave" if town.dan.doing == "working" else "point", "happy")
+    if town.dan.doing != "working":
+        yield Prop(_GOLD, -72, 10, 60, motion="bounce")
+
+
+def _dan(town: Town) -> Iterator[Piece]:
+    if town.dan.doing == "working":
+        yield from _rider(165, has_gold=town.cat.doing == "working", mood="shocked" if town.gag else "happy")
+        return
+    if town.dan.doing == "starving":
+        yield Prop(_HORSE, 200, -8, 88, is_flipped=True, turn=-22, motion="shake")
+        yield Prop(_SWEAT, 222, -108, 30)
+    else:
+        yield Prop(_HORSE, 200, 4, 88)
+    yield from _teller("Dan", town)
+
+
+def _teller(name: str, town: Town) -> Iterator[Piece]:
+    """Yield a teller who isn't working. A thought bubble shows what the teller has in mind for noon."""
+    side, doing = _SIDES[name], (town.cat if name == "Cat" else town.dan).doing
+    teller = Person(name, 122 * side, 4, is_flipped=side > 0)
+    match doing:
+        case "idle":
+            yield teller
+        case "promised":
+            yield replace(teller, mood="worried" if town.minutes_to_noon < 10 else "suspicious")
+            yield from _thought(name, Prop(_SUSHI, 0, size=46 - town.minutes_to_noon))
+        case "on standby":
+            yield replace(teller, pose="run", mood="smug")
+            yield from _thought(name, Prop(_GOLD, 0, size=42))
+        case "asking":
+            yield replace(teller, pose="wave", mood="sheepish", holding=_CHOPSTICKS)
+            yield Sign("May I go?", teller.x, -114, "speech", key=f"{name} asks")
+        case "starving":
+            yield replace(teller, pose="run", mood="silly", holding=_CUTLERY, is_flipped=False, motion="shake")
+            yield from _thought(name, Prop(_HORSE, 0, size=44))
+            yield Prop(_WEB, 66, -62, 40)
+        case _:
+            yield from _lunch(name, 112 * side)
+
+
+def _thought(name: str, wish: Prop) -> Iterator[Piece]:
+    x = 140 * _SIDES[name]
+    yield Shape(disc(0, 0, 34, 26) + disc(-8, 31, 5), "white", x, -146, key=f"{name}’s thought", is_flipped=x < 0)
+    yield replace(wish, x=x, y=-146 + wish.size / 2, key=f"{name}’s wish", motion="bounce")
+
+
+def _lunch(name: str, x: float) -> Iterator[Piece]:
+    """Yield a teller at a café table under a parasol."""
+    side = _SIDES[name]
+    yield Shape("M0 0v-140", "wood", x + 34 * side, width=4, key=f"{name}’s pole")
+    yield Shape("M-56 0q56-58 112 0z", "red", x + 26 * side, -128, key=f"{name}’s parasol")
+    yield Shape("M-19 0q19-58 38 0z", "white", x + 26 * side, -128, key=f"{name}’s stripe")
+    yield Person(name, x + 8 * side, 2, "phone", "happy", _CHOPSTICKS, is_flipped=side < 0)
+    yield Shape("M-24 0v-20M24 0v-20", "wood", x, 8, width=6, key=f"{name}’s table")
+    yield Shape("M-38-38h76l5 26h-86z", "white", x, 8, key=f"{name}’s cloth")
+    yield Shape("M-40-17h80", "red", x, 8, width=4, is_dashed=True, key=f"{name}’s hem")
+    yield Prop(_SUSHI if name == "Cat" else _SOUP, x - 20 * side, -22, 42, key=f"{name}’s wish")
+
+
+def _rider(x: float, *, has_gold: bool, mood: Mood) -> Iterator[Piece]:
+    yield Prop(_DUST, x - 76, 6, 38, is_flipped=True)
+    yield Prop(_HORSE, x, 8, 124, is_flipped=True, motion="bounce")
+    yield Person("Dan", x - 6, -34, "sit", mood, scale=0.9, motion="bounce")
+    if has_gold:
+        yield Prop(_GOLD, x - 48, -52, 56)
+    else:
+        yield Prop(_GOLD, x - 56, -58, 46, is_crossed_out=True, key="no gold")
+
+
+def _flourish(town: Town) -> Iterator[Piece]:
+    """Yield what an ending adds to the usual street."""
+    if town.gag == "ghost":
+        yield Prop(_GHOST, -66, -52, 88, turn=12, motion="sway")
+        yield Sign("Yeeees!", -78, -138, "speech", 18)
+    elif town.gag == "empty bank":
+        yield Prop(_MEGAPHONE, 34, -38, 44, is_flipped=True, motion="shake")
+        yield Sign("Go! Go! Hello?", 0, 12, "good")
+    elif town.cat.doing == town.dan.doing and town.cat.doing in ("working", "at lunch"):
+        yield Prop(_SPARKLES, _SAFE_X if town.cat.doing == "at lunch" else 90, -88, 42, motion="bounce")
+
+
+def _robbery() -> Iterator[Piece]:
+    yield Prop(_HORSE, 208, 0, 76)
+    yield from _lunch("Dan", 140)
+    yield Person("Cat", -140, 4, "wave", "happy")
+    yield Sign("Bye, Dan!", -140, -114, "speech")
+    yield from (Prop(_COIN, x, y, 20) for x, y in ((-96, 8), (-72, 4), (-66, -28)))
+    yield Prop(_GOLD, -22, -52, 104, turn=-22, motion="bounce")
+    yield Person("Mal", 28, 8, "run", "smug", scale=1.15, motion="bounce")
+
+
+def _rich_horse() -> Iterator[Piece]:
+    yield from _lunch("Dan", 175)
+    yield Person("Cat", -145, 4, "shrug", "shocked")
+    yield Prop(_PALM, 84, -8, 130)
+    yield Shape(disc(0, -10, 108, 22), "white")
+    yield Shape(disc(0, -11, 98, 16), "blue")
+    yield Prop(_HORSE, 0, 4, 140, motion="sway")
+    yield Shape(disc(0, -4, 84, 11), "blue")
+    yield Prop(_HAT, -36, -116, 48, turn=-10, motion="sway")
+    yield Shape(box(-9, 0, 17, 12) + box(9, 0, 17, 12), "black", -44, -90, motion="sway")
+    yield Prop(_GOLD, 26, -72, 66)
+    yield Prop(_DRINK, -86, -14, 56)
+
+
+def _long_ride() -> Iterator[Piece]:
+    yield from _lunch("Cat", -112)
+    yield Prop(_CACTUS, 205, 6, 70)
+    yield Shape("M0 0v-110", "wood", 168, width=7)
+    yield Sign("Town: 40 miles", 160, -104, "wait", turn=4)
+    yield from _rider(66, has_gold=False, mood="shocked")
+    yield Prop(_MOTH, 4, -112, 34, turn=-20, motion="sway")
