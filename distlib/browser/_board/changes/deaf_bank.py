@@ -8,7 +8,18 @@ from typing import Any
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.banks import OPENING, state_of, tpc
-from distlib.browser._board.displays.deaf_bank import ALICE, CARDS, MANAGER, PENNIES, Card, PizzaOrder, ignores_decision
+from distlib.browser._board.displays.deaf_bank import (
+    ALICE,
+    CARDS,
+    MANAGER,
+    PENNIES,
+    PRICE,
+    Card,
+    PizzaOrder,
+    dinner,
+    ignores_decision,
+)
+from distlib.browser._board.tableaux.pizza_order import Office
 from distlib.node import Map, Message, Save, Send, World
 from distlib.puzzles import banks as mistakes
 
@@ -62,6 +73,17 @@ class _Tidy(PizzaOrder):
         if state_of(name, world):
             return Label("ready again", "wait"), Entry("Another $1,000", shade=3, symbol=PENNIES)
         return Label("“What order?”"), Entry("Order shredded", is_firm=False, symbol="blank")
+
+    def office(self, world: World) -> Office:
+        office, times = super().office(world), _times_paid(world)
+        return replace(
+            office,
+            dinner=dinner(state_of(ALICE, world), is_paid=times > 0),
+            paid=PRICE * times,
+            remark="A new order!" if times and office.on_desk else "",
+            has_shredder=True,
+            gag="paid twice" if self.harm(world) else "",
+        )
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if ignores_decision(step):
@@ -134,13 +156,35 @@ def _order(name: str, state: str, world: World) -> str:
     return next((order for order, states in tpc.states(world).items() if states.get(name) == state), "")
 
 
+def _dollars(order: str) -> int:
+    return 10 * _PIZZAS.get(order, 0)
+
+
 def _price(order: str) -> str:
-    return f"${10 * _PIZZAS[order]:,}"
+    return f"${_dollars(order):,}"
+
+
+def office_with_one_pizza(world: World) -> Office:
+    """Return what the tableau shows once Alice has replaced her big order with a small one."""
+    paid = _dollars(_order(MANAGER, tpc.COMMITTED, world))
+    decision = tpc.states(world).get(SMALL, {}).get(ALICE, "")
+    on_desk = _dollars(_order(MANAGER, tpc.IN_DOUBT, world))
+    return Office(dinner(decision, is_paid=paid > 0), pizzas=1, on_desk=on_desk, paid=paid)
+
+
+def has_refused(order: str, world: World) -> bool:
+    """Return whether the manager has ever refused an order."""
+    return (MANAGER, ALICE, tpc.Vote(order, "no")) in world.in_flight
 
 
 def _never_pays_for_the_big_order(world: World) -> bool:
     """Check that the bank never pays for the order that Alice has cancelled."""
     return bool(tpc.states(world)[BIG].get(MANAGER) != tpc.COMMITTED)
+
+
+def _has_read(letter: Message, world: World) -> bool:
+    """Return whether the manager with one desk would ignore a letter as a duplicate."""
+    return letter in getattr(world.nodes[MANAGER], "seen", ())
 
 
 class _OneDesk(PizzaOrder):
@@ -158,6 +202,29 @@ class _OneDesk(PizzaOrder):
         if _order(name, tpc.COMMITTED, world):
             return Label("money sent", "good"), Entry("$10 paid", shade=2, symbol="check")
         return Label("doing the crossword"), Entry("Empty desk", is_firm=False, symbol="page")
+
+    def office(self, world: World) -> Office:
+        office = replace(office_with_one_pizza(world), has_small_desk=True, gag="museum" if self.harm(world) else "")
+        if _order(MANAGER, tpc.ABORTED, world):
+            office = replace(office, in_bin="order")
+        elif _has_read(tpc.Decision(BIG, tpc.ABORTED), world):
+            office = replace(office, in_bin="cancel")
+        is_full = office.on_desk and any(has_refused(order, world) for order in _PIZZAS)
+        return replace(office, is_deaf=not office.on_desk, remark="No room!" if is_full else "")
+
+    def dead_end(self, world: World) -> str:
+        big, small = (tpc.states(world).get(order, {}).get(MANAGER) for order in (BIG, SMALL))
+        if _has_read(tpc.Decision(SMALL, tpc.COMMITTED), world):
+            return "Alice’s only “Go ahead” is used up, and he ignores duplicates."
+        if has_refused(SMALL, world):
+            return "He has refused the $10 order, so Alice will never say “Go ahead”."
+        if big == tpc.ABORTED or has_refused(BIG, world):
+            return "He has got rid of the $1,000 order, and he ignores duplicates."
+        if big and not small:
+            return "While $1,000 fills the desk, Alice can’t hear “$10 ready”."
+        if _has_read(tpc.Decision(BIG, tpc.ABORTED), world):
+            return "“Cancel that” is used up, and you needed it to clear his desk."
+        return ""
 
     def message(self, message: Any) -> Label:
         label = super().message(message)

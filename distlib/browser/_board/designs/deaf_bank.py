@@ -6,12 +6,20 @@ from collections.abc import Hashable
 from dataclasses import dataclass, replace
 from typing import Any
 
-from distlib.browser._board.changes.deaf_bank import BIG, SMALL, after_a_change_of_mind, alice_with_one_pizza
+from distlib.browser._board.changes.deaf_bank import (
+    BIG,
+    SMALL,
+    after_a_change_of_mind,
+    alice_with_one_pizza,
+    has_refused,
+    office_with_one_pizza,
+)
 from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.banks import OPENING, state_of, tpc
 from distlib.browser._board.displays.deaf_bank import ALICE, MANAGER, PENNIES, WASTED_WORK, Card, PizzaOrder
+from distlib.browser._board.tableaux.pizza_order import Office
 from distlib.node import Message, Save, Send, SetTimer, World
 
 _EXPIRY = "expiry"
@@ -99,6 +107,20 @@ class _ListeningManager(PizzaOrder):
         if BIG in log:
             return Label("knows it’s off", "good"), Entry("Note: “#1 is off”", shade=2, symbol="tombstone")
         return Label("no orders"), super().card(name, world)[1]
+
+    def office(self, world: World) -> Office:
+        office = office_with_one_pizza(world)
+        log: Any = world.saved[MANAGER] or {}
+        if self.harm(world):
+            return replace(office, in_bin="cancel", gag="avalanche")
+        if _NEXT in log:
+            return replace(office, note="Refuse the next one")
+        if BIG in log:
+            remark = "Nice try!" if has_refused(BIG, world) and SMALL not in log else ""
+            return replace(office, note="#1 is off", remark=remark, gag="crossword" if office.paid else "")
+        if has_refused(SMALL, world):
+            return replace(office, in_bin="order", remark="Not this one!")
+        return replace(office, in_bin="cancel" if (MANAGER, ALICE, _Receipt(BIG)) in world.in_flight else "")
 
     def message(self, message: Any) -> Label:
         label = super().message(message)

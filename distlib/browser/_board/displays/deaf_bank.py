@@ -5,7 +5,7 @@ The second participant is the pizzeria. It votes yes in the prelude, and then st
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, ClassVar
 
@@ -13,11 +13,15 @@ from distlib.browser._board.display import Display, Entry, Experiment, Guarantee
 from distlib.browser._board.displays.banks import TRANSFER, state_of, tpc
 from distlib.browser._board.displays.payments import REQUEST, change_in
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.browser._board.tableaux.pizza_order import Dinner, Office, pizza_order
 from distlib.node import World
 from distlib.puzzles import banks as mistakes
 from distlib.runtimes.trace import Kind
 
 ALICE, MANAGER, PIZZERIA = "coordinator", "p1", "p2"
+PRICE = 1000
+"""The price of 100 pizzas, in dollars."""
 PENNIES = "disk"
 """The icon for the pennies, which looks like a stack of coins."""
 Card = tuple[Label, Entry]
@@ -45,12 +49,20 @@ def ignores_decision(step: Happening) -> bool:
     return step.kind is Kind.DELIVER and isinstance(step.subject, tpc.Decision) and change_in(step) == ("", "")
 
 
+def dinner(decision: str, *, is_paid: bool) -> Dinner:
+    """Return how far Alice's dinner has got, given her decision."""
+    if decision == tpc.COMMITTED:
+        return "served" if is_paid else "approved"
+    return "cancelled" if decision else "wanted"
+
+
 class PizzaOrder(Story):
     """Shows Alice and the bank manager. Each subclass describes what the manager remembers."""
 
     scenery = "office"
     top: Sequence[str] = (ALICE,)
     offstage: Sequence[str] = ("customer", PIZZERIA)
+    acted_out: Sequence[str] = (ALICE, MANAGER)
     without_plug: Sequence[str] = (ALICE, MANAGER)
     names: ClassVar = {ALICE: "Alice", MANAGER: "Bank manager", PIZZERIA: "The pizzeria", "customer": "Alice’s guests"}
     symbols: ClassVar = dict.fromkeys(names, "person")
@@ -66,6 +78,20 @@ class PizzaOrder(Story):
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
         return [self.card(name, world)[1]] if name in CARDS else None
+
+    def office(self, world: World) -> Office:
+        """Return what the tableau shows."""
+        state = state_of(MANAGER, world)
+        return Office(
+            dinner(state_of(ALICE, world), is_paid=state == tpc.COMMITTED),
+            on_desk=PRICE * (state == tpc.IN_DOUBT),
+            paid=PRICE * (state == tpc.COMMITTED),
+            is_deaf=not state,
+            in_bin="order" if state == tpc.ABORTED else "",
+        )
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        return pizza_order(self.office(world))
 
     def disk(self, name: str, saved: Any) -> str:
         return ""  # the pictures show what is on the disks
@@ -176,6 +202,9 @@ class _AtTheBeach(PizzaOrder):
             return Label("not ready at all", "bad"), Entry("Gone to the beach", shade=4, symbol="parasol")
         return Label("has just read “Ready”"), super().card(name, world)[1]
 
+    def office(self, world: World) -> Office:
+        return replace(super().office(world), gag="beach")
+
     def stake(self, world: World) -> Stake:
         return Stake("The letter says “Ready”, but the desk is empty.", "wait")
 
@@ -227,6 +256,9 @@ class _DeafManager(PizzaOrder):
             last_word="He needed the exercise. You should see the muscles on his thumbs.",
             rule="The manager opens letters as they arrive. An order makes him count money; “Cancel” stops him.",
             on_loss="A lost “Cancel” doesn’t count. He must get it first, and then start work.",
+            dead_end=lambda world: (
+                "He has already counted the pennies, and he won’t count them twice." if state_of(MANAGER, world) else ""
+            ),
         ),
         Guarantee(
             "When Alice reads “Ready”, the bank is ready.",
@@ -267,6 +299,12 @@ class _DeafManager(PizzaOrder):
         if name == ALICE or not _has_ignored_abort(world):
             return super().card(name, world)
         return WASTED_WORK if _has_wasted_work(world) else (Label("“Cancel what?”", "wait"), CARDS[MANAGER][""][1])
+
+    def office(self, world: World) -> Office:
+        office = super().office(world)
+        if _has_wasted_work(world):
+            return replace(office, in_bin="cancel", gag="avalanche")
+        return replace(office, in_bin="cancel", remark="La la la!") if _has_ignored_abort(world) else office
 
     def twist(self, step: Happening, before: str, after: str) -> str:
         if isinstance(step.subject, tpc.Prepare) and not before and _has_wasted_work(step.after):

@@ -1,0 +1,221 @@
+"""The pizza order: Alice at her dinner table, and the bank manager at a desk on which he counts out pennies."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from typing import Literal, TypeAlias
+
+from distlib.browser._board.tableaux.pieces import Person, Piece, Prop, Shape, Sign, box, disc, picture
+
+Dinner: TypeAlias = Literal["wanted", "approved", "served", "cancelled"]
+Gag: TypeAlias = Literal["", "avalanche", "beach", "paid twice", "museum", "crossword"]
+
+_PIZZA, _TOAST, _TEA, _THUMB = picture("pizza"), picture("bread"), picture("hot-beverage"), picture("thumbs-up")
+_CROSSWORD, _COIN, _BIN, _MUSIC = (
+    picture("newspaper"),
+    picture("coin"),
+    picture("wastebasket"),
+    picture("musical-notes"),
+)
+_LETTER, _ORDER, _TOMBSTONE = picture("envelope"), picture("page-facing-up"), picture("headstone")
+_CUTLERY, _SPARKLES, _WINGS = picture("fork-and-knife"), picture("sparkles"), picture("money-with-wings")
+_PARASOL, _DRINK, _CRAB, _WEB = (
+    picture("umbrella-on-ground"),
+    picture("tropical-drink"),
+    picture("crab"),
+    picture("spider-web"),
+)
+_ALICE = Person("Alice", -203, 4, scale=1.1)
+_MANAGER = Person("Bank manager", 196, 4, scale=1.1, is_flipped=True)
+_TABLE_X, _BIN_X, _DESK_X, _TOP = -118, -18, 92, -44
+
+
+@dataclass(frozen=True)
+class Office:
+    """Everything that the tableau shows. Amounts are in dollars."""
+
+    dinner: Dinner
+    pizzas: int = 100
+    on_desk: int = 0
+    paid: int = 0
+    is_deaf: bool = False
+    """Whether the manager would ignore a decision, which puts him in earmuffs."""
+    in_bin: Literal["", "cancel", "order"] = ""
+    note: str = ""
+    """What the manager has written down about a cancellation."""
+    remark: str = ""
+    """What the manager says."""
+    has_shredder: bool = False
+    has_small_desk: bool = False
+    gag: Gag = ""
+
+
+def pizza_order(office: Office) -> Iterator[Piece]:
+    """Yield Alice on the left, and the bank on the right."""
+    if office.gag == "museum":
+        yield from _museum()
+        return
+    yield from _alice(office)
+    if office.gag == "beach":
+        yield from _beach()
+        return
+    if office.gag == "avalanche":
+        yield from _avalanche()
+    else:
+        yield from _desk(office)
+        yield from _manager(office)
+    if office.has_shredder:
+        yield from _shredder(office)
+    elif office.note:
+        yield Prop(_TOMBSTONE, _BIN_X, 6, 76, motion="bounce")
+        yield Sign(office.note, _BIN_X, -72, "good", key="note")
+    else:
+        yield from _bin(office)
+    if office.gag == "paid twice":
+        yield from _second_bill()
+
+
+def _alice(office: Office) -> Iterator[Piece]:
+    """Yield Alice and her dinner, which is pale until it has been paid for."""
+    yield Shape("M-30 4v-30M30 4v-30", "wood", _TABLE_X, width=7)
+    yield Shape("M-46-44h92l5 28h-102z", "red", _TABLE_X)
+    yield Shape("M-48-22h96", "white", _TABLE_X, width=4, is_dashed=True)
+    is_faint = office.dinner != "served"
+    if office.dinner == "cancelled":
+        yield Prop(_TOAST, _TABLE_X, _TOP + 4, 52, motion="bounce")
+    elif office.pizzas == 1:
+        yield Shape(disc(0, 0, 36, 6), "white", _TABLE_X, _TOP - 2)
+        yield Prop(_PIZZA, _TABLE_X, _TOP, 60, is_faint=is_faint)
+    else:
+        yield from _boxes("dinner", _TABLE_X, _TOP, is_faint=is_faint)
+    if office.paid and office.gag != "paid twice":
+        yield Sign(f"${office.paid:,} paid", _TABLE_X, 6, "good", key="bill")
+    match office.gag or office.dinner:
+        case "beach":
+            yield replace(_ALICE, pose="carry", mood="suspicious", holding=_LETTER)
+            yield Sign("It says “Ready”", -165, -126, "speech")
+        case "paid twice":
+            yield replace(_ALICE, pose="cheer", mood="shocked", motion="shake")
+        case "avalanche":
+            yield replace(_ALICE, pose="shrug", mood="shocked", holding=_TEA)
+        case "cancelled":
+            yield replace(_ALICE, pose="carry", mood="sheepish", holding=_TEA)
+        case "approved":
+            yield replace(_ALICE, pose="wave", mood="happy", holding=_THUMB)
+        case "wanted":
+            yield replace(_ALICE, pose="carry", holding=_CUTLERY)
+        case _:
+            yield replace(_ALICE, pose="cheer", mood="happy", holding=_PIZZA, motion="bounce")
+
+
+def _boxes(key: str, x: float, y: float, *, is_faint: bool = False, turn: float = 0) -> Iterator[Piece]:
+    """Yield a tower of pizza boxes."""
+    places = [(shift, -14 * level) for level, shift in enumerate((0, 4, -3, 3, -4, 2))]
+    lids = "".join(box(dx, dy, 68, 13, 2) for dx, dy in places)
+    outline = Shape(lids, "wood", x, y, 2, key=f"{key} edges", is_faint=is_faint, turn=turn)
+    yield replace(outline, colour="white", width=0, key=f"{key} boxes")
+    yield outline
+    labels = "".join(f"M{dx - 14} {dy - 6}h28" for dx, dy in places)
+    yield replace(outline, path=labels, colour="red", width=4, key=f"{key} labels")
+    if not turn:
+        yield Prop(_PIZZA, x, y - 80, 44, is_faint=is_faint)
+
+
+def _pennies(x: float, y: float, *, across: int, rows: int) -> Iterator[Piece]:
+    """Yield a heap of coins, with the given number in its bottom row."""
+    narrowing = max(1, across // (rows + 1))
+    counts = [across - narrowing * row for row in range(rows)]
+    spots = [(15 * n - 7.5 * (count - 1), -9 - 13 * row) for row, count in enumerate(counts) for n in range(count)]
+    path = "".join(f"M{dx:g} {dy}h.1" for dx, dy in spots)
+    yield Shape(path, "wood", x, y, width=19, key="rims", motion="bounce")
+    yield Shape(path, "gold", x, y, width=12, key="pennies", motion="bounce")
+
+
+def _bare_desk(x: float, width: float) -> Iterator[Piece]:
+    yield Shape(box(0, 4, width - 14, 44), "wood", x, key="desk")
+    yield Shape(box(0, _TOP + 9, width, 9), "green", x, key="desk top")
+
+
+def _desk(office: Office) -> Iterator[Piece]:
+    yield from _bare_desk(_DESK_X, 70 if office.has_small_desk else 120)
+    if office.on_desk:
+        across = 7 if office.on_desk > 10 else 3
+        yield from _pennies(_DESK_X, _TOP, across=across, rows=across)
+        yield Sign(f"${office.on_desk:,}", _DESK_X, -3, "wait", 20, key="price")
+    elif office.gag == "crossword":
+        yield Prop(_CROSSWORD, _DESK_X, _TOP + 2, 76, motion="bounce")
+        yield Prop(_SPARKLES, _DESK_X + 20, -116, 44, motion="bounce")
+
+
+def _manager(office: Office) -> Iterator[Piece]:
+    if office.gag:
+        yield replace(_MANAGER, pose="cheer", mood="happy", motion="bounce")
+    elif office.on_desk:
+        yield replace(_MANAGER, pose="point", mood="smug", holding=_COIN)
+    else:
+        yield replace(_MANAGER, pose="carry", mood="happy" if office.is_deaf else "calm", holding=_CROSSWORD)
+    if office.is_deaf:
+        yield Shape("M-26 0c-4-46 56-46 52 0", "black", _MANAGER.x, -86, width=5)
+        yield Shape(disc(-27, 0, 10, 14) + disc(27, 0, 10, 14), "pink", _MANAGER.x, -82)
+        yield Prop(_MUSIC, 142, -92, 32, motion="sway")
+    if office.remark:
+        yield Sign(office.remark, 178, -128, "speech", key="remark")
+
+
+def _bin(office: Office) -> Iterator[Piece]:
+    if office.in_bin:
+        yield Prop(_LETTER if office.in_bin == "cancel" else _ORDER, _BIN_X - 4, -28, 44, turn=14, motion="bounce")
+    yield Prop(_BIN, _BIN_X, 6, 54)
+    if office.in_bin == "cancel":
+        yield Sign("Cancel", _BIN_X, -64, "bad", turn=-8, motion="bounce")
+
+
+def _shredder(office: Office) -> Iterator[Piece]:
+    """Yield the shredder. The order waits in its slot until it has been paid, and then comes out in strips."""
+    if office.on_desk:
+        yield Prop(_ORDER, _BIN_X, -56, 52, motion="bounce")
+    yield Shape(box(0, 4, 62, 54), "slate", _BIN_X)
+    yield Shape(box(0, -46, 72, 20), "black", _BIN_X)
+    yield Shape("M-28-60" + "l4 8l4-8" * 7, "white", _BIN_X, width=2.5)
+    if office.paid:
+        strips = "".join(f"M{x} -44q6 10 0 20t0 {18 + x % 7}" for x in range(-22, 23, 11))
+        yield Shape(strips, "white", _BIN_X, width=4, motion="shake")
+
+
+def _second_bill() -> Iterator[Piece]:
+    yield from _boxes("extra", -150, -108, turn=-52)
+    for x, y in ((-10, -96), (88, -84)):
+        yield Prop(_WINGS, x, y, 74, motion="bounce")
+        yield Sign("$1,000", x, y + 20, "bad", 20, turn=-6)
+
+
+def _avalanche() -> Iterator[Piece]:
+    """Yield the manager, up to his neck in pennies."""
+    yield replace(_MANAGER, x=115, y=-40, pose="cheer", mood="silly", holding=_COIN, motion="shake")
+    yield from _pennies(115, 8, across=17, rows=7)
+    yield Sign("…100,000!", 10, -124, "wait", 20, turn=-6, motion="shake")
+
+
+def _beach() -> Iterator[Piece]:
+    yield from _bare_desk(-14, 90)
+    yield Prop(_WEB, -18, _TOP, 50)
+    yield Shape("M-100 0v-34" + "q12-12 25 0" * 8 + "v34z", "blue", 140, -6)
+    yield Shape(disc(0, 0, 106, 16), "gold", 138, -4)
+    yield Prop(_PARASOL, 175, 0, 150)
+    yield Shape("M-36-78l26 56h48M-28 0l44-30M30 0l-44-30", "red", 132, 2, width=7, is_flipped=True)
+    yield replace(_MANAGER, x=116, pose="sit", mood="happy", holding=_DRINK, turn=14)
+    yield Prop(_CRAB, 208, 10, 38, motion="sway")
+
+
+def _museum() -> Iterator[Piece]:
+    """Yield one slice of pizza, in a glass case behind a velvet rope."""
+    yield replace(_ALICE, x=-175, pose="shrug", mood="shocked", holding=_CUTLERY, motion="shake")
+    yield replace(_MANAGER, x=175, pose="point", mood="smug")
+    yield Shape(box(0, 0, 100, 56) + box(0, -52, 124, 12), "purple")
+    yield Shape("M-54-64v-50a54 54 0 0 1 108 0v50z", "water")
+    yield Prop(_PIZZA, 0, -68, 80)
+    yield Shape("M-110 6v-56M110 6v-56", "gold", width=8)
+    yield Shape("M-110-46q110 84 220 0", "red", width=6)
+    yield Sign("$1,000", 0, -18, "wait", 24, key="price", motion="shake")
+    yield from (Prop(_SPARKLES, x, -108, 42, motion="bounce") for x in (-82, 82))
