@@ -177,6 +177,8 @@ class _Withdrawal(Request):
             return "Cat has put the gold out, so Dan won’t leave without it."
         if state_of(OFFICE, world) == tpc.COMMITTED:
             return "Head office has said “Go”, so it will refuse to let Cat leave."
+        if awaited(world) == TELLERS[CAT] and not _is_crossed_out(world):
+            return "Dan’s yes is in, so Cat’s will bring “Go” before it can be crossed out."
         return super().dead_end(world)
 
     def status(self, name: str, world: World) -> Label:

@@ -36,7 +36,7 @@ CARDS: dict[str, dict[str, Card]] = {
         "": (Label("no order yet"), Entry("Doing the crossword", is_firm=False, symbol="page")),
         tpc.IN_DOUBT: (Label("ready, waiting"), Entry("$1,000 in pennies", shade=3, symbol=PENNIES)),
         tpc.COMMITTED: (Label("money sent", "good"), Entry("$1,000 paid", shade=2, symbol="check")),
-        tpc.ABORTED: (Label("has cancelled"), Entry("Pennies in the vault", symbol="bank")),
+        tpc.ABORTED: (Label("has cancelled"), Entry("Pennies put away", symbol="piggy")),
     },
 }
 """Each actor's card in each state of two-phase commit."""
@@ -88,6 +88,7 @@ class PizzaOrder(Story):
             paid=PRICE * (state == tpc.COMMITTED),
             is_deaf=not state,
             in_bin="order" if state == tpc.ABORTED else "",
+            has_put_pennies_away=state == tpc.ABORTED,
         )
 
     def tableau(self, world: World) -> Iterable[Piece]:

@@ -18,7 +18,7 @@ _SOUP, _CHOPSTICKS, _CUTLERY = picture("steaming-bowl"), picture("chopsticks"), 
 _GHOST, _DUST, _COIN, _SWEAT = picture("ghost"), picture("dashing-away"), picture("coin"), picture("sweat-droplets")
 _HAT, _DRINK, _PALM = picture("top-hat"), picture("tropical-drink"), picture("palm-tree")
 _CACTUS, _MEGAPHONE, _SPARKLES = picture("cactus"), picture("megaphone"), picture("sparkles")
-_WEB, _MOTH = picture("spider-web"), picture("butterfly")
+_MOTH = picture("butterfly")
 _SIDES = {"Cat": -1, "Dan": 1}
 _SAFE_X, _CLOCK_Y = -200, -131
 
@@ -54,7 +54,7 @@ def gold_run(town: Town) -> Iterator[Piece]:
             yield from _long_ride()
         case _:
             yield from _head_office(town)
-            yield from _clock(town.minutes_to_noon)
+            yield from _ghost() if town.gag == "ghost" else _clock(town.minutes_to_noon)
             yield from _cat(town)
             yield from _dan(town)
             yield from _yeses(town)
@@ -101,10 +101,11 @@ def _yeses(town: Town) -> Iterator[Piece]:
     """Yield each yes, on its way to head office or on the counter."""
     for (name, side), teller in zip(_SIDES.items(), (town.cat, town.dan), strict=True):
         thumb = Prop(_THUMB, 23 * side, -4, 30, teller.yes == "crossed out", key=f"{name}’s yes")
-        if name == "Cat" and town.gag == "ghost":
-            yield replace(thumb, motion="shake")
+        if teller.yes == "sent":
+            yield Shape(disc(0, -15, 18), "blue", 70 * side, -70, key=f"{name}’s yes in flight")
+            yield replace(thumb, x=70 * side, y=-71, size=27)
         elif teller.yes:
-            yield replace(thumb, x=70 * side, y=-62, is_faint=True) if teller.yes == "sent" else thumb
+            yield thumb
 
 
 def _cat(town: Town) -> Iterator[Piece]:
@@ -113,12 +114,13 @@ def _cat(town: Town) -> Iterator[Piece]:
         return
     yield Person("Cat", -125, 4, "wave" if town.dan.doing == "working" else "point", "happy")
     if town.dan.doing != "working":
-        yield Prop(_GOLD, -72, 10, 60, motion="bounce")
+        yield Shape(disc(0, 0, 32, 7), "red", -76, 6, key="doormat")
+        yield Prop(_GOLD, -76, 10, 62, motion="bounce")
 
 
 def _dan(town: Town) -> Iterator[Piece]:
     if town.dan.doing == "working":
-        yield from _rider(165, has_gold=town.cat.doing == "working", mood="shocked" if town.gag else "happy")
+        yield from _rider(176, has_gold=town.cat.doing == "working", mood="shocked" if town.gag else "happy")
         return
     if town.dan.doing == "starving":
         yield Prop(_HORSE, 200, -8, 88, is_flipped=True, turn=-22, motion="shake")
@@ -147,7 +149,6 @@ def _teller(name: str, town: Town) -> Iterator[Piece]:
         case "starving":
             yield replace(teller, pose="run", mood="silly", holding=_CUTLERY, is_flipped=False, motion="shake")
             yield from _thought(name, Prop(_HORSE, 0, size=44))
-            yield Prop(_WEB, 66, -62, 40)
         case _:
             yield from _lunch(name, 112 * side)
 
@@ -172,25 +173,28 @@ def _lunch(name: str, x: float) -> Iterator[Piece]:
 
 
 def _rider(x: float, *, has_gold: bool, mood: Mood) -> Iterator[Piece]:
-    yield Prop(_DUST, x - 76, 6, 38, is_flipped=True)
+    yield Prop(_DUST, x - 76, 8, 34, is_flipped=True)
     yield Prop(_HORSE, x, 8, 124, is_flipped=True, motion="bounce")
-    yield Person("Dan", x - 6, -34, "sit", mood, scale=0.9, motion="bounce")
+    yield Person("Dan", x - 22, -38, "sit", mood, scale=0.85, motion="bounce")
     if has_gold:
-        yield Prop(_GOLD, x - 48, -52, 56)
+        yield Prop(_GOLD, x - 66, -40, 56)
     else:
-        yield Prop(_GOLD, x - 56, -58, 46, is_crossed_out=True, key="no gold")
+        yield Prop(_GOLD, x - 76, -46, 50, is_crossed_out=True, key="no gold")
 
 
 def _flourish(town: Town) -> Iterator[Piece]:
     """Yield what an ending adds to the usual street."""
-    if town.gag == "ghost":
-        yield Prop(_GHOST, -66, -52, 88, turn=12, motion="sway")
-        yield Sign("Yeeees!", -78, -138, "speech", 18)
-    elif town.gag == "empty bank":
+    if town.gag == "empty bank":
         yield Prop(_MEGAPHONE, 34, -38, 44, is_flipped=True, motion="shake")
         yield Sign("Go! Go! Hello?", 0, 12, "good")
     elif town.cat.doing == town.dan.doing and town.cat.doing in ("working", "at lunch"):
         yield Prop(_SPARKLES, _SAFE_X if town.cat.doing == "at lunch" else 90, -88, 42, motion="bounce")
+
+
+def _ghost() -> Iterator[Piece]:
+    yield Prop(_GHOST, -8, -82, 98, turn=-8, motion="sway")
+    yield Prop(_THUMB, -54, -118, 38, turn=-14, motion="sway", key="ghostly yes")
+    yield Sign("Yeeees!", 76, -146, "speech", 18, turn=8)
 
 
 def _robbery() -> Iterator[Piece]:
@@ -211,8 +215,8 @@ def _rich_horse() -> Iterator[Piece]:
     yield Shape(disc(0, -11, 98, 16), "blue")
     yield Prop(_HORSE, 0, 4, 140, motion="sway")
     yield Shape(disc(0, -4, 84, 11), "blue")
-    yield Prop(_HAT, -36, -116, 48, turn=-10, motion="sway")
-    yield Shape(box(-9, 0, 17, 12) + box(9, 0, 17, 12), "black", -44, -90, motion="sway")
+    yield Prop(_HAT, -32, -120, 48, turn=-10, motion="sway")
+    yield Shape(box(-9, 0, 17, 12) + box(9, 0, 17, 12), "black", -38, -100, motion="sway")
     yield Prop(_GOLD, 26, -72, 66)
     yield Prop(_DRINK, -86, -14, 56)
 
@@ -220,7 +224,7 @@ def _rich_horse() -> Iterator[Piece]:
 def _long_ride() -> Iterator[Piece]:
     yield from _lunch("Cat", -112)
     yield Prop(_CACTUS, 205, 6, 70)
-    yield Shape("M0 0v-110", "wood", 168, width=7)
-    yield Sign("Town: 40 miles", 160, -104, "wait", turn=4)
-    yield from _rider(66, has_gold=False, mood="shocked")
-    yield Prop(_MOTH, 4, -112, 34, turn=-20, motion="sway")
+    yield Shape("M0 0v-130", "wood", 172, width=7)
+    yield Sign("Town: 40 miles", 162, -124, "wait", turn=4)
+    yield from _rider(78, has_gold=False, mood="shocked")
+    yield Prop(_MOTH, -4, -104, 34, turn=-20, motion="sway")

@@ -26,7 +26,8 @@ _PARASOL, _DRINK, _CRAB, _WEB = (
     picture("crab"),
     picture("spider-web"),
 )
-_ALICE = Person("Alice", -203, 4, scale=1.1)
+_PIG = picture("pig")
+_ALICE = Person("Alice", -198, 4, scale=1.1)
 _MANAGER = Person("Bank manager", 196, 4, scale=1.1, is_flipped=True)
 _TABLE_X, _BIN_X, _DESK_X, _TOP = -118, -18, 92, -44
 
@@ -46,6 +47,7 @@ class Office:
     """What the manager has written down about a cancellation."""
     remark: str = ""
     """What the manager says."""
+    has_put_pennies_away: bool = False
     has_shredder: bool = False
     has_small_desk: bool = False
     gag: Gag = ""
@@ -143,6 +145,10 @@ def _desk(office: Office) -> Iterator[Piece]:
         across = 7 if office.on_desk > 10 else 3
         yield from _pennies(_DESK_X, _TOP, across=across, rows=across)
         yield Sign(f"${office.on_desk:,}", _DESK_X, -3, "wait", 20, key="price")
+    elif office.has_put_pennies_away:
+        yield Prop(_COIN, _DESK_X + 4, _TOP - 56, 30, motion="bounce")
+        yield Prop(_PIG, _DESK_X, _TOP + 4, 88, motion="bounce")
+        yield Prop(_SPARKLES, _DESK_X - 44, _TOP - 62, 34)
     elif office.gag == "crossword":
         yield Prop(_CROSSWORD, _DESK_X, _TOP + 2, 76, motion="bounce")
         yield Prop(_SPARKLES, _DESK_X + 20, -116, 44, motion="bounce")
