@@ -186,7 +186,6 @@ def _flourish(town: Town) -> Iterator[Piece]:
     """Yield what an ending adds to the usual street."""
     if town.gag == "empty bank":
         yield Prop(_MEGAPHONE, 34, -38, 44, is_flipped=True, motion="shake")
-        yield Sign("Go! Go! Hello?", 0, 12, "good")
     elif town.cat.doing == town.dan.doing and town.cat.doing in ("working", "at lunch"):
         yield Prop(_SPARKLES, _SAFE_X if town.cat.doing == "at lunch" else 90, -88, 42, motion="bounce")
 
@@ -199,9 +198,9 @@ def _ghost() -> Iterator[Piece]:
 
 def _robbery() -> Iterator[Piece]:
     yield Prop(_HORSE, 208, 0, 76)
-    yield from _lunch("Dan", 140)
+    yield from _lunch("Dan", 120)
     yield Person("Cat", -140, 4, "wave", "happy")
-    yield Sign("Bye, Dan!", -140, -114, "speech")
+    yield Sign("How kind!", -140, -114, "speech")
     yield from (Prop(_COIN, x, y, 20) for x, y in ((-96, 8), (-72, 4), (-66, -28)))
     yield Prop(_GOLD, -22, -52, 104, turn=-22, motion="bounce")
     yield Person("Mal", 28, 8, "run", "smug", scale=1.15, motion="bounce")
