@@ -193,7 +193,7 @@ def _flourish(town: Town) -> Iterator[Piece]:
 def _ghost() -> Iterator[Piece]:
     yield Prop(_GHOST, -8, -82, 98, turn=-8, motion="sway")
     yield Prop(_THUMB, -54, -118, 38, turn=-14, motion="sway", key="ghostly yes")
-    yield Sign("Yeeees!", 76, -146, "speech", 18, turn=8)
+    yield Sign("Yeeees!", 68, -146, size=18, turn=-8)
 
 
 def _robbery() -> Iterator[Piece]:
