@@ -195,7 +195,7 @@ class GoldRun(Story):
         """Return what has become of a teller's yes."""
         if state_of(OFFICE, world) == tpc.ABORTED or not state_of(name, world):
             return ""
-        if TELLERS[name] not in awaited(world):
+        if state_of(OFFICE, world) or (awaited(world) and TELLERS[name] not in awaited(world)):
             return "counted"
         return "sent" if state_of(name, world) == tpc.IN_DOUBT or has_sent_yes(name, world) else ""
 
