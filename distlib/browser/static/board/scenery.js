@@ -134,7 +134,7 @@
       sky(60, -165, 48), fill("far", hills(60, 90, 50, 80, 50, 90)),
       fill("red", "M-330-30l44-66l8-74h84l6 46h14l4-30h16l8 62l52 62zM130-30l42-50l6-62h22l4 22h62l10 44l60 46z"),
       line("far", 2, "M-278-140h60M-250-112h84M182-98h56"), fill("mid", hills(30, 64, 30, 56, 24, 60)), fill("ground", hills(20, -10, 24, -14, 20)),
-      fill("sand", hills(-90, -40, -90, -50)), cactus(-170, 22, 1.2), cactus(196, 30, 0.9), cactus(40, -26, 0.45), cactus(-330, 20, 0.7), birds(-80, -190),
+      fill("sand", hills(-90, -40, -90, -50)), standIn(cactus(-170, 22, 1.2), cactus(196, 30, 0.9), cactus(40, -26, 0.45)), cactus(-330, 20, 0.7), birds(-80, -190),
     ],
     city: () => [
       sky(-150, -245, 24), skyline("far", 38, 230), skyline("mid", 56, 150),
@@ -222,10 +222,10 @@
     office: () => [
       room(), [-350, 0, 350].map((x) => casement(x, -84, 150, 180,
         fill("blue", times(6, (i) => box(x - 72 + i * 24, -84, 24, 30 + 60 * noise(x + i)))))),
-      fill("sun", disc(34, -214, 14)), at(-168, -84, 1, fill("blue", box(-76, 92, 152, 176)), fill("gold", disc(0, 0, 64)), line("pale", 4, disc(0, 0, 52)),
+      fill("sun", disc(34, -214, 14)), standIn(at(-168, -84, 1, fill("blue", box(-76, 92, 152, 176)), fill("gold", disc(0, 0, 64)), line("pale", 4, disc(0, 0, 52)),
         line("deep", 5, disc(0, 0, 22), times(6, (i) => `M0 0L${spoke(i / 6, 36)}`)), fill("red", disc(0, 0, 9))),
       bookcase(172, 4), fill("red", disc(0, 44, 210, 30)), line("gold", 3, disc(0, 44, 190, 22)), desk(0, 170), lamp(-52, 0.7),
-      fill("lit", [3, 6, 4].map((coins, pile) => times(coins, (i) => box(22 + pile * 21, -66 - i * 7, 19, 5.5)))),
+      fill("lit", [3, 6, 4].map((coins, pile) => times(coins, (i) => box(22 + pile * 21, -66 - i * 7, 19, 5.5))))),
       plant(275), plant(-280), pendant(-168, -236), pendant(172, -256),
     ],
     fairground: () => [
