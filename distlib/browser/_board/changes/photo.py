@@ -8,7 +8,8 @@ from typing import Any, ClassVar, Self
 
 from distlib.browser._board.changes.change import Change
 from distlib.browser._board.display import Entry, Happening, Label, Stake
-from distlib.browser._board.displays.photo import Photo, dignity
+from distlib.browser._board.displays.photo import Photo, dignity, has_sent_photo_to_phone
+from distlib.browser._board.tableaux.photo import Device, Party, Print
 from distlib.file_systems.gossip import deletion
 from distlib.file_systems.gossip.crdts import Crdt, LwwRegister
 from distlib.file_systems.gossip.protocol import UPDATE_INTERVAL, Replica
@@ -144,10 +145,23 @@ class _Acknowledgement(Photo):
         if phone.data.value:
             return "Ann wants the photo gone.", "good"
         if not laptop.data.value and not is_in_flight:
-            return "It worked: no copy can reach the phone. Try “Undo”.", "good"
+            return "It worked: no copy can reach the phone.", "good"
         if phone.data.time:
             return "The tombstone is standing guard.", "good"
         return "The phone is spotless. Party? What party?", "wait"
+
+    def scene(self, world: World) -> Party:
+        phone: Any = world.nodes["a"]
+        scene = super().scene(world)
+        if scene.phone.tombstone and phone.is_acknowledged:
+            return scene._replace(notice="Safe to tidy now!")
+        return scene._replace(notice="Laptop first!") if scene.phone.tombstone and phone.has_refused else scene
+
+    def dead_end(self, world: World) -> str:
+        laptop: Any = world.nodes["b"]
+        if laptop.data.value or has_sent_photo_to_phone(world):
+            return ""
+        return "The laptop deleted the photo without ever sending it, so no old copy is left."
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
@@ -195,8 +209,23 @@ class _Acknowledgement(Photo):
         return super().harm(world) and "Deleted twice, back anyway"
 
 
+def _print(name: str) -> Print:
+    return Print(name, is_disguised=name == _RENAMED)
+
+
 class _FileNames(Photo):
     """Shows the name on every file and tombstone."""
+
+    def scene(self, world: World) -> Party:
+        folders: Any = world.nodes["a"], world.nodes["b"]
+        phone, laptop = (Device([*map(_print, each.files)], _ORIGINAL if each.tombstones else "") for each in folders)
+        sent = [_print(message.name) for _, target, message in world.in_flight if target == "a"]
+        return Party(phone, laptop, ghost=max(sent, key=lambda copy: copy.is_disguised, default=None))
+
+    def dead_end(self, world: World) -> str:
+        laptop: Any = world.nodes["b"]
+        is_blocked = laptop.tombstones and not laptop.files
+        return "Both devices now block party.jpg, and the photo has no other name." if is_blocked else ""
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]
@@ -251,7 +280,7 @@ class _FileNames(Photo):
         elif _RENAMED in laptop.files:
             note, tone = "The photo has a second name.", "wait"
         elif laptop.tombstones:
-            note, tone = "It worked: both devices block it. Try “Undo”.", "good"
+            note, tone = "It worked: both devices block it.", "good"
         else:
             note, tone = "The tombstone is standing guard.", "good"
         return dignity(note, tone, len(laptop.files))

@@ -5,19 +5,29 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any, ClassVar, Self
+from typing import Any, Self
 
 from distlib.browser._board.changes.change import Change
-from distlib.browser._board.display import Entry, Happening, Label, Stake
+from distlib.browser._board.display import Happening, Label, Stake
 from distlib.browser._board.displays.banks import tpc
-from distlib.browser._board.displays.trip import AGENT, AIRLINE, APP, HOTEL, Trip, bookings, has_only_a_bed, paid_for
+from distlib.browser._board.displays.trip import Trip
+from distlib.browser._board.displays.trip_state import (
+    AGENT,
+    AIRLINE,
+    APP,
+    HOTEL,
+    USES,
+    bookings,
+    has_only_a_bed,
+    paid_for,
+)
+from distlib.browser._board.tableaux.trip import Agent, Place, Yes
 from distlib.node import CancelTimer, Map, Message, Save, Send, SetTimer, Step, World
 from distlib.puzzles import tpc as chapter
 
 FIRST, SECOND = "t1", "t2"
 _AMOUNTS = {AIRLINE: -1, HOTEL: 1}
 USED = "used"
-_DAN = "dan"
 _NUMBERS = {FIRST: 7, SECOND: 8}
 """The numbers of Alice's and Dan's requests, in the round whose log is a high-water mark."""
 _SHORT_STATES = {tpc.IN_DOUBT: "on hold", tpc.COMMITTED: "booked", tpc.ABORTED: "resold"}
@@ -164,14 +174,12 @@ def _with_a_slow_vote() -> dict[str, Any]:
 def _with_a_full_flight() -> dict[str, Any]:
     """Return a game in which the last vote on each of two requests is in flight: no to Alice's, and yes to Dan's."""
     nodes = {**agency(), AGENT: _MarkingAgent((AIRLINE, HOTEL)), HOTEL: _Company()}
-    nodes[_DAN] = nodes[APP]  # a second customer, whose request has already arrived
     agent = replace(nodes[AGENT], missing=Map({FIRST: frozenset({AIRLINE}), SECOND: frozenset({HOTEL})}))
     hotel, (*_, reminder) = nodes[HOTEL].on_prepare(AGENT, FIRST, 0)
     hotel, (holds, yes, _) = hotel.on_prepare(AGENT, SECOND, 0)
     refusal = Map({FIRST: tpc.Entry(tpc.ABORTED, 0)})
     start = {
         APP: (nodes[APP], ()),
-        _DAN: (nodes[_DAN], ()),
         AGENT: (agent, (Save(agent.mark),)),
         AIRLINE: (replace(nodes[AIRLINE], log=refusal), (Save(refusal), Send(AGENT, tpc.Vote(FIRST, "no")))),
         HOTEL: (hotel, (holds, yes, reminder)),
@@ -201,22 +209,29 @@ class Numbered(Trip):
         """Return a booking's label on the board."""
         return booking.replace("t", "#")
 
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a picture for each of a company's bookings."""
-        pictures, own = super().entries(name, world), bookings(name, world)
-        if not (pictures and own):
-            return pictures
-        return [
-            picture._replace(text=f"{self.tag(booking)} {_SHORT_STATES[own[booking]]}")
-            for booking, picture in zip(own, pictures, strict=True)
-        ]
+    def holdings(self, name: str, world: World) -> str:
+        """Return the state of each of a company's bookings."""
+        return ", ".join(f"{self.tag(each)} {_SHORT_STATES[state]}" for each, state in bookings(name, world).items())
 
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+    def in_memory(self, world: World) -> str:
         """Return the requests for which the agent is still collecting votes."""
-        if name != AGENT:
-            return None
-        waiting = " and ".join(map(self.tag, sorted(node.missing)))
-        return [("", f"deciding {waiting}")] if waiting else []
+        waiting = ", ".join(map(self.tag, sorted(getattr(world.nodes[AGENT], "missing", ()))))
+        return f"Deciding {waiting}" if waiting else ""
+
+    def agent(self, world: World) -> Agent:
+        """Return an agent that thinks of request numbers rather than of votes."""
+        waiting = sorted(getattr(world.nodes[AGENT], "missing", ()))
+        return (
+            super().agent(world)._replace(thought=" ".join(f"{self.tag(each)}?" for each in waiting), has_slots=False)
+        )
+
+    def places(self, name: str, world: World) -> Sequence[Place]:
+        """Return a seat or a room for each of a company's bookings."""
+        return [Place(USES[state], self.tag(each)) for each, state in bookings(name, world).items()] or [Place("free")]
+
+    def yeses(self, world: World) -> Sequence[Yes | None]:
+        """Return no votes, because their envelopes now say which request they answer."""
+        return ()
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the bookings that the agent has committed."""
@@ -291,27 +306,38 @@ class _Retrying(Numbered):
     def charges(self, world: World) -> int:
         return _booked(HOTEL, world)
 
+    def dead_end(self, world: World) -> str:
+        agent: Any = world.nodes[AGENT]
+        if agent.used == 1:
+            return "The agent booked #1 before it timed out, so it will never send #2." if agent.log else ""
+        is_dropped = SECOND not in agent.missing and SECOND not in agent.log
+        return "The hotel refused #2 while #1 was on hold, so the agent dropped #2." if is_dropped else ""
+
 
 class _FullFlight(Numbered):
     """Shows Alice's trip, for which the airline has no seat, and Dan's, which needs only a room."""
 
     goal = "Book Alice a room that she can’t fly to."
-    names: ClassVar = {**Trip.names, _DAN: "Dan"}
-    symbols: ClassVar = {**Trip.symbols, _DAN: "person"}
-    top = (APP, AGENT, _DAN)
 
     def tag(self, booking: str) -> str:
         return f"#{_NUMBERS[booking]}"
 
-    def entries(self, name: str, world: World) -> Sequence[Entry] | None:
+    def holdings(self, name: str, world: World) -> str:
+        return "sold out" if name == AIRLINE else super().holdings(name, world)
+
+    def agent(self, world: World) -> Agent:
+        node: Any = world.nodes[AGENT]
+        return super().agent(world)._replace(mark=node.mark)
+
+    def places(self, name: str, world: World) -> Sequence[Place]:
         if name == AIRLINE:
-            return [Entry("Sold out", shade=1, is_firm=False, symbol="ban")]
-        if name == _DAN:
-            has_room = bookings(HOTEL, world)[SECOND] == tpc.COMMITTED
-            return [Entry("Has a room" if has_room else "Request #8", is_firm=has_room, symbol="bed")]
-        if name == APP and not self.harm(world):
-            return [Entry("Request #7", is_firm=False, symbol="suitcase")]
-        return super().entries(name, world)
+            return [Place("resold", "Sold out")]
+        alices, dans = super().places(name, world)
+        return alices, dans._replace(guest="Dan")
+
+    def dead_end(self, world: World) -> str:
+        is_cancelled = bookings(HOTEL, world)[FIRST] == tpc.ABORTED
+        return "The hotel got “Cancel” for #7, so it will never book Alice’s room." if is_cancelled else ""
 
     def disk(self, name: str, saved: Any) -> str:
         return f"booked up to #{saved}" if name == AGENT else ""
@@ -343,7 +369,7 @@ class _FullFlight(Numbered):
     def stake(self, world: World) -> Stake:
         agent: Any = world.nodes[AGENT]
         if has_only_a_bed(world):
-            return Stake("Her room is 2,000 miles away.", "bad")
+            return Stake("The hotel booked #7, but the airline said no.", "bad")
         if bookings(HOTEL, world)[FIRST] == tpc.ABORTED:
             return Stake("No seat, no room: the protocol worked.", "good")
         if (AGENT, HOTEL, tpc.Decision(FIRST, tpc.COMMITTED)) in world.in_flight:
@@ -370,7 +396,7 @@ _SHORT_LOG = (
     Change(
         title="Keep just one line",
         rule="Once it has decided a request, the agent forgets it and answers from a one-line log: “booked up to #6”.",
-        so_far="Alice (request #7) and Dan (#8) have rooms on hold. Dan is driving, but Alice’s flight is sold out.",
+        so_far="Alice’s request is #7, and her flight is sold out. The next customer, Dan (#8), only wants a room.",
         hint="Suppose the hotel misses “Cancel”, and has to ask. What could change the agent’s answer?",
         why=(
             "The hotel didn’t get “Cancel”, so it asked about #7. By then Dan’s booking had moved the log to "

@@ -10,6 +10,7 @@ from distlib.browser._board.changes.script import Move
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Entry, Happening, Label, Stake
 from distlib.browser._board.displays.photo import Photo, dignity
+from distlib.browser._board.tableaux.photo import Device, Party, Print
 from distlib.file_systems.gossip.protocol import UPDATE_INTERVAL
 from distlib.node import Map, Message, Node, Send, SetTimer, Step, World
 
@@ -118,6 +119,14 @@ def _listed(numbers: Any) -> str:
     return ", ".join(f"#{number}" for number in sorted(numbers))
 
 
+def _print(number: int) -> Print:
+    return Print(f"#{number}", is_disguised=number == _NEXT_NUMBER)
+
+
+def _device(node: Any) -> Device:
+    return Device([*map(_print, _party_numbers(node))], _listed(node.tombstones))
+
+
 class _Numbers(Photo):
     """Shows any of the designs: where the party photo is, and what each device remembers."""
 
@@ -143,6 +152,20 @@ class _Numbers(Photo):
         if _NUMBERS[_PARTY] in node.tombstones:
             return [Entry("Tombstone #1", symbol="tombstone")]
         return [Entry("No lampshade", is_firm=False, symbol="ban")]
+
+    def scene(self, world: World) -> Party:
+        phone: Any = world.nodes["a"]
+        copies = [message for _, target, message in world.in_flight if target == "a" and isinstance(message, Copy)]
+        sent = [copy.number for copy in copies if copy.subject == _PARTY]
+        counts = phone.record == "count"
+        return Party(
+            _device(phone),
+            _device(world.nodes["b"]),
+            ghost=_print(max(sent)) if sent else None,
+            is_binned=_PARTY in phone.deleted and _NUMBERS[_PARTY] not in phone.tombstones,
+            is_gone_for_good=counts and not phone.album and _is_gone(world),
+            door_policy=f"Only #{phone.count + 1} and up!" if counts else "",
+        )
 
     def message(self, message: Any) -> Label:
         if isinstance(message, Copy):

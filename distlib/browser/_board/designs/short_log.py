@@ -10,7 +10,8 @@ from distlib.browser._board.changes.short_log import USED, NoRecord, Numbered, a
 from distlib.browser._board.designs.design import Blueprint, Decision, Draft, Option, Panel
 from distlib.browser._board.display import Happening
 from distlib.browser._board.displays.banks import tpc
-from distlib.browser._board.displays.trip import AGENT, AIRLINE, COMPANIES, HOTEL, bookings, is_booked, paid_for
+from distlib.browser._board.displays.trip_state import AGENT, AIRLINE, COMPANIES, HOTEL, bookings, is_booked, paid_for
+from distlib.browser._board.tableaux.trip import Fate
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
@@ -46,6 +47,9 @@ class _Design(Numbered):
 
     def harm(self, world: World) -> str:
         return "An empty room, held forever" if _is_stranded(world) else super().harm(world)
+
+    def fate(self, world: World) -> Fate:
+        return "forever" if _is_stranded(world) else super().fate(world)
 
     def verdict(self, world: World) -> str:
         return "The room will never be booked or resold." if _is_stranded(world) else super().verdict(world)

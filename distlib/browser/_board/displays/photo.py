@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.tableaux.photo import Device, Party, Print, party
+from distlib.browser._board.tableaux.pieces import Piece
 from distlib.file_systems.gossip.protocol import stays_deleted
 from distlib.node import World
 from distlib.runtimes.trace import Kind
@@ -21,6 +23,17 @@ def _has_tombstone(world: World) -> bool:
     """Return whether the phone holds a tombstone."""
     phone: Any = world.nodes["a"]
     return bool(phone.data.time) and not phone.data.value
+
+
+def _device(node: Any) -> Device:
+    """Return a replica's part in the tableau."""
+    return Device([Print()]) if node.data.value else Device(tombstone="RIP" if node.data.time else "")
+
+
+def has_sent_photo_to_phone(world: World) -> bool:
+    """Return whether the laptop has ever synced while it had the photo."""
+    syncs = (message for _, target, message in world.in_flight if target == "a")
+    return any(hasattr(sync, "data") and sync.data.value for sync in syncs)
 
 
 def dignity(note: str, tone: str, copies: int) -> Stake:
@@ -57,6 +70,7 @@ class Photo(Story):
     prelude = ("timer a update", "timer a gossip", "deliver a>b")
     opening = "Both devices have Ann in a lampshade. Her phone is nearly full, so it tidies up before each sync."
     top: Sequence[str] = ("b",)
+    acted_out = ("a", "b")
     normal = "Ann deletes the photo, and the tombstone turns the laptop’s old copy away."
     normal_timers = (("a", "update"), ("a", "gossip"), ("a", "update"), ("b", "gossip"))
     experiments = (
@@ -120,6 +134,22 @@ class Photo(Story):
             return [Entry("Tombstone", symbol="tombstone")]
         return [Entry("No photo", is_firm=False, symbol="ban")]
 
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Return Ann, her two devices and any old sync."""
+        return party(self.scene(world)._replace(is_back=bool(self.harm(world))))
+
+    def scene(self, world: World) -> Party:
+        """Return what the tableau shows."""
+        phone: Any = world.nodes["a"]
+        is_binned = bool(phone.seen) and not phone.data.time
+        return Party(
+            _device(phone),
+            _device(world.nodes["b"]),
+            ghost=Print() if has_sent_photo_to_phone(world) else None,
+            is_binned=is_binned or bool(self.harm(world)),
+            notice="12 bytes saved!" if is_binned else "No old copies!" if _has_tombstone(world) else "",
+        )
+
     def disk(self, name: str, saved: Any) -> str:
         """Leave the disk off every card."""
         return ""  # nothing can crash, so the disk doesn't matter
@@ -175,7 +205,7 @@ class Photo(Story):
         if phone.data.value:
             return "Ann wants the photo gone.", "good"
         if not is_copied:
-            return "It worked: no copy is left anywhere. Try “Undo”.", "good"
+            return "It worked: no copy is left anywhere.", "good"
         if phone.data.time:
             return "The tombstone is standing guard.", "good"
         if not _has_photo("b", world):  # the player may have lost the only copy
@@ -197,6 +227,11 @@ class _TidyPhone(Photo):
     def is_redundant(self, target: str, message: Any) -> bool:
         """Show the phone's empty sync, because the button says that it will sync."""
         return target == "a" and super().is_redundant(target, message)
+
+    def dead_end(self, world: World) -> str:
+        """Return why no copy can reach the phone."""
+        is_copied = any(message.data.value for _, _, message in world.in_flight)
+        return "" if is_copied or _has_photo("a", world) else "Ann deleted the only copy, so nothing can bring it back."
 
 
 def _explain_saving(step: Happening) -> str:

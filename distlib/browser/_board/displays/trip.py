@@ -2,20 +2,40 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from distlib.browser._board.display import Display, Entry, Experiment, Happening, Label, Stake
 from distlib.browser._board.displays.banks import TRANSFER, is_decision, state_of, tpc
 from distlib.browser._board.displays.story import Story
+from distlib.browser._board.displays.trip_state import (
+    AGENT,
+    AIRLINE,
+    APP,
+    COMPANIES,
+    HOTEL,
+    USES,
+    bookings,
+    companies_that_have,
+    has_announced_an_abort,
+    has_crashed,
+    has_forgotten_an_abort,
+    has_only_a_bed,
+    is_booked,
+    missing_votes,
+    paid_for,
+    yes_from,
+)
+from distlib.browser._board.tableaux.pieces import Piece
+from distlib.browser._board.tableaux.trip import Agent, Fate, Holiday, Place, Yes, holiday
 from distlib.node import World
 from distlib.runtimes.trace import Kind
 
-APP, AGENT, AIRLINE, HOTEL = "customer", "coordinator", "p1", "p2"
-COMPANIES = {AIRLINE: "airline", HOTEL: "hotel"}
 PRICE = 900
 
 _NO_BED, _NO_FLIGHT, _TWICE = "A flight, but no bed", "A bed, but no flight", "Two holidays, one Alice"
+_ON_PAPER = "A holiday on paper"
+_ENDINGS: dict[str, Fate] = {_NO_BED: "bench", _NO_FLIGHT: "swimming", _TWICE: "twice", _ON_PAPER: "paper"}
 _OUTCOMES = {tpc.COMMITTED: "booked", tpc.ABORTED: "cancelled"}
 """The story's words for the two decisions."""
 _PICTURES = {
@@ -41,36 +61,6 @@ _FATES = {
 """Where Alice spends her holiday after each kind of harm, unless she stays at home."""
 
 
-def bookings(name: str, world: World) -> dict[str, str]:
-    """Return the state of each booking of which a node has a record."""
-    return {booking: states[name] for booking, states in sorted(tpc.states(world).items()) if name in states}
-
-
-def paid_for(world: World) -> list[str]:
-    """Return the bookings that the agent has committed."""
-    return [booking for booking, state in bookings(AGENT, world).items() if state == tpc.COMMITTED]
-
-
-def is_booked(world: World) -> bool:
-    """Return whether Alice has a seat and a room for everything that she has paid for, which isn't nothing."""
-    paid = paid_for(world)
-    return bool(paid) and all(tpc.all_committed(world, booking) for booking in paid)
-
-
-def has_only_a_bed(world: World) -> bool:
-    """Return whether the hotel has committed the first booking although the airline has aborted it."""
-    return [bookings(name, world).get(TRANSFER) for name in (HOTEL, AIRLINE)] == [tpc.COMMITTED, tpc.ABORTED]
-
-
-def _companies_that_have(state: str, world: World, booking: str = TRANSFER) -> list[str]:
-    return [company for name, company in COMPANIES.items() if bookings(name, world).get(booking) == state]
-
-
-def _missing_votes(agent: Any) -> Sequence[str]:
-    """Return the companies whose yes the agent is waiting for."""
-    return [COMPANIES[name] for name in sorted(getattr(agent, "missing", {}).get(TRANSFER, ()))]
-
-
 class Trip(Story):
     """Shows Alice's booking. The travel agent is the coordinator, and the airline and the hotel are participants."""
 
@@ -78,37 +68,69 @@ class Trip(Story):
     symbols: ClassVar[Mapping[str, str]] = {APP: "person", AGENT: "globe", AIRLINE: "plane", HOTEL: "bed"}
     top: Sequence[str] = (APP, AGENT)
     without_plug = (APP, *COMPANIES)
+    acted_out = (APP, AGENT, *COMPANIES)
     scenery = "resort"
     triumph = "A flight and a bed"
 
     def status(self, name: str, world: World) -> Label:
-        """Return Alice's remark. The other cards already show their state as a picture or in their memory."""
+        """Return Alice's remark, or what has become of a company's seats or rooms."""
         if name != APP:
-            return Label("")
+            return Label(self.holdings(name, world) if name in COMPANIES else "")
         if self.harm(world):
             return Label("“Wait, what?”", "bad")
         if self.has_holiday(world):
             return Label("“Bliss!”", "good")
         return Label("“Oh, come on”" if has_announced_an_abort(world) else "“I can’t wait!”", "wait")
 
+    def holdings(self, name: str, world: World) -> str:
+        """Return a company's status."""
+        return _PICTURES[name][state_of(name, world)].text.lower()
+
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a picture of the seat, the room or Alice's holiday."""
+        """Return a picture of the seat, the room or Alice's holiday, or what the agent has in memory."""
+        if name == AGENT:
+            return [Entry(self.in_memory(world) or "Nothing in memory", shade=-1)]
         if name != APP:
             states = bookings(name, world).values() or [""]
-            return [_PICTURES[name][state] for state in states] if name in COMPANIES else None
+            return [_PICTURES[name][state]._replace(text="") for state in states]  # the status has the words
         if harm := self.harm(world):
             return [_FATES.get(harm, Entry("At home", symbol="suitcase"))]
         if self.has_holiday(world):
             return [Entry("On the beach", symbol="parasol")]
         return [Entry("All packed", is_firm=False, symbol="suitcase")]
 
-    def memory(self, name: str, node: Any, changing: Sequence[str]) -> Sequence[tuple[str, str]] | None:
+    def in_memory(self, world: World) -> str:
         """Return the agent's count of the votes, or its decision."""
-        if name != AGENT:
-            return None
-        if missing := _missing_votes(node):
-            return [("", f"{len(COMPANIES) - len(missing)} of {len(COMPANIES)} yeses")]
-        return [("", self.disk(name, node.log))] if node.log else []
+        agent: Any = world.nodes[AGENT]
+        if missing := missing_votes(agent):
+            return f"{len(COMPANIES) - len(missing)} of {len(COMPANIES)} yeses"
+        return self.disk(AGENT, agent.log).capitalize() if agent else ""
+
+    def tableau(self, world: World) -> Iterable[Piece]:
+        """Return Alice and the agent, between the plane and the hotel."""
+        seats, rooms = (self.places(name, world) if name in world.nodes else () for name in COMPANIES)
+        return holiday(Holiday(self.fate(world), self.agent(world), seats, rooms, self.yeses(world)))
+
+    def fate(self, world: World) -> Fate:
+        """Return Alice's part in the tableau."""
+        if harm := self.harm(world):
+            return _ENDINGS[harm]
+        if self.has_holiday(world):
+            return "beach"
+        return "let down" if has_announced_an_abort(world) else "waiting"
+
+    def agent(self, world: World) -> Agent:
+        """Return the agent's part in the tableau."""
+        node = world.nodes[AGENT]
+        return Agent(node is not None, self.in_memory(world), bool(missing_votes(node)), len(paid_for(world)))
+
+    def places(self, name: str, world: World) -> Sequence[Place]:
+        """Return a company's seats or rooms in the tableau."""
+        return [Place(USES[state_of(name, world)])]
+
+    def yeses(self, world: World) -> Sequence[Yes | None]:
+        """Return the votes that the tableau shows."""
+        return [yes_from(name, world) for name in COMPANIES]
 
     def disk(self, name: str, saved: Any) -> str:
         """Return the agent's decision. A company's picture already shows what it has saved."""
@@ -190,7 +212,7 @@ class Trip(Story):
 
     def warning(self, world: World) -> str:
         """Return how things stand in a state in which the trip is neither booked nor spoilt."""
-        decision, cancelled = state_of(AGENT, world), _companies_that_have(tpc.ABORTED, world)
+        decision, cancelled = state_of(AGENT, world), companies_that_have(tpc.ABORTED, world)
         if decision == tpc.ABORTED:
             return "The agent has cancelled the trip."
         if decision == tpc.COMMITTED and cancelled:
@@ -204,12 +226,12 @@ class Trip(Story):
 
     def verdict(self, world: World) -> str:
         """Return what has gone wrong in a state that shows harm."""
-        paid = paid_for(world)
-        if len(paid) > 1:
+        if len(paid_for(world)) > 1:
             return "She has paid twice, and there are no refunds."
-        if has_only_a_bed(world) or _companies_that_have(tpc.COMMITTED, world, paid[0]):
-            return "One got “Cancel”, the other “Book it”."
-        return "Strangers have her seat and her room."
+        return {
+            _NO_FLIGHT: "The hotel booked, but the airline cancelled.",
+            _NO_BED: "The airline booked, but the hotel cancelled.",
+        }.get(self.harm(world), "Strangers have her seat and her room.")
 
     def harm(self, world: World) -> str:
         """Return what is wrong with Alice's holiday, once the companies have settled every committed booking."""
@@ -223,7 +245,7 @@ class Trip(Story):
             return ""
         if len({*states}) > 1:
             return _NO_BED if state_of(AIRLINE, world) == tpc.COMMITTED else _NO_FLIGHT
-        return "A holiday on paper" if tpc.ABORTED in states else ""
+        return _ON_PAPER if tpc.ABORTED in states else ""
 
     def damage(self, world: World) -> float:
         """Rate half a holiday as worse than none."""
@@ -231,11 +253,11 @@ class Trip(Story):
 
 
 def _explain_agent(step: Happening, before: str, after: str) -> str:
-    missing = _missing_votes(step.after.nodes[AGENT])
+    missing = missing_votes(step.after.nodes[AGENT])
     match step.subject:
         case tpc.Begin() if step.is_ignored:
             return f"It remembers that this trip is {_OUTCOMES.get(before, 'in progress')}, so it refuses the retry."
-        case tpc.Begin() if has_announced_an_abort(step.before) or _companies_that_have(tpc.ABORTED, step.before):
+        case tpc.Begin() if has_announced_an_abort(step.before) or companies_that_have(tpc.ABORTED, step.before):
             return "It forgot that it cancelled, so it accepts the retry and collects yeses again."
         case tpc.Begin():
             return "It asks the airline for a seat and the hotel for a room."
@@ -286,21 +308,10 @@ def _explain_company(step: Happening, before: str, after: str) -> str:
     return "It finds the booking just as it left it." if step.kind is Kind.START and after else ""
 
 
-def has_announced_an_abort(world: World) -> bool:
-    """Return whether the agent has sent an abort."""
-    announced = (message for source, _, message in world.in_flight if source == AGENT)
-    return any(isinstance(message, tpc.Decision) and message.state == tpc.ABORTED for message in announced)
-
-
-def _has_forgotten_an_abort(world: World) -> bool:
-    """Return whether the agent has announced an abort of which it has no record."""
-    return not state_of(AGENT, world) and has_announced_an_abort(world)
-
-
 def _counts_a_yes_after_cancelling(step: Happening) -> bool:
     """Return whether the agent counts the first yes for a trip that it has cancelled and reopened."""
     is_counted = step.subject == tpc.Vote(TRANSFER, "yes") and not step.is_ignored
-    return is_counted and _has_forgotten_an_abort(step.after)
+    return is_counted and has_forgotten_an_abort(step.after)
 
 
 class _ShortLog(Trip):
@@ -327,14 +338,14 @@ class _ShortLog(Trip):
             "Clean slate",
             "Get the agent to forget that it has cancelled the trip.",
             "The agent has no record that this trip ever existed.",
-            lambda step: step.kind is Kind.START and step.name == AGENT and _has_forgotten_an_abort(step.after),
+            lambda step: step.kind is Kind.START and step.name == AGENT and has_forgotten_an_abort(step.after),
         ),
         Experiment(
             "Groundhog Day",
             "Get the agent to start again on a trip that it has cancelled.",
             "The agent reopens the trip as if it had never cancelled it.",
             lambda step: (
-                isinstance(step.subject, tpc.Begin) and not step.is_ignored and _has_forgotten_an_abort(step.before)
+                isinstance(step.subject, tpc.Begin) and not step.is_ignored and has_forgotten_an_abort(step.before)
             ),
         ),
     )
@@ -343,13 +354,13 @@ class _ShortLog(Trip):
         "retry? If you’ve used up a “Yes”, Resend brings it back."
     )
     why = (
-        "Your crash let Alice retry, but the real flaw is that requests have no numbers. Without them, a “Yes” or "
-        "“Cancel” from her first request counted for her second. The trip was both cancelled and booked, which "
-        "breaks atomicity: all or nothing."
+        "Your crash made the agent forget its “Cancel”, so it accepted Alice’s retry. Requests have no numbers, so "
+        "the old yeses counted again. The same trip was both cancelled and booked, which breaks atomicity: all or "
+        "nothing."
     )
 
     def status(self, name: str, world: World) -> Label:
-        is_off = has_announced_an_abort(world) and not paid_for(world) and not _missing_votes(world.nodes[AGENT])
+        is_off = has_announced_an_abort(world) and not paid_for(world) and not missing_votes(world.nodes[AGENT])
         if name == APP and is_off:
             return Label("“I’ll try again”", "wait")
         return super().status(name, world)
@@ -365,7 +376,7 @@ class _ShortLog(Trip):
             return (
                 f"The {COMPANIES[str(step.source)]} has cancelled since it sent this yes, but the agent books anyway!"
             )
-        is_reversal = _has_forgotten_an_abort(step.before)
+        is_reversal = has_forgotten_an_abort(step.before)
         return "That makes two yeses, so it books the very trip that it cancelled!" if is_reversal else ""
 
     def stake(self, world: World) -> Stake:
@@ -374,11 +385,22 @@ class _ShortLog(Trip):
     def warning(self, world: World) -> str:
         if state_of(AGENT, world) == tpc.ABORTED:
             return "The trip is off, so both yeses are stale."
-        if not _has_forgotten_an_abort(world):
+        if not has_forgotten_an_abort(world):
             return super().warning(world)
-        if _missing_votes(world.nodes[AGENT]):
+        if missing_votes(world.nodes[AGENT]):
             return "Alice’s retry needs two yeses."
         return "The agent forgot that it cancelled!"
+
+    def dead_end(self, world: World) -> str:
+        if is_booked(world):
+            return "Both companies have booked, so they will ignore any “Cancel”."
+        if not has_announced_an_abort(world):
+            if paid_for(world):
+                return "The booking is safe on disk, so the agent will never send “Cancel”."
+            return "Your only crash came too early: the agent hadn’t sent “Cancel” yet." if has_crashed(world) else ""
+        if state_of(AGENT, world) == tpc.ABORTED and has_crashed(world):
+            return "The agent remembers cancelling, and you have no crash left to make it forget."
+        return ""
 
 
 DISPLAYS: dict[str, Display] = {"a short log": _ShortLog()}
