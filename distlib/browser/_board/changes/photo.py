@@ -177,6 +177,9 @@ class _Acknowledgement(Photo):
             return Label("won’t tidy yet", "good")
         return super().status(name, world)
 
+    def entries(self, name: str, world: World) -> Sequence[Entry]:
+        return [entry._replace(text="") for entry in super().entries(name, world)]  # the status has the words
+
     def message(self, message: Any) -> Label:
         if isinstance(message, Deleted):
             return Label("Deleted it too", symbol="thumb")
@@ -240,10 +243,10 @@ class _FileNames(Photo):
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
         if node.files:
-            return [Entry(file, shade=1, symbol="photo") for file in node.files]
+            return [Entry("", file, shade=1, symbol="photo") for file in node.files]
         if node.tombstones:
-            return [Entry(_ORIGINAL, symbol="tombstone")]
-        return [Entry("No photo", is_firm=False, symbol="ban")]
+            return [Entry("", _ORIGINAL, symbol="tombstone")]
+        return [Entry("", is_firm=False, symbol="ban")]
 
     def message(self, message: Any) -> Label:
         if isinstance(message, File):

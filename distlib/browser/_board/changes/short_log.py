@@ -216,7 +216,7 @@ class Numbered(Trip):
     def in_memory(self, world: World) -> str:
         """Return the requests for which the agent is still collecting votes."""
         waiting = ", ".join(map(self.tag, sorted(getattr(world.nodes[AGENT], "missing", ()))))
-        return f"Deciding {waiting}" if waiting else ""
+        return f"deciding {waiting}" if waiting else ""
 
     def agent(self, world: World) -> Agent:
         """Return an agent that thinks of request numbers rather than of votes."""

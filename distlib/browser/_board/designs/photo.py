@@ -148,10 +148,10 @@ class _Numbers(Photo):
     def entries(self, name: str, world: World) -> Sequence[Entry]:
         node: Any = world.nodes[name]
         if numbers := _party_numbers(node):
-            return [Entry(_listed(numbers), shade=1, symbol="photo")]
+            return [Entry("", _listed(numbers), shade=1, symbol="photo")]
         if _NUMBERS[_PARTY] in node.tombstones:
-            return [Entry("Tombstone #1", symbol="tombstone")]
-        return [Entry("No lampshade", is_firm=False, symbol="ban")]
+            return [Entry("", "#1", symbol="tombstone")]
+        return [Entry("", is_firm=False, symbol="ban")]
 
     def scene(self, world: World) -> Party:
         phone: Any = world.nodes["a"]

@@ -54,9 +54,9 @@ _PICTURES = {
 }
 """The picture on each company's card, for each state of the booking."""
 _FATES = {
-    _NO_BED: Entry("On a bench", symbol="bench"),
-    _NO_FLIGHT: Entry("Left behind", symbol="suitcase"),
-    _TWICE: Entry("Paying for two", symbol="parasol"),
+    _NO_BED: Entry("", "On a bench", symbol="bench"),
+    _NO_FLIGHT: Entry("", "Left behind", symbol="suitcase"),
+    _TWICE: Entry("", "Paying for two", symbol="parasol"),
 }
 """Where Alice spends her holiday after each kind of harm, unless she stays at home."""
 
@@ -68,14 +68,14 @@ class Trip(Story):
     symbols: ClassVar[Mapping[str, str]] = {APP: "person", AGENT: "globe", AIRLINE: "plane", HOTEL: "bed"}
     top: Sequence[str] = (APP, AGENT)
     without_plug = (APP, *COMPANIES)
-    acted_out = (APP, AGENT, *COMPANIES)
+    acted_out = (APP, *COMPANIES)
     scenery = "resort"
     triumph = "A flight and a bed"
 
     def status(self, name: str, world: World) -> Label:
-        """Return Alice's remark, or what has become of a company's seats or rooms."""
+        """Return Alice's remark, what the agent has in memory, or what has become of a company's seats or rooms."""
         if name != APP:
-            return Label(self.holdings(name, world) if name in COMPANIES else "")
+            return Label(self.holdings(name, world) if name in COMPANIES else self.in_memory(world))
         if self.harm(world):
             return Label("“Wait, what?”", "bad")
         if self.has_holiday(world):
@@ -87,24 +87,24 @@ class Trip(Story):
         return _PICTURES[name][state_of(name, world)].text.lower()
 
     def entries(self, name: str, world: World) -> Sequence[Entry] | None:
-        """Return a picture of the seat, the room or Alice's holiday, or what the agent has in memory."""
+        """Return a picture of the seat, the room or Alice's holiday."""
         if name == AGENT:
-            return [Entry(self.in_memory(world) or "Nothing in memory", shade=-1)]
+            return None
         if name != APP:
             states = bookings(name, world).values() or [""]
             return [_PICTURES[name][state]._replace(text="") for state in states]  # the status has the words
         if harm := self.harm(world):
-            return [_FATES.get(harm, Entry("At home", symbol="suitcase"))]
+            return [_FATES.get(harm, Entry("", "At home", symbol="suitcase"))]
         if self.has_holiday(world):
-            return [Entry("On the beach", symbol="parasol")]
-        return [Entry("All packed", is_firm=False, symbol="suitcase")]
+            return [Entry("", "On the beach", symbol="parasol")]
+        return [Entry("", "All packed", is_firm=False, symbol="suitcase")]
 
     def in_memory(self, world: World) -> str:
         """Return the agent's count of the votes, or its decision."""
         agent: Any = world.nodes[AGENT]
         if missing := missing_votes(agent):
             return f"{len(COMPANIES) - len(missing)} of {len(COMPANIES)} yeses"
-        return self.disk(AGENT, agent.log).capitalize() if agent else ""
+        return self.disk(AGENT, agent.log) if agent else ""
 
     def tableau(self, world: World) -> Iterable[Piece]:
         """Return Alice and the agent, between the plane and the hotel."""
@@ -122,7 +122,8 @@ class Trip(Story):
     def agent(self, world: World) -> Agent:
         """Return the agent's part in the tableau."""
         node = world.nodes[AGENT]
-        return Agent(node is not None, self.in_memory(world), bool(missing_votes(node)), len(paid_for(world)))
+        thought = self.in_memory(world).capitalize()
+        return Agent(node is not None, thought, bool(missing_votes(node)), len(paid_for(world)))
 
     def places(self, name: str, world: World) -> Sequence[Place]:
         """Return a company's seats or rooms in the tableau."""

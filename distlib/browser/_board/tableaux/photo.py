@@ -8,7 +8,7 @@ from typing import NamedTuple
 from distlib.browser._board.tableaux.pieces import Look, Person, Piece, Prop, Shape, Sign, box, disc, picture
 
 _SNAPSHOT, _GHOST, _BROOM = picture("snapshot"), picture("ghost"), picture("broom")
-_SPARKLES, _POPPER, _ENVELOPE = picture("sparkles"), picture("party-popper"), picture("envelope")
+_SPARKLES, _POPPER = picture("sparkles"), picture("party-popper")
 
 _ANN, _PHONE, _BIN, _LAPTOP = -202, -112, -22, 156
 _STONE = "M-29 0v-46a29 29 0 0 1 58 0v46z"
@@ -129,9 +129,9 @@ def _bin(*, is_full: bool) -> Iterator[Piece]:
 def _ghost(copy: Print, scene: Party) -> Iterator[Piece]:
     """Yield the old sync, which keeps its distance while the phone would turn it away."""
     if scene.is_gone_for_good:
-        yield Prop(_GHOST, 30, -22, 66, turn=75, motion="shake")
-        yield from _print(copy, 40, 8, 36, "ghost’s photo", turn=-24)
-        yield Sign("Aw, come on!", 24, -72, "speech")
+        yield Prop(_GHOST, 34, -6, 66, turn=24, motion="shake")
+        yield from _print(copy, 0, 12, 36, "ghost’s photo", turn=-24)
+        yield Sign("Aw, come on!", 20, -78, "speech")
         return
     is_kept_out = scene.phone.tombstone or scene.phone.prints or scene.door_policy
     x, y = (44, -66) if is_kept_out and not copy.is_disguised else (0, -88)
@@ -147,16 +147,14 @@ def _zombie(scene: Party) -> Iterator[Piece]:
     if copy.is_disguised:
         yield Sign(copy.tag, _PHONE + 16, -4, "wait", 18, turn=4)
     elif scene.laptop.tombstone:
-        yield Prop(_GHOST, 126, -122, 50, motion="bounce")
-        yield Prop(_ENVELOPE, 176, -122, 44, turn=12)
+        yield Prop(_GHOST, 198, -104, 60, motion="bounce")
     yield Person("Queen", 46, 8, "point", "suspicious" if copy.is_disguised else "happy", is_flipped=True)
-    if copy.is_disguised or not scene.laptop.tombstone:
-        yield Sign("Have we met?" if copy.is_disguised else "Lovely hat, dear!", 80, -122, "speech")
+    yield Sign("Have we met?" if copy.is_disguised else "Lovely hat, dear!", 74, -122, "speech")
 
 
 def _ann(scene: Party) -> Iterator[Piece]:
     if scene.is_back:
-        yield Person("Ann", _ANN - 4, 6, "cheer", "shocked", turn=-6, motion="shake")
+        yield Person("Ann", _ANN + 2, 6, "cheer", "shocked", motion="shake")
     elif scene.is_gone_for_good:
         yield Person("Ann", _ANN, 6, "cheer", "happy", _POPPER, motion="bounce")
     elif scene.phone.prints:

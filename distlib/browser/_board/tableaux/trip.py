@@ -11,12 +11,12 @@ Use: TypeAlias = Literal["free", "held", "booked", "resold"]
 Fate: TypeAlias = Literal["waiting", "let down", "beach", "bench", "swimming", "paper", "twice", "forever"]
 
 _SUITCASE, _THUMB, _COBWEB = picture("luggage"), picture("thumbs-up"), picture("spider-web")
-_DRINK, _PARASOL, _GULL = picture("tropical-drink"), picture("umbrella-on-ground"), picture("bird")
+_DRINK, _GULL = picture("tropical-drink"), picture("bird")
 _RAIN, _SHARK = picture("cloud-with-rain"), picture("shark")
 _CAR, _MONEY, _SHADES = picture("automobile"), picture("money-with-wings"), picture("sunglasses")
-_CHOCOLATE, _SKULL, _BANG = picture("chocolate-bar"), picture("skull"), picture("collision")
+_CHOCOLATE, _BANG = picture("chocolate-bar"), picture("collision")
 
-_PLANE, _ALICE, _AGENT, _HOTEL = -170, -62, 34, 168
+_PLANE, _ALICE, _AGENT, _HOTEL = -166, -60, 34, 168
 _LABELS: dict[Use, tuple[str, Look]] = {
     "free": ("", "plain"),
     "held": ("On hold", "wait"),
@@ -25,7 +25,7 @@ _LABELS: dict[Use, tuple[str, Look]] = {
 }
 _CLOUD = box(0, -104, 124, 58, 28) + disc(-22, -156, 17) + disc(14, -156, 20) + disc(26, -98, 6)
 _FUSELAGE = "M-44-58h78l18-34h16l-4 52q-4 26-40 26h-68q-26 0-26-20q0-24 26-24z"
-_WAVES = "M-240 10v-42" + "q11-14 22 0q11 12 22 0" * 5 + "q6 20 0 42z"
+_WAVES = "M-238-22" + "q11-14 22 0q11 12 22 0" * 5 + "q4 38-40 38h-140q-44 0-40-38z"
 
 
 class Place(NamedTuple):
@@ -73,7 +73,7 @@ def holiday(scene: Holiday) -> Iterator[Piece]:
     if not scene.seats:
         yield Prop(_CAR, _PLANE, 8, 116, is_flipped=True)
     elif fate == "swimming":
-        yield from _plane(scene.seats, _PLANE + 6, -66)
+        yield from _plane(scene.seats, _PLANE + 8, -62)
     elif fate != "bench":
         yield from _plane(scene.seats, _PLANE, 0)
     yield from _hotel(scene.rooms, fate)
@@ -132,7 +132,7 @@ def _hotel(rooms: Sequence[Place], fate: Fate) -> Iterator[Piece]:
         yield Shape(box(0, 4, width, 82, 14), "wood", x, key=f"bed {room.tag}")
         yield Shape(box(0, -42, width - 14, 24, 9), "white", x, key=f"pillow {room.tag}")
         if fate == "forever":
-            yield Prop(_SKULL, x, -40, 50)
+            yield Prop(_CHOCOLATE, x, -42, 42)
         elif not (fate == "twice" and room is rooms[0]):
             yield from _occupant(room, "Queen", x, -8)
         else:
@@ -185,13 +185,12 @@ def _yeses(yeses: Sequence[Yes | None], agent: Agent) -> Iterator[Piece]:
     for yes, side, home in zip(yeses, (-1, 1), (_PLANE - 8, _HOTEL), strict=False):
         if not yes or (yes.is_counted and not agent.has_slots):
             continue
-        x, y = (_AGENT + 27 * side, -112) if yes.is_counted else (home - 34 * yes.is_stale, -118)
-        yield Shape(disc(0, -22, 23), "slate" if yes.is_stale else "green", x, y, key=f"yes {side}")
-        yield Prop(_THUMB, x, y - 6, 33, is_faint=yes.is_stale, key=f"thumb {side}")
+        x, y = (_AGENT + 27 * side, -112) if yes.is_counted else (home, -118)
+        yield Shape(disc(0, -22, 23), "stone" if yes.is_stale else "green", x, y, key=f"yes {side}")
+        yield Prop(_THUMB, x, y - 6, 33, turn=12 * yes.is_stale, key=f"thumb {side}")
         if yes.is_stale:
-            yield Prop(_COBWEB, x + 6, y - 6, 44, key=f"cobweb {side}")
-            if not yes.is_counted:
-                yield Sign("Old yes", x + 62, y - 12, size=15, key=f"old yes {side}")
+            yield Prop(_COBWEB, x - 17, y - 20, 30, key=f"cobweb {side}")
+            yield Sign("Old yes", x + 14 * side * yes.is_counted, y + 18, "bad", 15, key=f"old yes {side}")
 
 
 def _alice(fate: Fate) -> Iterator[Piece]:
@@ -200,7 +199,9 @@ def _alice(fate: Fate) -> Iterator[Piece]:
             mood: Mood = "happy" if fate == "waiting" else "suspicious"
             yield Person("Alice", _ALICE, 6, "carry", mood, _SUITCASE, scale=0.95)
         case "beach":
-            yield Prop(_PARASOL, _ALICE - 22, -22, 128)
+            yield Shape("M0 0v-130", "wood", _ALICE - 40, 4, width=5, turn=10)
+            yield Shape("M-50-122a50 36 0 0 1 100 0z", "red", _ALICE - 40, 4, turn=10)
+            yield Shape("M-17-122a17 36 0 0 1 34 0z", "white", _ALICE - 40, 4, turn=10)
             yield Person("Alice", _ALICE, 6, "wave", "happy", _DRINK, motion="bounce")
         case "bench":
             yield Shape("M-66-74h132M-66-56h132M-72-34h144M-56-74V2M56-74V2", "wood", -140, width=10)
@@ -211,10 +212,9 @@ def _alice(fate: Fate) -> Iterator[Piece]:
             yield Sign("Do not disturb", _HOTEL - 10, -140, "speech")
         case "swimming":
             yield Person("Alice", _ALICE - 6, 14, "cheer", "shocked", scale=0.95, turn=8, motion="sway")
-            yield Prop(_SHARK, -156, 6, 84, is_flipped=True, motion="shake")
-            yield Shape(_WAVES, "water", motion="sway")
-            yield Shape(_WAVES, "blue", y=8, is_faint=True)
-            yield Sign("Only 2,000 miles!", 10, -112, "speech")
+            yield Shape(_WAVES, "blue")
+            yield Prop(_SHARK, -150, 12, 66, is_flipped=True, motion="shake")
+            yield Sign("Only 2,000 miles!", 24, -112, "speech")
         case "paper":
             yield Shape("M-44 8l10-22h72l8 22z", "white", _ALICE)
             yield Shape("M-26-8h44M-28-2h30M-30 4h50", "stone", _ALICE, width=2)
@@ -228,7 +228,6 @@ def _alice(fate: Fate) -> Iterator[Piece]:
             yield Prop(_MONEY, _AGENT, -104, 58, motion="sway")
         case "forever":
             yield from (Prop(_COBWEB, _HOTEL + 38 * side, -62, 62, is_flipped=side > 0) for side in (-1, 1))
-            yield Prop(_CHOCOLATE, _HOTEL + 36, -30, 34)
             yield Person("Alice", _ALICE, 6, "shrug", "suspicious", scale=0.95)
             yield Sign("No idea", _AGENT, -100, "speech")
             yield Sign("40 years later", _HOTEL - 10, -144, "wait", turn=-4)
