@@ -158,10 +158,12 @@ class _Acknowledgement(Photo):
         return scene._replace(notice="Laptop first!") if scene.phone.tombstone and phone.has_refused else scene
 
     def dead_end(self, world: World) -> str:
+        phone: Any = world.nodes["a"]
         laptop: Any = world.nodes["b"]
-        if laptop.data.value or has_sent_photo_to_phone(world):
-            return ""
-        return "The laptop deleted the photo without ever sending it, so no old copy is left."
+        if not laptop.data.value and not has_sent_photo_to_phone(world):
+            return "The laptop deleted the photo without ever sending it, so no old copy is left."
+        is_guarded = phone.is_acknowledged and _is_tombstone(phone.data)
+        return "The phone has its tombstone back, and it tidies up only once." if is_guarded else ""
 
     def action(self, name: str, timer: Hashable, world: World) -> str:
         node: Any = world.nodes[name]

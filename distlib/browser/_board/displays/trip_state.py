@@ -66,5 +66,6 @@ def yes_from(name: str, world: World) -> Yes | None:
 
 
 def has_crashed(world: World) -> bool:
-    """Return whether the agent is down, or has announced a restart."""
-    return world.nodes[AGENT] is None or any(isinstance(message, tpc.Recover) for *_, message in world.in_flight)
+    """Return whether a node is down, or the agent has announced a restart."""
+    is_down = any(node is None for node in world.nodes.values())
+    return is_down or any(isinstance(message, tpc.Recover) for *_, message in world.in_flight)

@@ -185,12 +185,19 @@ def _yeses(yeses: Sequence[Yes | None], agent: Agent) -> Iterator[Piece]:
     for yes, side, home in zip(yeses, (-1, 1), (_PLANE - 8, _HOTEL), strict=False):
         if not yes or (yes.is_counted and not agent.has_slots):
             continue
-        x, y = (_AGENT + 27 * side, -112) if yes.is_counted else (home, -118)
+        x, y = (_AGENT + 27 * side, -112) if yes.is_counted else (home, -124)
         yield Shape(disc(0, -22, 23), "stone" if yes.is_stale else "green", x, y, key=f"yes {side}")
         yield Prop(_THUMB, x, y - 6, 33, turn=12 * yes.is_stale, key=f"thumb {side}")
         if yes.is_stale:
             yield Prop(_COBWEB, x - 17, y - 20, 30, key=f"cobweb {side}")
-            yield Sign("Old yes", x + 14 * side * yes.is_counted, y + 18, "bad", 15, key=f"old yes {side}")
+            yield Sign(
+                "Old yes",
+                x + 14 * side * yes.is_counted,
+                y + (18 if yes.is_counted else 12),
+                "bad",
+                15,
+                key=f"old yes {side}",
+            )
 
 
 def _alice(fate: Fate) -> Iterator[Piece]:
