@@ -401,7 +401,10 @@ class _ShortLog(Trip):
             return "Your only crash came too early: the agent hadn’t sent “Cancel” yet." if has_crashed(world) else ""
         if state_of(AGENT, world) == tpc.ABORTED and has_crashed(world):
             return "The agent remembers cancelling, and you have no crash left to make it forget."
-        return ""
+        has_refused = not paid_for(world) and any(
+            state_of(name, world) == tpc.ABORTED and not yes_from(name, world) for name in COMPANIES
+        )
+        return "A company cancelled before it said yes, so the agent can never get two yeses." if has_refused else ""
 
 
 DISPLAYS: dict[str, Display] = {"a short log": _ShortLog()}
