@@ -393,18 +393,17 @@ class _ShortLog(Trip):
         return "The agent forgot that it cancelled!"
 
     def dead_end(self, world: World) -> str:
-        if is_booked(world):
-            return "Both companies have booked, so they will ignore any “Cancel”."
-        if not has_announced_an_abort(world):
-            if paid_for(world):
-                return "The booking is safe on disk, so the agent will never send “Cancel”."
-            return "Your only crash came too early: the agent hadn’t sent “Cancel” yet." if has_crashed(world) else ""
-        if state_of(AGENT, world) == tpc.ABORTED and has_crashed(world):
+        if paid_for(world):
+            if has_announced_an_abort(world):
+                return "“Book it” arrived before “Cancel”, and a company never changes its mind."
+            return "The booking is safe on disk, so the agent will never send “Cancel”."
+        if any(state_of(name, world) == tpc.ABORTED and not yes_from(name, world) for name in COMPANIES):
+            return "A company cancelled before it said yes, so the agent can never get two yeses."
+        if not has_crashed(world):
+            return ""
+        if state_of(AGENT, world) == tpc.ABORTED:
             return "The agent remembers cancelling, and you have no crash left to make it forget."
-        has_refused = not paid_for(world) and any(
-            state_of(name, world) == tpc.ABORTED and not yes_from(name, world) for name in COMPANIES
-        )
-        return "A company cancelled before it said yes, so the agent can never get two yeses." if has_refused else ""
+        return "" if has_announced_an_abort(world) else "Your only crash came before the agent had sent “Cancel”."
 
 
 DISPLAYS: dict[str, Display] = {"a short log": _ShortLog()}
