@@ -122,14 +122,14 @@ class Seat(Story):
         """Return a picture of the seat, as the box office sees it. Its memory and its disk supply the words."""
         office: Any = world.nodes["a1"]
         if not agreement(world):
-            return [Entry("", shade=4, symbol="ticket")] * len(_OWNERS)
+            return [Entry(f"Sold to {owner}", shade=4, symbol="ticket") for owner in _OWNERS.values()]
         if office is None:
-            return [Entry("", is_firm=False, symbol="reset")]
+            return [Entry("Lights out", is_firm=False, symbol="reset")]
         if office.accepted[0]:
-            return [Entry("", shade=2, symbol="ticket")]
+            return [Entry(f"Sold to {_OWNERS[office.accepted[1]]}", shade=2, symbol="ticket")]
         if office.promised > 1:
-            return [Entry("", shade=1, symbol="lock")]
-        return [Entry("", shade=3, symbol="bench")]
+            return [Entry("Seat held for Bob", shade=1, symbol="lock")]
+        return [Entry("The last seat", shade=3, symbol="bench")]
 
     def tableau(self, world: World) -> Iterable[Piece]:
         office = self.office(world)

@@ -1,6 +1,6 @@
 /* The envelopes in flight. Each waits in its receiver's lane, between the two rows of cards, and an arrow leads on from
  * it. The envelopes of one link queue in the order in which they were sent, with the oldest nearest to the receiver.
- * An envelope stays where it is for as long as there is room for the others and they look tidy together.
+ * An envelope stays where it is for as long as there is room for the others and for the tableau, and they look tidy together.
  * On a narrow or crowded stage, a tray holds each receiver's envelopes and takes the place of their arrows. */
 "use strict";
 (() => {
@@ -10,6 +10,7 @@
   const [LEAST_LEAD, MOST_LEAD] = [14, 44]; // between a card and the first envelope of its lane
   const ROOMY_PIXELS = 90; // what each half of the network keeps for envelopes before that lead is lengthened
   const CRAMPED_PIXELS = 150; // in a narrower lane, an envelope's label would wrap
+  const TABLEAU_PIXELS = 135; // the clear band that a tableau needs
   const MOST_ABREAST = 3;
   const MANY = 5; // more envelopes than this are flattened
   const NARROW_PIXELS = 600; // as in board.css
@@ -28,7 +29,7 @@
     /* `cardOf` returns the element of a node's card. If `mayReorder`, envelopes wait side by side rather than in a queue.
      * A replay has a fixed height, so there is room for trays only if this `isGame`. */
     constructor(stage, network, cast, cardOf, { mayReorder, isGame }) {
-      Object.assign(this, { stage, network, cast, cardOf, mayReorder, isGame });
+      Object.assign(this, { stage, network, cast, cardOf, mayReorder, isGame, hasTableau: false });
       this.wires = svg("svg.wires", { "aria-hidden": true });
       this.envelopes = new Map();
       this.receivers = new Set();
@@ -204,14 +205,16 @@
       for (const { room, queue } of lanes) for (const { element } of queue) element.style.maxWidth = `${room - GAP - (hasTrays ? 2 * Tray.RIM : 0)}px`;
       for (const envelope of this.envelopes.values()) envelope.size = { width: envelope.element.offsetWidth, height: envelope.element.offsetHeight };
       const taken = obstacle.hidden ? undefined : this.box(obstacle);
-      const roomy = this.network.matches(".db-crowded") ? least : Math.max(least, Math.min(most, area.height / 2 - ROOMY_PIXELS));
-      for (const keeps of [true, false]) {
-        for (const [lead, isPacked] of [[roomy, false], [least, false], [least, true]]) {
-          const slots = this.layOut(area, lanes, taken, { keeps, lead, isPacked });
-          if (slots) return slots;
-        }
-      }
-      return canBorrow ? this.plan(obstacle, true) : undefined;
+      const roomy = this.network.matches(".db-crowded") || this.hasTableau ? least : Math.max(least, Math.min(most, area.height / 2 - ROOMY_PIXELS));
+      const attempt = (keeps) =>
+        [[roomy, false], [least, false], [least, true]].reduce((slots, [lead, isPacked]) => slots ?? this.layOut(area, lanes, taken, { keeps, lead, isPacked }), undefined);
+      const reach = (slots, wanted) => Math.max(0, ...[...slots.values()].map(({ side, depth, height }) => (side === wanted ? depth + height : 0)));
+      const clearing = (slots) => area.height - reach(slots, 1) - reach(slots, -1);
+      const kept = attempt(true);
+      if (kept && (!this.hasTableau || clearing(kept) >= TABLEAU_PIXELS)) return kept;
+      const closed = attempt(false); // the envelopes close up, if that gives the tableau more room
+      if (kept && (!closed || clearing(closed) < clearing(kept) + 2 * GAP)) return kept;
+      return closed ?? (canBorrow ? this.plan(obstacle, true) : undefined);
     }
 
     /* Give the envelopes and the network their usual size again. Until then, they don't keep changing shape. */

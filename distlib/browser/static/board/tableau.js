@@ -7,7 +7,7 @@
   const FOREGROUND = 24; // any more room than this goes to the sky, which has more to look at than the ground
   const SCENERY_WIDTH = 1000;
   const [SMALLEST_UNIT, LARGEST_UNIT] = [0.56, 1.2]; // pixels
-  const WORTH_ZOOMING = 1.25;
+  const WORTH_ZOOMING = 1.12;
   const PUPPET_UNIT = 1.15;
 
   const styled = (element, numbers) => {

@@ -169,6 +169,7 @@
       fill(this.opponent, opponent);
       fill(this.experiments, experiments);
       this.tableau.draw(scene.tableau);
+      this.mail.hasTableau = this.tableau.isShown;
       for (const node of scene.nodes) {
         const result = badge?.node === node.id && badge.content;
         this.cards.get(node.id)?.draw(node, buttons?.(node), { isWorking: node.id === working, isActedOut: this.isActedOut(node.id), isLively, result });
